@@ -14,7 +14,7 @@ use ringside_lab::timeline::MarkKind;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{
     BuiltIn, ClientId, Command, CoordinatorChoice, Duration, Entry, Instant, Lab, NodeId,
-    Operation, RequestId, Scenario,
+    Operation, Person, RequestId, Scenario,
 };
 use ringside_sim::{EntryKind, Outcome};
 use ringside_store::version::{Dot, Siblings, Version};
@@ -548,4 +548,25 @@ fn a_verdict_does_not_depend_on_time_slices_and_a_copy_keeps_its_own() {
     copy.advance_to(Instant::ZERO + Duration::from_ms(6_000));
     assert_eq!((copy.verdict("k0"), copy.history_length("k0")), (verdict, length));
     assert_eq!((copy.verdict("nowhere"), copy.history_length("nowhere")), (None, 0));
+}
+
+#[test]
+fn whoever_goes_through_several_nodes_without_a_name_is_told_that_they_count_as_several_clients() {
+    let told = |ask: fn(String, Option<NodeId>) -> Command| {
+        let mut lab = Lab::open(Scenario::default()).expect("it can be opened");
+        for node in 0..2 {
+            lab.command(ask("cart".to_owned(), Some(NodeId(node)))).expect("it is possible");
+        }
+        lab.verdict("cart").expect("there are operations").clients
+    };
+    assert!(told(|key, through| Command::Get { key, through }).is_some());
+    let by_you = |key, through| Command::Ask {
+        person: Person::You,
+        operation: Operation::Get,
+        key,
+        value: None,
+        through,
+        ttl: None,
+    };
+    assert_eq!(told(by_you), None);
 }

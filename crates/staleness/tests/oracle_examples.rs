@@ -140,13 +140,13 @@ fn staleness_counts_from_the_oldest_write_that_was_missed() {
 fn time_since_commit_is_measured_at_the_coordinators() {
     let (mut scenario, v) = (Scenario::new(), chain(1));
     let request = scenario.invoke(0, 1, OperationKind::Write);
-    scenario.oracle.coordinated(5, request);
+    scenario.oracle.coordinated(5, request, None);
     scenario.oracle.committed(30, request, 2, 3);
     scenario.oracle.wrote(40, request, 0, &v[0], None);
     assert!(scenario.found().contains(&Finding::Write(Write { latency_us: 40, replica_lag: 1 })));
     let request = scenario.invoke(100, 2, OperationKind::Read);
-    scenario.oracle.coordinated(104, request);
-    scenario.oracle.coordinated(110, request);
+    scenario.oracle.coordinated(104, request, None);
+    scenario.oracle.coordinated(110, request, None);
     assert_eq!(scenario.answer(120, request, &v[0]).since_commit_us, Some(80));
 }
 
@@ -391,4 +391,29 @@ fn an_unused_session_is_evicted_before_a_used_one() {
         assert!(scenario.read(at + 1, 1, &v[0]).went_back, "client 1 is remembered");
     }
     assert!(!scenario.read(60, 2, &v[0]).went_back, "client 2 is not");
+}
+
+#[test]
+fn a_value_of_a_failed_write_cannot_be_gone_by_an_earlier_delete() {
+    let (mut scenario, v) = (Scenario::new(), chain(1));
+    scenario.delete(10, 1, &Versions::of(DELETES, []), &[A, B]);
+    let request = scenario.invoke(20, 1, OperationKind::Write);
+    scenario.oracle.coordinated(21, request, Some(0));
+    scenario.oracle.ended(30, request, false);
+    assert!(!scenario.read(40, 2, &v[0]).went_back);
+    assert!(scenario.read(50, 2, &nothing()).went_back, "the delete was over before that write");
+    assert!(!scenario.read(60, 3, &nothing()).went_back, "another client has seen nothing");
+}
+
+#[test]
+fn own_writes_of_one_instant_have_an_order() {
+    let mut scenario = Scenario::new();
+    let versions = [Versions::of(0, []), Versions::of(1, [])];
+    let requests = versions.each_ref().map(|_| scenario.invoke(10, 1, OperationKind::Write));
+    for (request, version) in requests.into_iter().zip(&versions) {
+        let write = *version.0.keys().next().expect("one version");
+        scenario.oracle.wrote(20, request, write, version, None);
+    }
+    assert!(!scenario.read(20, 1, &versions[0]).missed_own, "either may be the last");
+    assert!(scenario.read(20, 1, &versions[1]).missed_own, "but not both");
 }

@@ -56,8 +56,9 @@ impl Judges {
             ];
             let who = |says: bool| verdicts.iter().find(|it| it.1 == Some(says)).map(|it| it.0);
             if let (Some(kept), Some(broken)) = (who(true), who(false)) {
-                let why = match checked.of(guarantee) {
-                    Judgement::Broken(witness) => format!(": {}", witness.why),
+                let why = match (checked.of(guarantee), status.map(|it| &it.finding)) {
+                    (Judgement::Broken(witness), _) => format!(": {}", witness.why),
+                    (_, Some(Finding::Broken(it))) => format!(" at {}: {}", it.at, it.why),
                     _ => String::new(),
                 };
                 let name = guarantee.name();

@@ -44,7 +44,6 @@
 //! and its frontier has at most 64 writes; beyond that, the oldest is given up.
 
 mod chunked_queue;
-mod early_reads;
 mod frontier;
 mod hints;
 mod key_index;
@@ -57,6 +56,7 @@ mod open_operation;
 mod pending_list;
 mod session;
 mod store_model;
+mod version_times;
 mod write_chain;
 mod write_history;
 
@@ -200,6 +200,7 @@ impl<S: StoreModel> Oracle<S> {
             session,
             kind,
             start: at,
+            place: self.operations.next_place(),
             coordinated: None,
             committed: None,
             newest,
@@ -210,11 +211,16 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// A coordinator has accepted an operation. The last call for an operation counts.
-    pub fn coordinated(&mut self, at: u64, request: S::Request) {
+    /// A coordinator has accepted an operation, and announces its `write`, if it is one. The last call for an operation
+    /// counts.
+    pub fn coordinated(&mut self, at: u64, request: S::Request, write: Option<S::Announced>) {
         self.advance(at);
         if let Some(operation) = self.operations.get_mut(request) {
             operation.coordinated = Some(at);
+            if let Some(write) = write {
+                let history = &mut self.keys[operation.key as usize].history;
+                history.announced.add(write, operation.start);
+            }
         }
         self.close();
     }
@@ -260,7 +266,7 @@ impl<S: StoreModel> Oracle<S> {
             let session = self.sessions.find(session, key, client);
             let session = self.sessions.get_mut(session);
             session.state.wrote = session.state.wrote.max(Some(start));
-            session.own_order.add(write, at);
+            session.own_order.add(write, self.operations.next_place());
             self.remember(key);
         }
         self.close();
@@ -362,7 +368,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Measures a read, and updates its client's session.
     fn judge(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
-        let OpenOperation { key, client, session, start, newest, known, .. } = operation;
+        let OpenOperation { key, client, session, start, place, newest, known, .. } = operation;
         let history = &mut self.keys[*key as usize].history;
         let Compared { known: since, missed } =
             history.compare(answer, newest.as_ref(), *start, at);
@@ -372,7 +378,7 @@ impl<S: StoreModel> Oracle<S> {
         let mut shown = S::writes(answer);
         let alone = shown.next().filter(|_| shown.next().is_none());
         let is_undecided =
-            alone.is_some_and(|write| session.own_order.take(write, *start, S::has_value(answer)));
+            alone.is_some_and(|write| session.own_order.take(write, *place, S::has_value(answer)));
         let (went_back, missed_own) =
             (read_answer.went_back(known), read_answer.missed_own(known) || is_undecided);
         session.state.learn(&read_answer, known, went_back);

@@ -17,6 +17,8 @@ pub(super) struct OpenOperation<S: StoreModel> {
     pub(super) kind: OperationKind,
     /// The instant at which its client invoked it.
     pub(super) start: u64,
+    /// The place of its invocation among all invocations and acknowledgements, several of which may share an instant.
+    pub(super) place: u64,
     /// The instant at which a coordinator accepted it.
     pub(super) coordinated: Option<u64>,
     /// The instant at which it met its quorum, and the number of replicas that lagged then.
@@ -36,11 +38,19 @@ pub(super) struct OpenOperations<S: StoreModel> {
     indices: BTreeMap<S::Request, u32>,
     slots: Vec<Option<OpenOperation<S>>>,
     free: Vec<u32>,
+    /// The places given so far.
+    places: u64,
 }
 
 impl<S: StoreModel> OpenOperations<S> {
     pub(super) const fn new() -> Self {
-        Self { indices: BTreeMap::new(), slots: Vec::new(), free: Vec::new() }
+        Self { indices: BTreeMap::new(), slots: Vec::new(), free: Vec::new(), places: 0 }
+    }
+
+    /// Returns the place of what happens now.
+    pub(super) const fn next_place(&mut self) -> u64 {
+        self.places += 1;
+        self.places
     }
 
     /// Adds an operation, in place of an earlier one of the same request.

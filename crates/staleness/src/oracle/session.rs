@@ -13,6 +13,27 @@ use crate::report::{ClientSessions, Sessions};
 /// The most versions remembered of those that a client has seen of a key.
 const SEEN_MAX: usize = 32;
 
+/// The value of a version, as its client has found it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SeenValue {
+    /// The latest read returned it.
+    There,
+    /// A read returned it, and a later one, which began at this instant, found it deleted or expired.
+    Gone(u64),
+    /// No read has returned it.
+    Never,
+}
+
+impl SeenValue {
+    /// Returns what a read that began at an instant and found no value leaves of it.
+    const fn emptied(self, at: u64) -> Self {
+        match self {
+            Self::There | Self::Gone(_) => Self::Gone(at),
+            Self::Never => Self::Never,
+        }
+    }
+}
+
 /// A version that a read returned to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SeenVersion<W> {
@@ -21,10 +42,15 @@ pub(super) struct SeenVersion<W> {
     pub(super) upto: u64,
     /// The instant at which the latest such read began.
     pub(super) began: u64,
-    /// Whether that read returned a value.
-    pub(super) had_value: bool,
+    pub(super) value: SeenValue,
     /// Whether a later read returned something else, which may have been written after it.
     pub(super) is_left: bool,
+}
+
+impl<W> SeenVersion<W> {
+    const fn had_value(&self) -> bool {
+        matches!(self.value, SeenValue::There)
+    }
 }
 
 /// The versions of a key that a client has seen and written.
@@ -60,28 +86,28 @@ pub(super) struct OwnOrder<W>(SmallVec<[OrderedWrite<W>; 1]>);
 #[derive(Clone, Copy, Debug)]
 struct OrderedWrite<W> {
     write: W,
-    /// The instant of its acknowledgement.
-    at: u64,
-    /// The latest instant at which a read began that returned it: no write acknowledged before is newer.
+    /// The place of its acknowledgement.
+    place: u64,
+    /// The latest place at which a read began that returned it: no write acknowledged before is newer.
     taken: u64,
 }
 
 impl<W: Copy + PartialEq> OwnOrder<W> {
     /// Records an acknowledged write.
-    pub(super) fn add(&mut self, write: W, at: u64) {
+    pub(super) fn add(&mut self, write: W, place: u64) {
         if self.0.len() == OWN_MAX {
             self.0.remove(0);
         }
-        self.0.push(OrderedWrite { write, at, taken: 0 });
+        self.0.push(OrderedWrite { write, place, taken: 0 });
     }
 
-    /// Records that a read which began at `start` returned this write alone, and returns whether an earlier read
+    /// Records that a read which began at a place returned this write alone, and returns whether an earlier read
     /// contradicts that. A client that gets no value cannot tell whose delete it has found.
-    pub(super) fn take(&mut self, write: W, start: u64, has_value: bool) -> bool {
+    pub(super) fn take(&mut self, write: W, began: u64, has_value: bool) -> bool {
         let Some(index) = self.0.iter().position(|it| it.write == write) else { return false };
         let taken = self.0[index];
-        self.0[index].taken = start.max(taken.taken);
-        let is_newer = |it: &OrderedWrite<W>| it.at < start && it.taken > taken.at;
+        self.0[index].taken = began.max(taken.taken);
+        let is_newer = |it: &OrderedWrite<W>| it.place < began && it.taken > taken.place;
         has_value && self.0.iter().any(|it| it.write != write && is_newer(it))
     }
 }
@@ -136,7 +162,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             Some(0) => false,
             Some(vanished) => {
                 let number = self.history.number(seen.write);
-                number.unwrap_or(seen.upto.min(self.forgotten)) <= vanished
+                let number = number.unwrap_or(seen.upto.min(self.forgotten));
+                number <= vanished && !self.history.announced_after(seen.write, self.known)
             }
             None if S::writes(self.copy).any(|write| write == seen.write) => true,
             // The store's order may go by clocks. What was known before the write began is older all the same.
@@ -150,17 +177,19 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// one delete from another.
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
         let has_value = S::has_value(self.copy);
-        let mut seen = state.seen.iter().filter(|seen| has_value || seen.had_value);
+        let mut seen = state.seen.iter().filter(|seen| has_value || seen.had_value());
         seen.any(|seen| self.known < seen.began && !self.has_seen(seen))
             || self.returns_to_left(state)
     }
 
-    /// Whether it has nothing but values that its client had read and left for others, or that had expired for it: another
-    /// node's clock may be behind.
+    /// Whether it has nothing but values that its client had read and left for others, or that had expired for it after
+    /// they were known: another node's clock may be behind.
     fn returns_to_left(&self, state: &SessionState<S>) -> bool {
         let is_left = |write| {
             let mut seen = state.seen.iter().filter(|seen| seen.write == write);
-            seen.any(|seen| seen.is_left || !seen.had_value)
+            seen.any(|seen| {
+                seen.is_left || matches!(seen.value, SeenValue::Gone(at) if self.known < at)
+            })
         };
         S::has_value(self.copy) && S::writes(self.copy).all(is_left)
     }
@@ -174,30 +203,33 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
 impl<S: StoreModel> SessionState<S> {
     /// Records an answer to a read that began when `known` was known. One that went back leaves nothing.
     pub(super) fn learn(&mut self, answer: &ReadAnswer<'_, S>, known: &Self, went_back: bool) {
+        let (upto, began) = (answer.history.len(), answer.start);
+        let had_value = S::has_value(answer.copy);
+        let seen = |write, value| SeenVersion { write, upto, began, value, is_left: false };
+        let shown: SmallVec<[SeenVersion<S::Write>; 1]> = if had_value {
+            S::values(answer.copy).map(|write| seen(write, SeenValue::There)).collect()
+        } else {
+            let before = |write| self.seen.iter().find(|it| it.write == write).map(|it| it.value);
+            let value = |write| before(write).unwrap_or(SeenValue::Never).emptied(began);
+            S::writes(answer.copy).map(|write| seen(write, value(write))).collect()
+        };
         // An answer without a version confirms a delete, and is not newer: what had a value has none for this client now.
         // What is forgotten may have been newer.
         let is_known = answer.history.base() == 0;
         if answer.vanished.is_some() && !is_known {
-            self.seen.retain(|seen| !answer.has_seen(seen) || !seen.had_value);
+            self.seen.retain(|seen| !answer.has_seen(seen) || !seen.had_value());
         } else if answer.vanished.is_some() {
             for seen in self.seen.iter_mut().filter(|seen| answer.has_seen(seen)) {
-                seen.had_value = false;
+                seen.value = seen.value.emptied(began);
             }
         } else {
             self.seen.retain(|seen| !answer.has_seen(seen));
         }
-        let (upto, began) = (answer.history.len(), answer.start);
-        let had_value = S::has_value(answer.copy);
         let is_newer = !went_back && is_known;
-        for seen in self.seen.iter_mut().filter(|it| is_newer && (it.had_value || had_value)) {
+        for seen in self.seen.iter_mut().filter(|it| is_newer && (it.had_value() || had_value)) {
             seen.is_left |= known.seen.iter().any(|it| it.write == seen.write);
         }
-        let seen = |write| SeenVersion { write, upto, began, had_value, is_left: false };
-        if had_value {
-            self.seen.extend(S::values(answer.copy).map(seen));
-        } else {
-            self.seen.extend(S::writes(answer.copy).map(seen));
-        }
+        self.seen.extend(shown);
         let surplus = self.seen.len().saturating_sub(SEEN_MAX);
         self.seen.drain(..surplus);
     }

@@ -24,6 +24,8 @@ pub trait StoreModel: Clone + Debug {
     type Request: Ord + Copy + Debug + Into<u64>;
     /// The name of a write, unique within its key.
     type Write: Ord + Copy + Debug;
+    /// The name under which a coordinator announces a write, before anybody has its version.
+    type Announced: Copy + PartialEq + Debug;
     /// A set of versions: what a node holds of a key, or the answer to a read. The default is the empty
     /// set.
     type Copy: Clone + Debug + Default;
@@ -32,6 +34,8 @@ pub trait StoreModel: Clone + Debug {
 
     /// Returns a hash of a key, which two keys seldom share. It need not be spread evenly.
     fn hash(key: &Self::Key) -> u64;
+    /// Returns the name under which a write was announced.
+    fn announced(write: Self::Write) -> Self::Announced;
     /// Whether a copy has the write or something after it, by the store's order.
     fn has(copy: &Self::Copy, write: Self::Write) -> bool;
     /// Whether a copy has the write or something whose writer had seen it.

@@ -4,9 +4,9 @@ use smallvec::SmallVec;
 
 use super::StoreModel;
 use super::chunked_queue::ChunkedQueue;
-use super::early_reads::EarlyReads;
 use super::nothing::Nothing;
 use super::store_model::{begun, is_empty};
+use super::version_times::VersionTimes;
 
 /// In place of the instant at which a write vanishes: it never does.
 pub(super) const NEVER: u64 = u64::MAX;
@@ -76,7 +76,9 @@ pub(super) struct WriteHistory<S: StoreModel> {
     /// The latest instant at which an acknowledged write was invoked.
     began: u64,
     /// The versions that clients read before they were acknowledged.
-    early: EarlyReads<S::Write>,
+    early: VersionTimes<S::Write>,
+    /// The writes without an acknowledgement, each with the instant of its invocation.
+    pub(super) announced: VersionTimes<S::Announced>,
     /// The writes that may have left no value.
     pub(super) nothing: Nothing,
     writes: ChunkedQueue<AcknowledgedWrite<S::Write>, CHUNK_LEN>,
@@ -108,7 +110,8 @@ impl<S: StoreModel> WriteHistory<S> {
             committed: 0,
             first: 0,
             began: 0,
-            early: EarlyReads::new(),
+            early: VersionTimes::new(),
+            announced: VersionTimes::new(),
             nothing: Nothing::default(),
             writes: ChunkedQueue::new(),
             allowed: 0,
@@ -135,6 +138,7 @@ impl<S: StoreModel> WriteHistory<S> {
         self.committed = committed;
         self.began = self.began.max(write.began);
         write.known = self.early.take(write.write).map_or(write.known, |at| at.min(write.known));
+        self.announced.take(S::announced(write.write));
         if self.newest == 1 {
             self.first = write.at;
         }
@@ -182,6 +186,11 @@ impl<S: StoreModel> WriteHistory<S> {
         self.writes.newest_first().find(|it| it.write == write).is_some_and(|it| it.began > known)
     }
 
+    /// Whether a write without an acknowledgement was invoked after an instant.
+    pub(super) fn announced_after(&self, write: S::Write, known: u64) -> bool {
+        self.announced.get(S::announced(write)).is_some_and(|began| began > known)
+    }
+
     /// Compares the answer to a read, which began at `start` and returned at `at`, with the writes that had
     /// been acknowledged before it began.
     pub(super) fn compare(
@@ -225,7 +234,9 @@ impl<S: StoreModel> WriteHistory<S> {
             let since = self.early.get(write).or_else(|| self.acknowledged_near(write, had));
             known = known.max(since.unwrap_or_else(|| {
                 // The write was not acknowledged yet, or so long ago that it is forgotten.
-                self.early.add(write, at);
+                if S::has_value(answer) {
+                    self.early.add(write, at);
+                }
                 at
             }));
         }

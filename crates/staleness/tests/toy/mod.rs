@@ -41,12 +41,17 @@ impl StoreModel for Toy {
     type Client = u8;
     type Request = u32;
     type Write = u32;
+    type Announced = u32;
     type Copy = Versions;
     type Ring = Ring;
 
     fn hash(_: &u8) -> u64 {
         // Keys with the same hash are distinguished all the same.
         7
+    }
+
+    fn announced(write: u32) -> u32 {
+        write
     }
 
     fn has(copy: &Versions, write: u32) -> bool {
@@ -115,7 +120,7 @@ macro_rules! calls {
             Call::Invoked { request, client, key, sort, vanishes } => {
                 $to.invoked($at, *request, *client, key, *sort, *vanishes);
             }
-            Call::Coordinated(request) => $to.coordinated($at, *request),
+            Call::Coordinated { request, write } => $to.coordinated($at, *request, *write),
             Call::Committed { request, acknowledgements, n } => {
                 $to.committed($at, *request, *acknowledgements, *n);
             }
@@ -138,7 +143,7 @@ pub(crate) enum Call {
     Holds { node: u8, key: u8, copy: Versions },
     Wiped(u8),
     Invoked { request: u32, client: u8, key: u8, sort: OperationKind, vanishes: bool },
-    Coordinated(u32),
+    Coordinated { request: u32, write: Option<u32> },
     Committed { request: u32, acknowledgements: u16, n: u16 },
     Wrote { request: u32, write: u32, copy: Versions, vanishes: Option<u64> },
     Read { request: u32, answer: Versions },

@@ -162,7 +162,7 @@ impl Naive {
                 found.push(Finding::Read(read));
             }
             Call::Ended { request, .. } => found.push(Finding::Failed(self.began(*request).3)),
-            Call::Invoked { .. } | Call::Coordinated(_) | Call::Committed { .. } => {}
+            Call::Invoked { .. } | Call::Coordinated { .. } | Call::Committed { .. } => {}
         }
         Vec::new()
     }
@@ -374,9 +374,25 @@ impl Naive {
             return shows || Toy::has(read.answer, write) && !is_later;
         }
         let number = known.iter().position(|it| it.0 == write).map(|index| index + 1);
+        let is_later = number.is_none() && self.announced(write, read) > self.known_since(read);
         let number = number.unwrap_or_else(|| self.acknowledged(read.key, seen).len());
         // If nothing has vanished, an answer without a version has nothing.
-        self.vanished(read) > 0 && number <= self.vanished(read)
+        self.vanished(read) > 0 && number <= self.vanished(read) && !is_later
+    }
+
+    /// Returns the instant at which a write was invoked that a coordinator had announced by the end of a read, while the
+    /// client still waited, or 0.
+    fn announced(&self, write: u32, read: &Returned<'_>) -> u64 {
+        let is_end = |(_, call): &(u64, Call), of: u32| matches!(call, Call::Wrote { request, .. } | Call::Ended { request, .. } if *request == of);
+        let log = self.events[..read.ended].iter().enumerate();
+        let mut request = log.filter_map(|(index, (_, call))| match call {
+            Call::Coordinated { request, write: Some(it) } if *it == write => {
+                let is_open = !self.events[..index].iter().any(|it| is_end(it, *request));
+                is_open.then_some(*request)
+            }
+            _ => None,
+        });
+        request.next().map(|request| self.began(request).1).unwrap_or(0)
     }
 
     /// Returns the instant from which on clients knew all that a read returned.
@@ -386,7 +402,9 @@ impl Naive {
             let first = |write: &u32| {
                 let shows = |call: &Call| match call {
                     Call::Wrote { write: it, .. } => it == write,
-                    Call::Read { answer, .. } => answer.0.contains_key(write),
+                    Call::Read { answer, .. } => {
+                        Toy::has_value(answer) && answer.0.contains_key(write)
+                    }
                     _ => false,
                 };
                 log.iter().find(|(_, call)| shows(call)).map(|it| it.0)
@@ -431,25 +449,33 @@ impl Naive {
         earlier.into_iter().any(|it| {
             let other = own.iter().find(|own| Some(own.0) == alone(it.answer));
             other.is_some_and(|other| {
-                let is_known = other.2 < it.ended && other.3 < read.start;
-                other.0 != shown.0 && Toy::has_value(read.answer) && is_known && it.start > shown.3
+                let is_known = other.2 < it.ended && other.2 < read.began;
+                other.0 != shown.0 && Toy::has_value(read.answer) && is_known && it.began > shown.2
             })
         })
     }
 
     /// Returns the place in the log of the latest read before `at` that returned a write to a client, if no later one has
-    /// replaced it, and whether it has a value for the client since.
-    fn remembered(&self, client: (u8, u8), write: u32, at: usize) -> Option<(usize, bool)> {
+    /// replaced it, whether there is a value for the client since, and the beginning of the latest read that found it gone.
+    fn remembered(
+        &self,
+        client: (u8, u8),
+        write: u32,
+        at: usize,
+    ) -> Option<(usize, bool, Option<u64>)> {
         let reads = (0..at).filter_map(|index| self.returned(index));
         reads.filter(|it| (it.client, it.key) == client).fold(None, |seen, read| {
             if read.answer.0.contains_key(&write) {
                 let has_value = Toy::has_value(read.answer);
-                return (!is_delete(write) || !has_value).then_some((read.ended, has_value));
+                return (!is_delete(write) || !has_value).then_some((read.ended, has_value, None));
             }
-            let (seen, had_value) = seen?;
+            let (seen, has_value, gone) = seen?;
             match self.has_seen(&read, write, seen) {
-                false => Some((seen, had_value)),
-                true if read.answer.0.is_empty() => Some((seen, false)),
+                false => Some((seen, has_value, gone)),
+                true if read.answer.0.is_empty() => {
+                    let had_value = has_value || gone.is_some();
+                    Some((seen, false, had_value.then_some(read.start)))
+                }
                 true => None,
             }
         })
@@ -459,15 +485,19 @@ impl Naive {
     fn returns_to_left(&self, read: &Returned<'_>) -> bool {
         let client = (read.client, read.key);
         let is_left = |write: &u32| {
-            let Some((seen, had_value)) = self.remembered(client, *write, read.began) else {
+            let Some((seen, _, gone)) = self.remembered(client, *write, read.began) else {
                 return false;
             };
             let reads = (seen + 1..read.began).filter_map(|index| self.returned(index));
             let mut others = reads.filter(|it| (it.client, it.key) == client);
-            !had_value
+            gone.is_some_and(|at| self.known_since(read) < at)
                 || others.any(|it| {
                     let was_known = self.remembered(client, *write, it.began).is_some();
-                    was_known && !self.went_back.contains(&it.ended)
+                    // A client that still gets no value has left nothing.
+                    let after = self.remembered(client, *write, it.ended + 1);
+                    let is_other = Toy::has_value(it.answer)
+                        || after.is_some_and(|(_, has_value, _)| has_value);
+                    was_known && is_other && !self.went_back.contains(&it.ended)
                 })
         };
         Toy::has_value(read.answer) && read.answer.0.keys().all(is_left)
@@ -492,7 +522,9 @@ impl Naive {
         };
         let taken = self.events[..ended].iter().rev();
         let taken = taken
-            .filter(|(_, call)| matches!(call, Call::Coordinated(it) if it == request))
+            .filter(
+                |(_, call)| matches!(call, Call::Coordinated { request: it, .. } if it == request),
+            )
             .map(|it| it.0)
             .next();
         let earlier: Vec<_> = (0..began)

@@ -256,7 +256,9 @@ impl World {
     fn coordinate(&mut self, operation: u8, sees: Option<u8>, stamp: u8) -> Option<Call> {
         let request = self.pick(operation)?;
         self.name(request, sees, stamp);
-        Some(Call::Coordinated(request as u32))
+        let version = self.operations[request].write.as_ref();
+        let write = version.and_then(|it| it.0.keys().next().copied());
+        Some(Call::Coordinated { request: request as u32, write })
     }
 
     /// Assigns a version to an operation's write, unless it is a read or has one.

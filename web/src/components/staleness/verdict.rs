@@ -73,6 +73,9 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
                     <ul class="sessions" aria-label={text!("Session guarantees")}>
                         { for verdict.sessions.iter().map(|it| session(it, &on_select)) }
                     </ul>
+                    if let Some(clients) = verdict.clients {
+                        <p class="session-clients">{ clients }</p>
+                    }
                 </>
             };
             (Some(&verdict.key), body)

@@ -55,6 +55,9 @@ pub struct Verdict {
     pub broken_by: Option<Breach>,
     /// The verdicts on the session guarantees. Empty if the key's history was not kept.
     pub sessions: Vec<SessionVerdict>,
+    /// A sentence on whose sessions they are, if one person counts as several clients.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clients: Option<&'static str>,
     /// The first read that returned siblings which were not concurrent, or `None` if there was none.
     pub related: Option<RelatedSiblings>,
 }
@@ -142,8 +145,16 @@ fn judge(key: &str, history: &History) -> Verdict {
         witness: judgement.witness,
         broken_by,
         sessions: sessions::judge(history, judgement.linearizable, broken_by),
+        clients: clients(history),
         related: siblings::related(history),
     }
+}
+
+/// Returns a sentence on whose sessions are judged, if commands that name no client went through several nodes.
+fn clients(history: &History) -> Option<&'static str> {
+    let mut nodes = history.operations.iter().filter_map(|it| it.client().node());
+    let is_several = nodes.next().is_some_and(|first| nodes.any(|node| node != first));
+    is_several.then(|| text!("Each node that you went through counts as a client of its own here."))
 }
 
 /// Returns the verdict on a key whose history was not kept.
@@ -157,6 +168,7 @@ fn overlooked(key: &str) -> Verdict {
         witness: None,
         broken_by: None,
         sessions: Vec::new(),
+        clients: None,
         related: None,
     }
 }

@@ -52,8 +52,8 @@ impl Instruments {
 
     fn observe_event(&mut self, at: Instant, event: &Event) {
         match event {
-            Event::Coordinating { request, .. } => {
-                self.feed(at, |oracle, at| oracle.coordinated(at, *request));
+            Event::Coordinating { request, dot, .. } => {
+                self.feed(at, |oracle, at| oracle.coordinated(at, *request, *dot));
             }
             Event::QuorumMet { request, have, .. } => {
                 let n = self.n;

@@ -72,11 +72,16 @@ impl StoreModel for RingsideStore {
     type Client = u64;
     type Request = RequestId;
     type Write = Write;
+    type Announced = Dot;
     type Copy = Copy;
     type Ring = Replicas;
 
     fn hash(key: &Key) -> u64 {
         key.position()
+    }
+
+    fn announced(write: Write) -> Dot {
+        write.dot
     }
 
     fn has(copy: &Copy, write: Write) -> bool {

@@ -62,6 +62,13 @@ impl Lab {
             );
             return Some(dropped.to_owned());
         }
+        if settings.versions.order == Order::Plain && !settings.quorum.register {
+            let replaced = text!(
+                "Plain vectors have one clock for all siblings: a write can replace one that its \
+                 writer had not seen."
+            );
+            return Some(replaced.to_owned());
+        }
         if settings.versions.truncation.is_some() {
             return self.forgets_contexts();
         }
@@ -139,12 +146,34 @@ impl Lab {
         let all = |quorum: Quorum| quorum.r() == quorum.n();
         // A blocking repair brings the replicas that were asked up to date, and two reads may ask others.
         let waits = settings.read_repair == ReadRepair::Blocking && self.reads_meet(quorum);
-        (!waits && !settings.quorum.register && !all(quorum)).then(|| {
+        if settings.quorum.register {
+            return None;
+        }
+        let reason = if !waits && !all(quorum) {
             text!(
                 "A write that is still under way can be read from one replica and missed at the \
                  next two."
             )
-            .to_owned()
+        } else if self.has_moved_keys() {
+            text!(
+                "Keys have moved to other nodes: a new replica can miss a write that was under \
+                 way then and was read from an old one."
+            )
+        } else {
+            return None;
+        };
+        Some(reason.to_owned())
+    }
+
+    /// Whether nodes have joined or left so far.
+    fn has_moved_keys(&self) -> bool {
+        self.observers.interventions.iter().any(|entry| {
+            matches!(
+                entry.kind,
+                EntryKind::Intervention(
+                    Intervention::Join(_) | Intervention::Leave(_) | Intervention::Remove { .. }
+                )
+            )
         })
     }
 
