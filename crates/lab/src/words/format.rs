@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use ringside_language::{count, grouped as thousands, number, text};
+use ringside_staleness::slo::READS_FOR_A_RATE;
 use ringside_store::{Duration, Instant};
 
 /// Formats a measured length of time with about three digits, and from 1,000 seconds on in two units:
@@ -86,13 +87,10 @@ pub fn percent(share: f64) -> String {
     text!("{number}%", number = rounded(number, decimals))
 }
 
-/// The number of cases from which on a share is written as a percentage.
-const CASES: u64 = 100;
-
 /// Formats a share of cases: `3 of 41`, and from a hundred cases on `0.75%`. A percentage of a few would claim more than they
 /// show.
 pub fn share_of(part: u64, cases: u64) -> String {
-    if cases < CASES {
+    if cases < READS_FOR_A_RATE {
         return text!("{part} of {cases}");
     }
     percent(part as f64 / cases as f64)

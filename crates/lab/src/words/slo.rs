@@ -99,6 +99,9 @@ pub fn alert_end(end: &AlertEnd) -> String {
             let lasted = time(above_ms);
             text!("{phrase} was above {limit} for {lasted} within the window, less than {needed}")
         }
+        (_, Some(value)) if indicator == Indicator::StaleReadRate && value > rule.above => {
+            text!("the window has too few reads for a rate").to_owned()
+        }
         (_, Some(value)) => {
             let (phrase, value) = (phrase(indicator), indicator_value(indicator, value));
             if value == limit {

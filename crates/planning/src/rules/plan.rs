@@ -51,6 +51,8 @@ pub(super) struct Condition {
     /// The share of bad events that raises no alert.
     pub(super) allowed: f64,
     pub(super) lasting: Lasting,
+    /// The least number of events by which a whole window is judged.
+    pub(super) events_min: u64,
     /// The least number of the window's parts that break the rule; see [`WindowParts::are_enough`].
     pub(super) needed: u64,
 }
@@ -142,6 +144,7 @@ impl Goal {
             sli: sli(rule.above),
             allowed: allowed(indicator, rule.above),
             lasting: rule.lasting,
+            events_min: indicator.events_min(),
             // A rule breaks within its window, or one part after it.
             needed: (1..=parts.count)
                 .find(|number| parts.are_enough(*number, rule.lasting))

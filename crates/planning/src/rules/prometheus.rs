@@ -156,6 +156,10 @@ fn alert_rules(plan: &Plan, goal: &Goal, condition: &Condition) -> Vec<Yaml> {
     let over_part = |above: &str| format!("{}\n> {above}", series.share(ToOwned::to_owned));
     let mut rules = Vec::new();
     let (expression, held_for) = match condition.lasting {
+        Lasting::AtOnce if condition.events_min > 0 => {
+            let (share, events) = (series.share(over_window), over_window(&series.events));
+            (format!("{share}\n> {limit}\nand {events} >= {}", condition.events_min), None)
+        }
         Lasting::AtOnce => (format!("{}\n> {limit}", series.share(over_window)), None),
         Lasting::Running { .. } => {
             // An alert is raised when its condition has held for this time after it was first met.

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub use check::{SloError, SloFault};
 pub(crate) use meter::{ObjectiveCounts, PendingWrites};
 pub use parts::WindowParts;
-pub use standing::Standing;
+pub use standing::{READS_FOR_A_RATE, Standing};
 pub(crate) use watch::SloWatch;
 
 /// The timescale on which the rules of an SLO run.

@@ -26,14 +26,20 @@ pub enum Standing {
     Page,
 }
 
-/// The number of reads from which on their stale share is a rate: one stale read of a few says little of the budget.
-const READS_FOR_A_RATE: u64 = 100;
+/// The number of reads from which on their stale share is a rate: one stale read of a few spends no budget and raises no alert.
+pub const READS_FOR_A_RATE: u64 = 100;
+
+impl Indicator {
+    /// Returns the least number of events in a window by which the window is judged.
+    pub const fn events_min(self) -> u64 {
+        if matches!(self, Self::StaleReadRate) { READS_FOR_A_RATE } else { 0 }
+    }
+}
 
 impl ObjectiveStatus {
     /// Whether it is about the share of stale reads, and there are too few reads for one.
     pub const fn has_few_reads(&self) -> bool {
-        matches!(self.objective.indicator, Indicator::StaleReadRate)
-            && self.events < READS_FOR_A_RATE
+        self.events < self.objective.indicator.events_min()
     }
 
     /// Returns the standing of the objective.

@@ -221,12 +221,13 @@ impl ObjectiveTrack {
         self.slide([latest.is_above(0), latest.is_above(1)], timing.count);
         self.value = window.value();
         self.counted = window.counted();
+        let has_enough = self.counted.events >= self.meter.indicator.events_min();
         let mut state = Severity::Fine;
         let rules =
             [(self.objective.warning, Severity::Warning), (self.objective.page, Severity::Page)];
         for (index, (rule, severity)) in rules.into_iter().enumerate() {
             let is_broken = match rule.lasting {
-                Lasting::AtOnce => window.is_above(index),
+                Lasting::AtOnce => has_enough && window.is_above(index),
                 Lasting::Within { .. } => timing.are_enough(self.within[index], rule.lasting),
                 Lasting::Running { .. } => timing.are_enough(self.running[index], rule.lasting),
             };

@@ -127,6 +127,8 @@ impl Naive {
             let span = |from_us| Span::new(events, objective.indicator, from_us, end_us);
             let latest = span(end_us - part_us);
             let window = span(end_us.saturating_sub(parts * part_us));
+            let is_rate = objective.indicator == Indicator::StaleReadRate;
+            let has_few = is_rate && window.values_us.len() < 100;
             let mut state = Severity::Fine;
             for (rule, (AlertRule { above: limit, lasting }, severity)) in
                 rules.into_iter().enumerate()
@@ -136,7 +138,7 @@ impl Naive {
                 let within = above[rule].iter().rev().take(parts as usize).filter(|it| **it);
                 let running = above[rule].iter().rev().take_while(|it| **it);
                 let (is_broken, seen) = match lasting {
-                    Lasting::AtOnce => (window.is_above(limit), &window),
+                    Lasting::AtOnce => (!has_few && window.is_above(limit), &window),
                     Lasting::Within { ms } => (in_us(within.count()) >= ms as u64 * 1_000, &latest),
                     Lasting::Running { ms } => {
                         (in_us(running.count()) > ms as u64 * 1_000, &latest)
