@@ -553,7 +553,10 @@ fn a_verdict_does_not_depend_on_time_slices_and_a_copy_keeps_its_own() {
 #[test]
 fn whoever_goes_through_several_nodes_without_a_name_is_told_that_they_count_as_several_clients() {
     let told = |ask: fn(String, Option<NodeId>) -> Command| {
-        let mut lab = Lab::open(Scenario::default()).expect("it can be opened");
+        let mut lab = Lab::open(
+            BuiltIn::find("healthy").expect("it is built in").scenario().expect("it can be read"),
+        )
+        .expect("it can be opened");
         for node in 0..2 {
             lab.command(ask("cart".to_owned(), Some(NodeId(node)))).expect("it is possible");
         }

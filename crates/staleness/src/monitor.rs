@@ -29,7 +29,7 @@ impl<S: StoreModel> Monitor<S> {
         &mut self,
         at: u64,
         call: impl FnOnce(&mut Oracle<S>),
-        mut on_finding: impl FnMut(&Finding),
+        mut on_finding: impl FnMut(u64, &Finding),
     ) {
         self.advance_to(at, &mut on_finding);
         call(&mut self.oracle);
@@ -38,7 +38,7 @@ impl<S: StoreModel> Monitor<S> {
 
     /// Advances time, and passes each finding to `on_finding`. A value that expires changes results by
     /// itself, so this is called before results are read.
-    pub fn advance_to(&mut self, at: u64, mut on_finding: impl FnMut(&Finding)) {
+    pub fn advance_to(&mut self, at: u64, mut on_finding: impl FnMut(u64, &Finding)) {
         while let Some(wake) = self.oracle.wakes_at().filter(|wake| *wake <= at) {
             self.close_seconds(wake);
             self.oracle.advance_to(wake);
@@ -107,9 +107,9 @@ impl<S: StoreModel> Monitor<S> {
     }
 
     /// Counts the new findings of the oracle.
-    fn record(&mut self, at: u64, on_finding: &mut impl FnMut(&Finding)) {
+    fn record(&mut self, at: u64, on_finding: &mut impl FnMut(u64, &Finding)) {
         for finding in self.oracle.drain() {
-            on_finding(&finding);
+            on_finding(at, &finding);
             self.meters.record(at, &finding);
         }
         let (debt, hints) = self.oracle.levels();

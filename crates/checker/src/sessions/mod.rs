@@ -58,7 +58,7 @@ use std::fmt::Display;
 use std::ops::Range;
 
 use crate::register::{self, SearchLimits, Verdict};
-use crate::{History, OperationId};
+use crate::{Call, Completion, History, OperationId};
 
 use across_keys::AcrossKeys;
 use versions::{Doubt, KeyOps, Origin, SessionOp};
@@ -220,17 +220,19 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         let judgement = if guarantee.orders_versions() {
             smallest.or_else(across).map(Judgement::Contested)
         } else {
-            smallest.map(Judgement::Broken)
+            smallest.map(|witness| broken_unless_between_processes(history, witness))
         };
         let undecided = || {
             let mut keys = by_key.iter().zip(&keys).enumerate();
             keys.find_map(|(index, ((key, ids), (_, ops)))| {
                 let unordered = || {
-                    let is_asked = guarantee != Guarantee::ReadYourWrites;
-                    let of_writes = guarantee.orders_versions();
-                    let operation =
-                        is_asked.then(|| ops.unordered(history, of_writes)).flatten()?;
-                    (!is_linearizable(index)).then(|| unordered(history, key, operation))
+                    let operation = ops.unordered(history, guarantee.orders_versions())?;
+                    // The store knows when a write of unknown outcome took effect, and the history does not.
+                    let is_known = |id: &OperationId| {
+                        history.get(*id).is_some_and(|it| !matches!(it.end, Completion::Info(_)))
+                    };
+                    (!(ids.iter().all(is_known) && is_linearizable(index)))
+                        .then(|| unordered(history, key, operation))
                 };
                 let Some(doubt) = ops.doubt else { return unordered() };
                 let explains = |origin| {
@@ -246,6 +248,21 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         (guarantee, judgement.or_else(undecided).unwrap_or(Judgement::Holds))
     });
     SessionReport { judgements }
+}
+
+/// Returns the judgement of a contradiction. If it takes the reads of two processes, and the store orders one of them otherwise,
+/// no single session shows a fault: the run that wrote the history judges those one by one, and knows more.
+fn broken_unless_between_processes<K: Clone, V: Display>(
+    history: &History<K, V>,
+    witness: SessionWitness<K>,
+) -> Judgement<K> {
+    let operations = witness.operations.iter().filter_map(|id| Some((*id, history.get(*id)?)));
+    let reads = operations.filter(|(_, it)| matches!(it.call, Call::Read(_)));
+    let mut marked = reads.clone().filter(|(_, it)| it.is_unordered);
+    match marked.find(|(_, it)| reads.clone().any(|(_, other)| other.process != it.process)) {
+        Some((read, _)) => unordered(history, &witness.key, read),
+        None => Judgement::Broken(witness),
+    }
 }
 
 /// Minimises and describes a contradiction.

@@ -168,7 +168,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             None if S::writes(self.copy).any(|write| write == seen.write) => true,
             // The store's order may go by clocks. What was known before the write began is older all the same.
             None => {
-                S::has(self.copy, seen.write) && !self.history.began_after(seen.write, self.known)
+                S::has(self.copy, seen.write)
+                    && self.history.invoked(seen.write) <= Some(self.known)
             }
         }
     }
@@ -178,8 +179,14 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
         let has_value = S::has_value(self.copy);
         let mut seen = state.seen.iter().filter(|seen| has_value || seen.had_value());
-        seen.any(|seen| self.known < seen.began && !self.has_seen(seen))
-            || self.returns_to_left(state)
+        // The write of a read-modify-write begins at the instant of its read's answer.
+        let is_later = |seen: &SeenVersion<S::Write>| {
+            self.known < seen.began
+                || has_value
+                    && seen.had_value()
+                    && self.history.invoked(seen.write) >= Some(self.known)
+        };
+        seen.any(|seen| !self.has_seen(seen) && is_later(seen)) || self.returns_to_left(state)
     }
 
     /// Whether it has nothing but values that its client had read and left for others, or that had expired for it after

@@ -181,9 +181,10 @@ impl<S: StoreModel> WriteHistory<S> {
         Some(self.newest - since as u64)
     }
 
-    /// Whether a remembered write was invoked after an instant.
-    pub(super) fn began_after(&self, write: S::Write, known: u64) -> bool {
-        self.writes.newest_first().find(|it| it.write == write).is_some_and(|it| it.began > known)
+    /// Returns the instant at which a write was invoked, with or without an acknowledgement, or `None` if it is forgotten.
+    pub(super) fn invoked(&self, write: S::Write) -> Option<u64> {
+        let acknowledged = || Some(self.writes.newest_first().find(|it| it.write == write)?.began);
+        self.announced.get(S::announced(write)).or_else(acknowledged)
     }
 
     /// Whether a write without an acknowledgement was invoked after an instant.

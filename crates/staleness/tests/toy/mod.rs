@@ -171,6 +171,6 @@ impl Call {
 
     /// Makes the call of a monitor.
     pub(crate) fn observe_by(&self, at: u64, monitor: &mut Monitor<Toy>) {
-        monitor.observe(at, |oracle| self.make(at, oracle), |_| ());
+        monitor.observe(at, |oracle| self.make(at, oracle), |_, _| ());
     }
 }

@@ -369,20 +369,21 @@ impl Naive {
         if !read.answer.0.is_empty() {
             // What was known before the write began is older, whatever the store's order.
             let since = self.known_since(read);
-            let is_later = known.iter().any(|it| it.0 == write && it.6 > since);
+            let is_later = self.invoked_at(write, read) > Some(since);
             let shows = read.answer.0.contains_key(&write);
             return shows || Toy::has(read.answer, write) && !is_later;
         }
         let number = known.iter().position(|it| it.0 == write).map(|index| index + 1);
-        let is_later = number.is_none() && self.announced(write, read) > self.known_since(read);
+        let is_later =
+            number.is_none() && self.invoked_at(write, read) > Some(self.known_since(read));
         let number = number.unwrap_or_else(|| self.acknowledged(read.key, seen).len());
         // If nothing has vanished, an answer without a version has nothing.
         self.vanished(read) > 0 && number <= self.vanished(read) && !is_later
     }
 
-    /// Returns the instant at which a write was invoked that a coordinator had announced by the end of a read, while the
-    /// client still waited, or 0.
-    fn announced(&self, write: u32, read: &Returned<'_>) -> u64 {
+    /// Returns the instant at which a write was invoked that was acknowledged by the end of a read, or announced
+    /// while its client still waited.
+    fn invoked_at(&self, write: u32, read: &Returned<'_>) -> Option<u64> {
         let is_end = |(_, call): &(u64, Call), of: u32| matches!(call, Call::Wrote { request, .. } | Call::Ended { request, .. } if *request == of);
         let log = self.events[..read.ended].iter().enumerate();
         let mut request = log.filter_map(|(index, (_, call))| match call {
@@ -392,7 +393,9 @@ impl Naive {
             }
             _ => None,
         });
-        request.next().map(|request| self.began(request).1).unwrap_or(0)
+        let acknowledged = self.acknowledged(read.key, read.ended);
+        let acknowledged = acknowledged.iter().find(|it| it.0 == write).map(|it| it.6);
+        acknowledged.or_else(|| request.next().map(|request| self.began(request).1))
     }
 
     /// Returns the instant from which on clients knew all that a read returned.
@@ -552,7 +555,8 @@ impl Naive {
             Toy::has_value(it.answer) && !is_emptied
         };
         let went_back = expected.clone().any(|(it, write)| {
-            since < it.start
+            let is_value = has_value && shows_more(it, write);
+            (since < it.start || is_value && self.invoked_at(write, &read) >= Some(since))
                 && (has_value || shows_more(it, write))
                 && !self.has_seen(&read, write, it.ended)
         }) || self.returns_to_left(&read);

@@ -34,7 +34,8 @@ impl Lab {
             dropped || self.run.cluster.nodes().any(|view| view.disk.tombstones() > 0)
         };
         if let Some(grace) = settings.deletes.grace
-            && quorum.w() < quorum.n()
+            // A delete that has failed is on fewer replicas, however high W is.
+            && (quorum.w() < quorum.n() || self.judge.summary.totals(0).writes.failed > 0)
             && has_deleted()
         {
             found.push(Exception::Tombstones(grace));

@@ -101,7 +101,8 @@ impl Instruments {
         monitor.observe(
             at_us,
             |oracle| call(oracle, at_us),
-            |finding| {
+            |at, finding| {
+                let at = Instant::from_us(at);
                 match finding {
                     Finding::Read(read) => {
                         let found = Anomaly::of_read(read);
@@ -134,10 +135,7 @@ impl Instruments {
 
     /// Advances time without an event.
     pub(crate) fn pass(&mut self, now: Instant) {
-        let Self { monitor, metrics, .. } = self;
-        monitor.advance_to(now.as_us(), |finding| {
-            metrics.iter_mut().for_each(|metrics| metrics.record(finding));
-        });
+        self.feed(now, |_, _| {});
     }
 
     /// Closes the seconds that ended by the time of a journal entry, and returns whether there were any. Not every

@@ -47,7 +47,7 @@ impl Lab {
                     .to_owned()
                 };
                 let not_ordered = (!settings.quorum.register).then(plain);
-                not_ordered.or_else(|| self.misses_writes(promise))
+                not_ordered.or_else(|| self.exception(Invariant::MonotonicReads, promise))
             }
         }
     }
@@ -146,10 +146,7 @@ impl Lab {
         let all = |quorum: Quorum| quorum.r() == quorum.n();
         // A blocking repair brings the replicas that were asked up to date, and two reads may ask others.
         let waits = settings.read_repair == ReadRepair::Blocking && self.reads_meet(quorum);
-        if settings.quorum.register {
-            return None;
-        }
-        let reason = if !waits && !all(quorum) {
+        let reason = if !settings.quorum.register && !waits && !all(quorum) {
             text!(
                 "A write that is still under way can be read from one replica and missed at the \
                  next two."
@@ -160,7 +157,8 @@ impl Lab {
                  way then and was read from an old one."
             )
         } else {
-            return None;
+            // A delete that has failed is read as well, however high W is.
+            return settings.deletes.grace.map(|grace| Exception::Tombstones(grace).words());
         };
         Some(reason.to_owned())
     }
