@@ -7,6 +7,7 @@ mod find;
 mod history;
 mod input;
 mod invariants;
+mod judges;
 mod lesson;
 mod predict;
 mod records;

@@ -31,6 +31,6 @@ pub(crate) fn swarm(context: &Context, options: &SwarmOptions) -> Result<()> {
 /// Runs the seeds of `cargo xtask test`, with all assertions on.
 pub(crate) fn check(context: &Context) -> Result<()> {
     Invocation::new(&context.project, checks::program(context, "swarm")?)
-        .args(["--seeds", SEEDS_IN_TEST])
+        .args(["--seeds", SEEDS_IN_TEST, "--judge-every", "8"])
         .run(ADVICE)
 }

@@ -39,6 +39,9 @@ mod sweep {
         /// The first seed.
         #[arg(long, default_value_t = 0)]
         from: u64,
+        /// Hold one seed in this many to the laws of the judges.
+        #[arg(long, default_value_t = 1)]
+        judge_every: u64,
 
         /// Write the journal of the first seed to a file, one JSON object per line.
         #[arg(long, value_name = "FILE")]
@@ -56,6 +59,8 @@ mod sweep {
         case_counts: CaseCounts,
         failures: Vec<(u64, String)>,
         handled: u64,
+        /// The seeds that were run: fewer than asked for if too many have failed.
+        seeds: u64,
     }
 
     pub(super) fn main() -> ExitCode {
@@ -83,7 +88,7 @@ mod sweep {
         SEED.set(seed);
         let mut file = BufWriter::new(File::create(path)?);
         let mut done = Ok(());
-        swarm::run(seed, &mut |entry| {
+        swarm::run(seed, false, &mut |entry| {
             if done.is_ok() {
                 let line = serde_json::to_writer(&mut file, entry).map_err(std::io::Error::from);
                 done = line.and_then(|()| file.write_all(b"\n"));
@@ -112,7 +117,11 @@ mod sweep {
                         }
                         let seed = arguments.from.wrapping_add(ordinal);
                         SEED.set(seed);
-                        let report = swarm::run(seed, &mut |_| {});
+                        let report = swarm::run(
+                            seed,
+                            seed.is_multiple_of(arguments.judge_every),
+                            &mut |_| {},
+                        );
                         bar.inc(1);
                         if !add_report(&findings, seed, &report, bar) {
                             next.store(arguments.seeds, Ordering::Relaxed);
@@ -134,6 +143,7 @@ mod sweep {
         let mut findings = findings.lock().expect("no thread panicked");
         findings.case_counts.add(&report.case_counts);
         findings.handled += report.handled;
+        findings.seeds += 1;
         if let Some(failure) = &report.failure {
             bar.set_message(format!("seed {seed} failed"));
             findings.failures.push((seed, failure.clone()));
@@ -142,7 +152,7 @@ mod sweep {
     }
 
     fn print_summary(arguments: &Arguments, findings: &Findings, seconds: f64) -> ExitCode {
-        let (seeds, from) = (arguments.seeds, arguments.from);
+        let (seeds, from) = (findings.seeds, arguments.from);
         let millions = findings.handled as f64 / 1e6;
         println!(
             "{seeds} seeds from {from} in {seconds:.0} s, {millions:.1} million queue events\n"

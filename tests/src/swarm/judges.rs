@@ -1,28 +1,39 @@
-//! The laws of the judges: whoever judges a guarantee says the same or does not know, and what a run breaks was not
-//! promised.
+//! The laws of the judges: whoever judges a guarantee says the same or does not know, what a run breaks was not
+//! promised, and the page says of an operation what the command says.
 
 use ringside_lab::checker::sessions::{self, Guarantee, Judgement};
 use ringside_lab::checker::{Datum, read};
 use ringside_lab::export::Transcript;
+use ringside_lab::frame::Focus;
 use ringside_lab::promises::{Finding, Invariant, InvariantStatus};
-use ringside_lab::{Entry, Instant, Lab};
+use ringside_lab::timeline::MarkKind;
+use ringside_lab::{Entry, Instant, Interest, Lab, RequestId};
+use ringside_sim::EntryKind;
+
+/// The number of the latest operations whose frames are compared. Each frame reads the whole journal.
+const OPERATIONS_COMPARED: usize = 16;
 
 /// The exported history of a run, which a judge of its own reads.
 #[derive(Debug)]
 pub struct Judges {
     transcript: Transcript,
     history: Vec<u8>,
+    /// The operations that have ended, in that order.
+    ended: Vec<RequestId>,
 }
 
 impl Judges {
     /// Begins with a run that was just opened.
     pub fn new(lab: &Lab) -> Self {
-        Self { transcript: Transcript::new(lab), history: Vec::new() }
+        Self { transcript: Transcript::new(lab), history: Vec::new(), ended: Vec::new() }
     }
 
     /// Takes note of a journal entry.
     pub fn observe(&mut self, entry: &Entry) {
         self.transcript.take(entry, &mut self.history).expect("memory takes everything");
+        if let EntryKind::Returned { request, .. } = entry.kind {
+            self.ended.push(request);
+        }
     }
 
     /// Checks the laws at the present moment of the run.
@@ -33,7 +44,42 @@ impl Judges {
     pub fn check(&self, lab: &mut Lab) -> Result<(), String> {
         let invariants = lab.invariants_of_all_keys();
         self.check_agreement(lab, &invariants)?;
+        self.check_front_ends(lab)?;
         check_promises(lab, &invariants)
+    }
+
+    /// Repeats the run from its link as the command does, without the page's observers. Its counters must be those of its
+    /// operations, and each operation must have the anomalies that the page shows.
+    fn check_front_ends(&self, page: &mut Lab) -> Result<(), String> {
+        let (command, end) = Lab::open_link(&page.link()).map_err(|error| error.to_string())?;
+        let mut command = command.for_interest(Interest::Operations);
+        command.advance_to(end);
+        let marks = command.take_marks();
+        let measured = page.measured();
+        for (kind, counted) in [
+            (MarkKind::StaleRead, measured.staleness.stale),
+            (MarkKind::BackwardRead, measured.sessions.monotonic_reads),
+            (MarkKind::MissedWrite, measured.sessions.read_your_writes),
+            (MarkKind::LostUpdate, measured.convergence_ms.lost),
+        ] {
+            let listed = marks.iter().filter(|mark| mark.kind == kind).count() as u64;
+            if listed != counted {
+                return Err(format!("{}: {counted} are counted, {listed} listed", kind.name()));
+            }
+        }
+        for request in self.ended.iter().rev().take(OPERATIONS_COMPARED) {
+            let focus = Focus { key: None, operation: Some(*request) };
+            let Some(operation) = page.frame(&focus).operation else { continue };
+            let failure = operation.outcome.filter(|it| !it.ok).map(|_| MarkKind::Failure);
+            let shown: Vec<_> =
+                operation.anomalies.iter().map(|it| it.mark()).chain(failure).collect();
+            let marked = marks.iter().filter(|mark| mark.request == Some(*request));
+            let marked: Vec<_> = marked.map(|mark| mark.kind).collect();
+            if shown != marked {
+                return Err(format!("{request:?}: the page has {shown:?}, the command {marked:?}"));
+            }
+        }
+        Ok(())
     }
 
     fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
@@ -81,27 +127,29 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
 
 /// Checks that no invariant was promised all the time from the beginning of the operation that broke it.
 fn check_promises(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
-    let link = lab.link();
     let longest = lab.scenario().network.client_timeout.as_us();
+    let mut unexcused = Vec::new();
+    let mut moments = Vec::new();
     for status in invariants {
         let Finding::Broken(evidence) = &status.finding else { continue };
-        let at = evidence.at.as_us();
-        let moments = [longest, longest / 2, longest / 4, 1, 0]
-            .map(|before| at.saturating_sub(before).max(1));
-        let (mut again, _) = Lab::open_link(&link).map_err(|error| error.to_string())?;
-        let is_promised = moments.into_iter().all(|moment| {
-            again.advance_to(Instant::from_us(moment));
-            let then = again.invariants_of_all_keys();
-            let then = then.iter().find(|it| it.invariant == status.invariant);
-            then.is_none_or(|it| it.exception.is_none())
-        });
-        if is_promised {
-            let (name, why) = (status.invariant.name(), &evidence.why);
-            return Err(format!(
-                "{name}: it was promised until it broke at {}: {why}",
-                evidence.at
-            ));
+        unexcused.push((status.invariant, evidence));
+        for before in [longest, longest / 2, longest / 4, 1, 0] {
+            moments.push((evidence.at.as_us().saturating_sub(before).max(1), status.invariant));
         }
     }
-    Ok(())
+    moments.sort_by_key(|(moment, _)| *moment);
+    let mut again = lab.at_start();
+    for (moment, invariant) in moments {
+        if unexcused.iter().any(|(broken, _)| *broken == invariant) {
+            again.advance_to(Instant::from_us(moment));
+            let then = again.invariants_of_all_keys();
+            if then.iter().any(|it| it.invariant == invariant && it.exception.is_some()) {
+                unexcused.retain(|(broken, _)| *broken != invariant);
+            }
+        }
+    }
+    unexcused.first().map_or(Ok(()), |(invariant, evidence)| {
+        let (name, at, why) = (invariant.name(), evidence.at, &evidence.why);
+        Err(format!("{name}: it was promised until it broke at {at}: {why}"))
+    })
 }

@@ -31,8 +31,6 @@ const SLICE: u64 = 4_096;
 const ODD_SLICE: u64 = 97;
 /// One seed in this many is run twice.
 const RUN_TWICE_EVERY: u64 = 32;
-/// One seed in this many is judged by all judges, which takes as long as several runs.
-const JUDGED_EVERY: u64 = 8;
 
 /// The result of one seed.
 #[derive(Clone, Debug)]
@@ -47,15 +45,16 @@ pub struct SeedReport {
     pub handled: u64,
 }
 
-/// Runs one seed, and passes each journal entry to `sink`.
+/// Runs one seed, and passes each journal entry to `sink`. The laws of [`judges`] take as long as several runs, and
+/// are checked if `is_judged`.
 ///
 /// # Panics
 ///
 /// If a node or the simulator does, which is a failure as well.
-pub fn run(seed: u64, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
-    let mut report = play(seed, SLICE, sink);
+pub fn run(seed: u64, is_judged: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
+    let mut report = play(seed, SLICE, is_judged, sink);
     if seed.is_multiple_of(RUN_TWICE_EVERY) && report.failure.is_none() {
-        let again = play(seed, ODD_SLICE, &mut |_| {});
+        let again = play(seed, ODD_SLICE, false, &mut |_| {});
         let same = again.digest == report.digest;
         let failure = || "the journal depends on the size of the steps of time".to_owned();
         report.failure = (!same).then(failure);
@@ -63,7 +62,7 @@ pub fn run(seed: u64, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
     report
 }
 
-fn play(seed: u64, slice: u64, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
+fn play(seed: u64, slice: u64, is_judged: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
     let plan = Plan::draw(seed);
     let mut run = Run {
         lab: Lab::open(plan.scenario.clone()).expect("plans are possible"),
@@ -74,7 +73,7 @@ fn play(seed: u64, slice: u64, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
         sink,
         slice,
     };
-    run.judges = seed.is_multiple_of(JUDGED_EVERY).then(|| Judges::new(&run.lab));
+    run.judges = is_judged.then(|| Judges::new(&run.lab));
     let failure = run.play(&plan).err();
     let (digest, handled) = (run.lab.digest(), run.lab.cluster().handled());
     SeedReport { failure, case_counts: run.case_counts, digest, handled }

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::{json, refused, ringside};
 
-fn row<'a>(list: &'a Value, id: &str) -> &'a Value {
+pub(super) fn row<'a>(list: &'a Value, id: &str) -> &'a Value {
     let mut rows = list.as_array().expect("an array").iter();
     rows.find(|row| row["id"] == id).unwrap_or_else(|| panic!("{id} in {list}"))
 }
