@@ -6,7 +6,6 @@
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
-import { show, within } from '../browser/ringside.mjs';
 import { framesOf, quantile } from './trace.mjs';
 
 const { values: options } = parseArgs({
@@ -41,7 +40,8 @@ const button = (page, name) => page.getByRole('button', { name, exact: true });
 async function open(browser, base, fragment, { throttle = 1 } = {}) {
   const page = await (await browser.newContext({ viewport: VIEWPORT })).newPage();
   await page.addInitScript(() => {
-    // A first visit has the automatic pace.
+    // A first visit has few controls and the automatic pace.
+    localStorage.setItem('ringside.controls', 'all');
     localStorage.setItem('ringside.speed', '1');
     window.longTasks = [];
     new PerformanceObserver((list) => {
@@ -64,7 +64,7 @@ async function open(browser, base, fragment, { throttle = 1 } = {}) {
 const [REAL_TIME, FULL_SPEED] = ['12', '24'];
 
 const setSpeed = (page, notch) =>
-  within(page, 'Speed and steps', () => page.getByRole('slider', { name: 'Speed', exact: true }).fill(notch));
+  page.getByRole('slider', { name: 'Speed', exact: true }).fill(notch);
 
 /** The virtual time in seconds, whose thousands are separated. */
 const seconds = async (page) => {
@@ -96,7 +96,6 @@ async function frames(browser, base, scene, throttle) {
   await page.waitForTimeout(10_000);
   const work = framesOf(JSON.parse((await browser.stopTracing()).toString()).traceEvents);
   await button(page, 'Pause').click();
-  await show(page, 'Log');
   const flying = await page.getByRole('tab', { name: /^In flight \d+/ }).innerText();
   await page.context().close();
   return {
@@ -123,7 +122,6 @@ async function tenMinutes(browser, base) {
     const tasks = window.longTasks.filter(({ at }) => at >= from).map(({ ms }) => ms);
     return [performance.now() - from, tasks];
   }, began);
-  await show(page, 'Speed and steps');
   const seeks = [];
   let random = 1;
   for (let seek = 0; seek < 60; seek += 1) {

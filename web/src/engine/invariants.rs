@@ -22,6 +22,7 @@ impl Engine {
             }
         };
         let Evidence { at, entry: number, request, .. } = *evidence;
+        self.dispatch(Action::ShowInvariants(false));
         if matches!(
             invariant,
             Invariant::Siblings | Invariant::MonotonicWrites | Invariant::WritesFollowReads

@@ -59,11 +59,6 @@ impl Default for ValueField {
 }
 
 impl ValueField {
-    /// Takes one of the proposed values.
-    pub(crate) fn proposed(text: &str) -> Self {
-        Self { text: text.to_owned(), is_own: false }
-    }
-
     /// Takes a text that the user has typed.
     pub(crate) fn typed(text: String) -> Self {
         Self { text, is_own: true }
@@ -124,11 +119,11 @@ mod tests {
     fn the_next_value_is_proposed_until_the_user_types_one() {
         let mut value = ValueField::default();
         value.put("blue");
-        assert_eq!(value.text, "yellow");
+        assert_eq!(value.text, "red");
         value.put("something else");
-        assert_eq!(value.text, "yellow");
+        assert_eq!(value.text, "red");
         value.turn(Some("yellow"));
-        assert_eq!(value.text, "green");
+        assert_eq!(value.text, "orange");
         value.turn(None);
         assert_eq!(value.text, "blue");
 

@@ -142,10 +142,7 @@ impl State {
             action => {
                 let Some(story) = &mut self.story else { return };
                 match action {
-                    // The rules make way for what the user does; a lesson goes on from its end.
-                    StoryAction::Leave
-                        if story.phase == Phase::Followed || self.lesson.is_none() =>
-                    {
+                    StoryAction::Leave if story.phase == Phase::Followed => {
                         story.phase = Phase::Left;
                     }
                     StoryAction::End => {
@@ -239,7 +236,6 @@ const fn lens_of(view: View) -> Lens {
         View::Merkle => Lens::Merkle,
         View::Gossip => Lens::Gossip,
         View::Twins => Lens::Twins,
-        View::Ranges => Lens::Ranges,
         View::Staleness => Lens::Staleness,
     }
 }

@@ -8,7 +8,6 @@
 mod check;
 mod moment;
 mod narrator;
-pub mod opening;
 pub mod pace;
 mod remarks;
 mod telling;
@@ -81,7 +80,7 @@ impl Look {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum View {
-    /// The copies of the selected key, with the messages in flight.
+    /// The ring, with the messages in flight.
     Ring,
     /// The space-time diagram.
     Diagram,
@@ -95,6 +94,4 @@ pub enum View {
     Twins,
     /// The staleness of reads.
     Staleness,
-    /// The ring with its tokens, ranges and keys.
-    Ranges,
 }

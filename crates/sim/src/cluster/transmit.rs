@@ -21,7 +21,7 @@ pub(super) struct Packet {
     lost: bool,
     step: u32,
     copy: bool,
-    pub(super) payload: Payload,
+    payload: Payload,
 }
 
 impl Packet {

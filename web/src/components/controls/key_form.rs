@@ -5,6 +5,7 @@ use ringside_lab::{Duration, NodeId, Person};
 use ringside_language::text;
 use yew::prelude::*;
 
+use super::mechanisms::MechanismsButton;
 use super::text_field::TextField;
 use super::writer::Writer;
 use crate::components::widgets::{Choice, Panel, Select, client_text, draw};
@@ -26,8 +27,13 @@ pub(crate) struct Props {
     /// The client that a put is sent by, with what it has read of the key.
     #[prop_or_default]
     pub(crate) reader: Option<Reader>,
+    /// Whether a sloppy quorum has no stand-ins yet for replicas that are out of reach.
+    #[prop_or_default]
+    pub(crate) is_unnoticed: bool,
     /// The default expiry time of the settings; `None` for never.
     pub(crate) default_ttl: Option<Duration>,
+    /// Whether the panel of all mechanisms is open.
+    pub(crate) mechanisms: bool,
 }
 
 /// The value of the choice that leaves the coordinator open.
@@ -45,16 +51,16 @@ const TTLS_S: [u64; 7] = [1, 2, 5, 10, 30, 60, 3_600];
 
 /// The number of characters that a key and a value can have, so that there is room for them on the page.
 const LONGEST_KEY: usize = 64;
-const LONGEST_VALUE: usize = 200;
+pub(super) const LONGEST_VALUE: usize = 200;
 
-/// Key and value, their expiry, the coordinator, and a button that deletes. Enter writes.
+/// Key and value, their expiry, the coordinator, and a button per operation. Enter puts.
 #[component]
 pub(crate) fn KeyForm(props: &Props) -> Html {
     let engine = use_run();
     let RequestForm { key, value, .. } = &props.form;
     let send = |verb: Verb| {
         let (engine, form) = (engine.clone(), props.form.clone());
-        move || engine.request(form.command(verb))
+        move || form.command(verb).into_iter().for_each(|command| engine.act(command))
     };
     let on_click = |verb: Verb| {
         let send = send(verb);
@@ -68,8 +74,9 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
         })
     };
     let no_key = key.is_empty();
+    let aside = draw!(MechanismsButton { open: props.mechanisms });
     html! {
-        <Panel name="key-form" title={text!("Ask the store")}>
+        <Panel name="key-form" title={text!("Ask the store")} {aside}>
             <form onsubmit={on_submit} autocomplete="off">
                 <div class="key-field">
                     { draw!(TextField { label: text!("Key"), term: Term::SelectedKey, text: key.clone(),
@@ -83,8 +90,14 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
                 { expiry(&engine, props) }
                 <div class="verbs">
                     { coordinator(&engine, props) }
-                    // Without it, Enter would not write.
-                    <button type="submit" hidden=true />
+                    <button type="submit" class="primary" disabled={no_key} title={text!("Put (P)")}
+                        aria-keyshortcuts="Alt+P P">
+                        { text!("Put") }
+                    </button>
+                    <button type="button" disabled={no_key} title={text!("Get (E)")} aria-keyshortcuts="Alt+E E"
+                        onclick={on_click(Verb::Get)}>
+                        { text!("Get") }
+                    </button>
                     <button type="button" disabled={no_key} onclick={on_click(Verb::Delete)}>
                         { text!("Delete") }
                     </button>
@@ -93,8 +106,26 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
                     { person(&engine, props) }
                     { draw!(Writer { reader: props.reader.clone() }) }
                 </div>
+                if props.is_unnoticed {
+                    { unnoticed(&engine) }
+                }
             </form>
         </Panel>
+    }
+}
+
+/// Renders the reason why a write may still fail under a sloppy quorum, and the button that waits for its end.
+fn unnoticed(engine: &Engine) -> Html {
+    let engine = engine.clone();
+    let on_click = Callback::from(move |_: MouseEvent| engine.run_until_noticed());
+    html! {
+        <div class="need" role="status">
+            <p>
+                { text!("Nothing stands in yet: nodes still believe that a replica is up which they can\u{2019}t \
+                    reach.") }
+            </p>
+            <button type="button" onclick={on_click}>{ text!("Run on until they notice") }</button>
+        </div>
     }
 }
 

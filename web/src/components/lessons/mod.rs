@@ -1,7 +1,8 @@
-//! Lessons: a lesson with its questions and its challenge, and the calculators.
+//! Lessons: the list of them, a lesson with its questions and its challenge, and the calculators.
 
 mod calculators;
 mod challenge;
+mod dialog;
 mod goal;
 mod outcome;
 mod panel;
@@ -10,6 +11,5 @@ mod question;
 mod rules;
 mod styles;
 
-pub(crate) use calculators::{ClockCalculator, QuorumCalculator};
+pub(crate) use dialog::{LessonsButton, LessonsDialog};
 pub(crate) use panel::{LessonPanel, NEXT_ID};
-pub(crate) use styles::add_styles;

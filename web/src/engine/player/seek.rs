@@ -58,8 +58,6 @@ pub(in crate::engine) enum Announcement {
     Mark(Mark),
     /// The changes and the operation that the seek led to.
     Operation(RequestId),
-    /// Nothing, but this operation is selected.
-    Selection(RequestId),
     /// The explanation of the mark's operation.
     Why(Mark),
 }
@@ -109,17 +107,14 @@ impl Player {
         self.leave_off();
         self.abandon_search();
         self.lenses.diagram.forget();
-        self.opening = None;
-        if !matches!(telling, Announcement::Nothing | Announcement::Selection(_))
-            && self.from.is_none()
-        {
+        if telling != Announcement::Nothing && self.from.is_none() {
             self.from = Some(self.timeline.lab().frame(&self.request.focus));
         }
         let began_ms = clock();
         let before = matches!(goal, Goal::Ahead(..)).then(|| self.timeline.clone());
         let request = match telling {
             Announcement::Mark(mark) | Announcement::Why(mark) => mark.request,
-            Announcement::Operation(request) | Announcement::Selection(request) => Some(request),
+            Announcement::Operation(request) => Some(request),
             _ => None,
         };
         let (started, missed) = (None, None);
@@ -174,10 +169,7 @@ impl Player {
             telling @ (Announcement::Changes
             | Announcement::Mark(_)
             | Announcement::Operation(_)) => self.jump(telling),
-            Announcement::Nothing
-            | Announcement::Later
-            | Announcement::Selection(_)
-            | Announcement::Why(_) => None,
+            Announcement::Nothing | Announcement::Later | Announcement::Why(_) => None,
         };
         let is_why = matches!(seek.telling, Announcement::Why(_));
         Some(SeekResult {
@@ -291,10 +283,7 @@ impl Player {
                 self.ticks = Rc::new(ticks);
             }
         }
-        let (line, written) = (self.timeline.line(), self.timeline.lab().written());
         TimelinePosition {
-            behind: line.partition_point(|column| column.entry < written),
-            line: Rc::new(line.to_vec()),
             furthest,
             ticks: self.ticks.clone(),
             runs: self.runs.names(),

@@ -9,27 +9,27 @@ use crate::format;
 
 /// The commands of a button and its texts.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(in crate::components::controls) struct Props {
     /// The text on the button.
-    pub(super) label: AttrValue,
+    pub(in crate::components::controls) label: AttrValue,
     /// The commands. The button is disabled if there are none.
-    pub(super) commands: Vec<Command>,
+    pub(in crate::components::controls) commands: Vec<Command>,
     /// The effect of the commands, for the tooltip.
-    pub(super) effect: AttrValue,
+    pub(in crate::components::controls) effect: AttrValue,
     /// The condition that enables the button, for the tooltip while it is disabled.
     #[prop_or_default]
-    pub(super) requires: AttrValue,
+    pub(in crate::components::controls) requires: AttrValue,
     /// The delay of the commands; `None` applies them at once.
     #[prop_or_default]
-    pub(super) delay: Option<Duration>,
+    pub(in crate::components::controls) delay: Option<Duration>,
     /// The keys that do the same, as `aria-keyshortcuts` has them.
     #[prop_or_default]
-    pub(super) keys: Option<AttrValue>,
+    pub(in crate::components::controls) keys: Option<AttrValue>,
 }
 
 /// A button that sends commands to the cluster, at once or after a delay.
 #[component]
-pub(super) fn CommandButton(props: &Props) -> Html {
+pub(in crate::components::controls) fn CommandButton(props: &Props) -> Html {
     let engine = use_run();
     let Props { label, effect, requires, .. } = props;
     let disabled = props.commands.is_empty();

@@ -13,4 +13,5 @@ mod plans;
 mod random;
 mod scope;
 
+pub(super) use command_button::CommandButton;
 pub(crate) use panel::FaultsPanel;

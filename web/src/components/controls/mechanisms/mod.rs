@@ -13,6 +13,7 @@ mod group;
 mod handle;
 mod hints;
 mod network;
+mod open_button;
 mod panel;
 mod quorums;
 mod read_repair;
@@ -21,4 +22,5 @@ mod spec;
 mod streaming;
 mod versions;
 
-pub(crate) use panel::MechanismsPanel;
+pub(crate) use open_button::MechanismsButton;
+pub(crate) use panel::{MechanismsPanel, toggle_mechanisms};

@@ -10,7 +10,6 @@ use super::controls::{DescribedChoice, described_slider, segments, slider, switc
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
 use crate::components::widgets::{CAP, QUANTILE, whole};
-use crate::state::glossary::Term;
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Quorum rules"),
@@ -81,10 +80,8 @@ fn controls(handle: &SettingsHandle) -> Html {
     let cap = rules.most_in_progress.map_or(f64::INFINITY, f64::from);
     html! {
         <>
-            <div data-term={Term::Sloppy.name()}>
-                { segments(label!("Quorum"), SLOPPY, rules.sloppy,
-                    &handle.change(|settings, sloppy| settings.quorum.sloppy = sloppy)) }
-            </div>
+            { segments(label!("Quorum"), SLOPPY, rules.sloppy,
+                &handle.change(|settings, sloppy| settings.quorum.sloppy = sloppy)) }
             { handle.need(Dependent::Sloppy) }
             { segments(label!("Reads ask"), ASK, rules.ask,
                 &handle.change(|settings, ask| settings.quorum.ask = ask)) }
