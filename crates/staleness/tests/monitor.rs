@@ -26,13 +26,13 @@ proptest! {
             // Expiry times are stretched as well: then the passing of time alone changes something.
             let call = call.stretched(stretch);
             call.observe_by(at, &mut quiet);
-            watched.advance_to(before + (at - before) * u64::from(*look) / u64::from(u16::MAX), |_| ());
+            watched.advance_to(before + (at - before) * u64::from(*look) / u64::from(u16::MAX), |_, _| ());
             call.observe_by(at, &mut watched);
             before = at;
         }
         let end = before + 3_000_000;
-        quiet.advance_to(end, |_| ());
-        watched.advance_to(end, |_| ());
+        quiet.advance_to(end, |_, _| ());
+        watched.advance_to(end, |_, _| ());
         prop_assert_eq!(quiet.measured(end), watched.measured(end));
         prop_assert_eq!(quiet.series(end), watched.series(end));
         prop_assert_eq!(quiet.board(Timescale::Compressed), watched.board(Timescale::Compressed));

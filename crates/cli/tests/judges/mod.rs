@@ -128,8 +128,7 @@ fn among_three_nodes_a_read_at_once_is_fresh_only_through_the_node_of_the_write(
     for (through, share) in [("same", 1.0), ("any", 1.0 / 3.0), ("another", 0.0)] {
         assert!((fresh(through) - share).abs() < 0.01, "{through}");
     }
-    assert!(
-        refused(&["quorum", "--n", "3", "--r", "1", "--w", "1", "--nodes", "2"])
-            .contains("--nodes")
-    );
+    let too_few =
+        ["quorum", "--n", "3", "--r", "1", "--w", "1", "--nodes", "2", "--latency", "WAN"];
+    assert!(refused(&too_few).contains("--nodes"));
 }

@@ -145,6 +145,7 @@ mod tests {
             let (unknown, witness, broken_by, sessions) = (None, None, None, Vec::new());
             let related = None;
             Rc::new(Verdict {
+                clients: None,
                 key,
                 operations,
                 left_out,
