@@ -37,7 +37,6 @@ fn what_breaks_was_not_promised_before() {
         ("own-update-unseen.json", "writes_follow_reads"),
         ("own-update-unseen.json", "siblings"),
         ("updates-at-once.json", "monotonic_writes"),
-        ("truncation", "read_your_writes"),
         ("acked-gone", "overlap"),
     ] {
         let at = invariant(name, id, &[])["broken_at_ms"].as_f64();
@@ -56,7 +55,7 @@ fn a_session_guarantee_has_one_verdict() {
         ("opposite-orders.json", "monotonic_reads", true),
         ("late-clock.json", "read_your_writes", false),
         ("failed-draft.json", "read_your_writes", true),
-        ("truncation", "read_your_writes", false),
+        ("truncation", "read_your_writes", true),
         ("resurrection", "read_your_writes", false),
         ("resurrection", "monotonic_reads", false),
     ] {
@@ -83,9 +82,9 @@ fn lost_updates_are_counted_by_final_values_or_are_a_bound() {
     assert_eq!(lost("updates.json"), lost("updates-after-other-delete.json"));
     assert!(printed(&["run", &case("five-clients.json")]).contains("at least"));
     let again = printed(&["check", &case("same-value-again.jsonl")]);
-    for report in [checked("siblings-not-read.json", &[]), again] {
-        assert!(report.contains("read-modify-write") && !report.contains("were lost"), "{report}");
-    }
+    assert!(again.contains("lost updates: none of 2"), "{again}");
+    let unread = checked("siblings-not-read.json", &[]);
+    assert!(unread.contains("or are siblings that no read has found"), "{unread}");
 }
 
 #[test]

@@ -476,8 +476,8 @@ impl Naive {
             match self.has_seen(&read, write, seen) {
                 false => Some((seen, has_value, gone)),
                 true if read.answer.0.is_empty() => {
-                    let had_value = has_value || gone.is_some();
-                    Some((seen, false, had_value.then_some(read.start)))
+                    let is_gone = has_value || gone.is_some();
+                    Some((seen, false, is_gone.then_some(read.start)))
                 }
                 true => None,
             }
