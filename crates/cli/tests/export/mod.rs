@@ -91,7 +91,9 @@ fn the_exported_alerts_are_raised_at_the_seconds_at_which_ours_were() {
     for run_arguments in runs {
         for timescale in [&[][..], &["--compressed"]] {
             let text = export(&[run_arguments, timescale].concat(), &rules, &test_file);
-            assert!(text.contains("exp_labels"), "{run_arguments:?} raises no alert");
+            // That run has a stale read, but too few reads for a rate.
+            let has_alert = run_arguments != ["two-views"];
+            assert_eq!(text.contains("exp_labels"), has_alert, "{run_arguments:?}");
             expect_success("check", &run(&promtool, &["check", "rules", &rules]));
             expect_success(&text, &run(&promtool, &["test", "rules", &test_file]));
         }
