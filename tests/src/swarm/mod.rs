@@ -45,7 +45,7 @@ pub struct SeedReport {
     pub handled: u64,
 }
 
-/// Runs one seed, and passes each journal entry to `sink`. The laws of [`judges`] take as long as several runs, and
+/// Runs one seed, and passes each journal entry to `sink`. The laws of the judges take as long as several runs, and
 /// are checked if `is_judged`.
 ///
 /// # Panics
