@@ -1,4 +1,4 @@
-//! The laws of the judges: whoever judges a guarantee says the same or does not know, what a run breaks was not
+//! The laws of the judges: each judge of a guarantee says the same or does not know, what a run breaks was not
 //! promised, and the page says of an operation what the command says.
 
 use ringside_lab::checker::sessions::{self, Guarantee, Judgement};
