@@ -82,7 +82,7 @@ impl Narrator {
             let stretch = last.and_then(|last| dwell(last, is_read, lab));
             return stretch.map_or(Cue::End, Cue::Run);
         };
-        if now >= next.at {
+        if now >= next.shown {
             if !is_read {
                 return Cue::Run(Stretch::still(now));
             }
@@ -96,7 +96,7 @@ impl Narrator {
                 return Cue::Run(Stretch::still(now));
             }
             let attention = next.request.map_or(Attention::Messages, Attention::Operation);
-            return Cue::Run(lab.pace(attention).until(next.at));
+            return Cue::Run(lab.pace(attention).until(next.shown));
         }
         if self.gap.is_none()
             && let Some(stretch) = last.and_then(|last| dwell(last, is_read, lab))

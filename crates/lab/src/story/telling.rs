@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ringside_language::text;
 use ringside_sim::Entry;
-use ringside_store::{Instant, RequestId};
+use ringside_store::{Instant, Operation, RequestId};
 
 use super::moment::Moment;
 use super::watched::Watched;
@@ -37,6 +37,9 @@ pub struct ToldStep {
     /// The virtual time from which its operation is followed: the beginning of the operation, but not before the
     /// previous step.
     pub from: Instant,
+    /// The virtual time at which its caption appears while the story plays: its moment, or the beginning of a write that
+    /// the caption introduces.
+    pub shown: Instant,
     /// The operation or background task of its event, or `None` if it has none.
     pub request: Option<RequestId>,
     /// The key to select: that of the step, of its operation, or of an earlier step.
@@ -194,6 +197,16 @@ impl Search {
         let before = self.steps.last().and_then(|step| step.key.clone());
         let key = step.look.key.clone().or(key).or(before);
         let lens = step.look.lens.or(self.steps.last().and_then(|step| step.lens));
-        self.steps.push(ToldStep { step, at, from, request, key, lens });
+        let shown = if self.introduces_write(&step, request) { from } else { at };
+        self.steps.push(ToldStep { step, at, from, shown, request, key, lens });
+    }
+
+    /// Whether a step is the first to speak of a write that succeeds. Its caption then has no outcome to give away, unless
+    /// a question is asked at it or just before it.
+    fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
+        let is_write = self.watched.of(request).is_some_and(|it| it.operation != Operation::Get);
+        let is_asked = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
+        let is_known = self.steps.iter().any(|told| told.request == request);
+        matches!(step.when, Moment::Succeeds(_)) && is_write && !is_asked && !is_known
     }
 }

@@ -83,6 +83,20 @@ fn check_story(built_in: BuiltIn, scenario: Scenario) {
     assert_eq!(rehearsal.steps_ms.len(), telling.steps.len());
 }
 
+#[test]
+fn a_caption_comes_before_the_write_that_it_introduces_and_with_the_answer_that_it_tells() {
+    let built_in = BuiltIn::find("first-look").expect("it is built in");
+    let story = Some(Arc::new(built_in.story().expect("it can be read")));
+    let scenario = Scenario { story, ..built_in.scenario().expect("it can be read") };
+    let telling = scenario.tell().expect("it can be opened").expect("it has a story");
+    let [_, blue, red, _, stale] = telling.steps.as_slice() else { panic!("five steps") };
+    for (write, event) in [blue, red].into_iter().zip(&scenario.events) {
+        assert_eq!(write.shown.as_us(), event.at.as_us());
+        assert!(write.shown < write.at);
+    }
+    assert_eq!(stale.shown, stale.at);
+}
+
 /// Compares a digest with the expected one, or writes it into the folder of the scenario if `RINGSIDE_BLESS` is set.
 fn compare_digest(name: &str, expected: &str, found: &str) {
     if std::env::var_os("RINGSIDE_BLESS").is_some() {

@@ -316,7 +316,7 @@ mod tests {
             passed = passed.or(player.paced.passed());
             for action in player.take_story_news() {
                 let StoryAction::Show(step, _) = action else { continue };
-                let moment = told.telling.steps[step].at;
+                let moment = told.telling.steps[step].shown;
                 assert_eq!(player.timeline.now(), moment, "the caption of step {step}");
                 let is_passing = player.paced.passed().is_some_and(|it| it.to.is_none());
                 assert!(!is_passing, "what was passed over has an end");
@@ -359,7 +359,7 @@ mod tests {
                 let place = format!("{name}, step {}", shown + 1);
                 let story = state.story.as_ref().expect("it is told");
                 assert_eq!(story.step(), Some(step), "{place}: the caption");
-                assert_eq!(player.timeline.now(), step.at, "{place}: the moment");
+                assert_eq!(player.timeline.now(), step.shown, "{place}: the moment");
                 if let Some(view) = step.lens {
                     assert_eq!(format!("{:?}", state.lens), format!("{view:?}"), "{place}");
                 }
