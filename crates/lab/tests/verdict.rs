@@ -563,6 +563,11 @@ fn whoever_goes_through_several_nodes_without_a_name_is_told_that_they_count_as_
         lab.verdict("cart").expect("there are operations").clients
     };
     assert!(told(|key, through| Command::Get { key, through }).is_some());
+    let once_named = |key, through: Option<NodeId>| Command::Get {
+        key,
+        through: through.filter(|node| node.0 == 0),
+    };
+    assert!(told(once_named).is_some(), "whoever names no node is another client");
     let by_you = |key, through| Command::Ask {
         person: Person::You,
         operation: Operation::Get,

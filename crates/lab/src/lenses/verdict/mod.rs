@@ -30,6 +30,7 @@ mod words;
 pub use breach::Breach;
 
 use ringside_language::text;
+use ringside_sim::ClientId;
 use ringside_store::{Instant, Key, RequestId};
 use serde::Serialize;
 
@@ -152,8 +153,10 @@ fn judge(key: &str, history: &History) -> Verdict {
 
 /// Returns a sentence on whose sessions are judged, if commands that name no client went through several nodes.
 fn clients(history: &History) -> Option<&'static str> {
-    let mut nodes = history.operations.iter().filter_map(|it| it.client().node());
-    let is_several = nodes.next().is_some_and(|first| nodes.any(|node| node != first));
+    let clients = history.operations.iter().map(KeyOperation::client);
+    // Who names no node is one more client beside those at nodes.
+    let mut own = clients.filter(|it| it.node().is_some() || *it == ClientId::USER);
+    let is_several = own.next().is_some_and(|first| own.any(|client| client != first));
     is_several.then(|| text!("Each node that you went through counts as a client of its own here."))
 }
 
