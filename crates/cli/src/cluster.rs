@@ -39,18 +39,27 @@ impl Cluster {
         }
     }
 
-    /// Sets the cluster of a model, if the number of nodes is known.
+    /// Checks that there is a node for each of `n` replicas, if the number of nodes is known.
     ///
     /// # Errors
     ///
     /// Refuses fewer nodes than a key has replicas.
+    pub(crate) fn check(self, n: u16) -> Result<(), Problem> {
+        let too_few = self.nodes.filter(|nodes| *nodes < n);
+        too_few
+            .map_or(Ok(()), |it| Err(format!("--nodes: n is {n}, but there are only {it} nodes")))
+    }
+
+    /// Sets the cluster of a model, if the number of nodes is known.
+    ///
+    /// # Errors
+    ///
+    /// As [`Cluster::check`].
     pub(crate) fn apply(self, wars: Wars) -> Result<Wars, Problem> {
-        match self.nodes {
-            None => Ok(wars),
-            Some(nodes) if nodes < wars.n() => {
-                Err(format!("--nodes: n is {}, but there are only {nodes} nodes", wars.n()))
-            }
-            Some(nodes) => Ok(wars.with_cluster(nodes, self.through())),
-        }
+        self.check(wars.n())?;
+        Ok(match self.nodes {
+            None => wars,
+            Some(nodes) => wars.with_cluster(nodes, self.through()),
+        })
     }
 }

@@ -68,6 +68,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     let (n, r, w) = (arguments.n, arguments.r, arguments.w);
     let facts =
         QuorumFacts::new(n, r, w).map_err(|error| format!("--{}: {}", error.path, error.reason))?;
+    arguments.cluster.check(n)?;
     if arguments.link {
         return print_link(facts.scenario().map_err(|error| error.to_string())?);
     }

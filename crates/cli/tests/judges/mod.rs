@@ -130,4 +130,5 @@ fn among_three_nodes_a_read_at_once_is_fresh_only_through_the_node_of_the_write(
     let too_few =
         ["quorum", "--n", "3", "--r", "1", "--w", "1", "--nodes", "2", "--latency", "WAN"];
     assert!(refused(&too_few).contains("--nodes"));
+    assert!(refused(&too_few[..9]).contains("--nodes"), "also without latencies");
 }
