@@ -41,17 +41,14 @@ export default defineConfig({
     // A button that is missing after ten seconds will not appear.
     actionTimeout: 10_000,
     baseURL: `${origin}/`,
-    // All controls and a fixed speed, as somebody has chosen them who works with the page. Tests of a first
+    // A fixed speed, as somebody has chosen it who works with the page. Tests of a first
     // visit begin with an empty storage.
     storageState: {
       cookies: [],
       origins: [
         {
           origin,
-          localStorage: [
-            { name: 'ringside.controls', value: 'all' },
-            { name: 'ringside.speed', value: '1-30' },
-          ],
+          localStorage: [{ name: 'ringside.speed', value: '1-30' }],
         },
       ],
     },

@@ -6,6 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
+import { show, within } from '../browser/ringside.mjs';
 import { framesOf, quantile } from './trace.mjs';
 
 const { values: options } = parseArgs({
@@ -40,8 +41,7 @@ const button = (page, name) => page.getByRole('button', { name, exact: true });
 async function open(browser, base, fragment, { throttle = 1 } = {}) {
   const page = await (await browser.newContext({ viewport: VIEWPORT })).newPage();
   await page.addInitScript(() => {
-    // A first visit has few controls and the automatic pace.
-    localStorage.setItem('ringside.controls', 'all');
+    // A first visit has the automatic pace.
     localStorage.setItem('ringside.speed', '1');
     window.longTasks = [];
     new PerformanceObserver((list) => {
@@ -64,7 +64,7 @@ async function open(browser, base, fragment, { throttle = 1 } = {}) {
 const [REAL_TIME, FULL_SPEED] = ['12', '24'];
 
 const setSpeed = (page, notch) =>
-  page.getByRole('slider', { name: 'Speed', exact: true }).fill(notch);
+  within(page, 'Speed and steps', () => page.getByRole('slider', { name: 'Speed', exact: true }).fill(notch));
 
 /** The virtual time in seconds, whose thousands are separated. */
 const seconds = async (page) => {
@@ -96,6 +96,7 @@ async function frames(browser, base, scene, throttle) {
   await page.waitForTimeout(10_000);
   const work = framesOf(JSON.parse((await browser.stopTracing()).toString()).traceEvents);
   await button(page, 'Pause').click();
+  await show(page, 'Log');
   const flying = await page.getByRole('tab', { name: /^In flight \d+/ }).innerText();
   await page.context().close();
   return {
@@ -122,6 +123,7 @@ async function tenMinutes(browser, base) {
     const tasks = window.longTasks.filter(({ at }) => at >= from).map(({ ms }) => ms);
     return [performance.now() - from, tasks];
   }, began);
+  await show(page, 'Speed and steps');
   const seeks = [];
   let random = 1;
   for (let seek = 0; seek < 60; seek += 1) {

@@ -2,16 +2,16 @@
 // 390 px or at 200%, headings and landmarks are in order, and steps are announced.
 import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, VIEWS, show } from './ringside.mjs';
 
 /** Opens the page with a key that has versions, a node that is down, and a cut. */
 async function lively(page) {
   const ringside = await Ringside.open(page);
-  await ringside.ask('Put', { value: 'blue', through: 'A' });
+  await ringside.ask('Write', { value: 'blue', through: 'A' });
   await ringside.stepToTheEnd();
   await ringside.choose('A');
   await ringside.press('Partition');
-  await ringside.ask('Put', { value: 'red', through: 'B' });
+  await ringside.ask('Write', { value: 'red', through: 'B' });
   await ringside.stepToTheEnd();
   await ringside.press('Crash');
   return ringside;
@@ -20,22 +20,25 @@ async function lively(page) {
 /** Shows every screen of the page in turn: the views, the mechanisms, the lists and the dialogs. */
 async function* screens(ringside) {
   const { page } = ringside;
-  const tabs = page.getByRole('tablist', { name: 'View' }).getByRole('tab');
-  for (const name of await tabs.allInnerTexts()) {
+  for (const name of VIEWS) {
     await ringside.look(name);
     await expect(page.getByRole('tab', { name, exact: true })).toHaveAttribute('aria-selected', 'true');
     // A view computes some of its contents only once it is open.
     await page.waitForTimeout(400);
     yield name;
   }
-  await ringside.look('Ring');
+  const panels = ['Another value or key', 'Promises', 'Objectives and alerts', 'Load', 'Network', 'Speed and steps', 'To try', 'Log'];
+  for (const name of panels) {
+    await show(page, name);
+    yield name;
+  }
   await page.getByRole('tab', { name: /In flight/ }).click();
   yield 'In flight';
-  await page.getByRole('tab', { name: 'Event log' }).click();
+  await show(page, 'Nodes and links');
   await ringside.press('More faults');
   yield 'More faults';
-  await ringside.press('More faults');
-  await ringside.operation.getByRole('button', { name: 'Why?' }).click();
+  await show(page, null);
+  await ringside.press('Why?');
   yield 'Why';
   await ringside.showMechanisms();
   const groups = page.getByRole('region', { name: 'Mechanisms', exact: true });
@@ -43,7 +46,7 @@ async function* screens(ringside) {
     await groups.locator('button[aria-expanded=false]').first().click();
   }
   yield 'Mechanisms';
-  await ringside.showMechanisms(false);
+  await show(page, 'This run');
   const openers = page.locator('button[aria-haspopup=dialog]');
   for (let opener = 0; opener < (await openers.count()); opener += 1) {
     await openers.nth(opener).click();
@@ -56,7 +59,7 @@ async function* screens(ringside) {
   }
   await ringside.press('To the start');
   await expect(ringside.clock).toHaveText(/^0\.000000/);
-  await ringside.press('Put');
+  await ringside.press('Write');
   await expect(page.getByRole('dialog')).toBeVisible();
   yield 'acting in the past';
   await page.keyboard.press('Escape');
@@ -161,7 +164,7 @@ const disordered = (page) =>
       const heading = named && document.getElementById(named);
       return seen(section) && !section.getAttribute('aria-label') && !heading?.textContent.trim();
     });
-    const panels = [...document.querySelectorAll('.panel, .view section, .bottom-bar section')];
+    const panels = [...document.querySelectorAll('.panel, .lens-body section:not(.copies)')];
     const headless = panels.filter((it) => seen(it) && !it.querySelector('h2, h3, h4'));
     const levels = [...document.querySelectorAll('h1, h2, h3, h4, h5')].filter((it) => {
       return seen(it) && !it.closest('dialog:not([open])');
@@ -211,7 +214,7 @@ for (const [words, viewport, questions] of [
 test('steps are announced politely, and nothing is while time runs', async ({ page }) => {
   const ringside = await Ringside.open(page);
   const announced = page.getByRole('status', { name: 'Last step' });
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await expect(announced).toContainText('You: put colour = blue');
   await ringside.stepToTheEnd();
   await expect(announced).toContainText(/You: ok, stored/);
@@ -230,6 +233,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
     });
   });
   const announcements = () => page.evaluate(() => globalThis.announcements.length);
+  await show(page, 'Load');
   await ringside.load.click();
   await ringside.press('Play');
   await page.waitForTimeout(1_500);
@@ -259,8 +263,10 @@ test('reduced motion means discrete steps', async ({ page }) => {
     return [...document.querySelectorAll('body *')].filter(long).map((it) => it.outerHTML.slice(0, 100));
   });
   expect(moving).toEqual([]);
+  await ringside.look('Ranges');
   // Time stands still until Play is pressed, and then the dots jump a few times per second.
   await expect(ringside.button('Play')).toBeVisible();
+  await show(page, 'Load');
   await ringside.load.click();
   await page.evaluate(() => {
     globalThis.cleared = [];
@@ -282,26 +288,29 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active' });
   const ringside = await lively(page);
   await expect(ringside.node('A')).toHaveAccessibleName(/down/);
-  await expect(ringside.node('A')).toContainText(/down/i);
-  await expect(page.getByRole('region', { name: 'The ring' })).toContainText(/cut:/);
+  await expect(ringside.ring).toContainText('down');
+  await expect(ringside.ring).toHaveAccessibleName(/cut:/);
 
   // The selected tab differs from the others, in the views and in the lists.
   const style = (locator, name) => locator.evaluate((it, name) => getComputedStyle(it)[name], name);
   const tab = (name) => page.getByRole('tab', { name });
-  expect(await style(tab('Ring'), 'backgroundColor')).not.toBe(await style(tab('Diagram'), 'backgroundColor'));
+  expect(await style(tab('Ring'), 'borderBottomWidth')).not.toBe(await style(tab('Diagram'), 'borderBottomWidth'));
+  await show(page, 'Log');
   expect(await style(tab('Event log'), 'borderBottomColor')).not.toBe(await style(tab(/In flight/), 'borderBottomColor'));
 
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
+  await show(page, 'Load');
   await ringside.load.click();
+  await ringside.look('Staleness');
   await ringside.playUntil(() => expect(page.locator('.budget').first()).toBeVisible({ timeout: 20_000 }));
-  const painted = {
-    'the moment': page.getByRole('slider', { name: 'Moment' }),
-    'the speed': page.getByRole('slider', { name: 'Speed' }),
-    'the time of a vote': page.locator('.vote-bar').first(),
-    'a budget': page.locator('.budget').first(),
-    'a switch': page.locator('.switch-track').first(),
-  };
-  for (const [what, locator] of Object.entries(painted)) {
+  for (const [what, panel, locator] of [
+    ['the moment', 'Speed and steps', page.getByRole('slider', { name: 'Moment' })],
+    ['the speed', 'Speed and steps', ringside.speed],
+    ['the time of a vote', 'Votes', page.locator('.vote-bar').first()],
+    ['a budget', 'Votes', page.locator('.budget').first()],
+    ['a switch', 'Load', page.locator('.switch-track').first()],
+  ]) {
+    await show(page, panel);
     const colours = await colourCount(page, await locator.screenshot());
     expect(colours, what).toBeGreaterThan(1);
   }
@@ -323,25 +332,6 @@ const colourCount = (page, png) =>
     }
     return [...counts.values()].filter((count) => count > bytes.length / 400).length;
   }, png.toString('base64'));
-
-test('the first two stops of the Tab key lead to Put and to Play', async ({ page }) => {
-  // A click would move the place where the Tab key begins.
-  await page.goto('./');
-  await expect(page.getByRole('main')).toBeVisible();
-  const ringside = new Ringside(page);
-  const address = page.url().split('#')[0];
-  await page.keyboard.press('Tab');
-  await expect(ringside.button('Skip to Put')).toBeFocused();
-  await expect(ringside.button('Skip to Put')).toBeInViewport({ ratio: 1 });
-  await page.keyboard.press('Tab');
-  await expect(ringside.button('Skip to Play and Pause')).toBeFocused();
-  await page.keyboard.press('Enter');
-  await expect(page.getByRole('button', { name: /^(Play|Pause)$/ })).toBeFocused();
-  await ringside.button('Skip to Put').focus();
-  await page.keyboard.press('Enter');
-  await expect(ringside.button('Put')).toBeFocused();
-  expect(page.url().split('#')[0]).toBe(address);
-});
 
 test('all keys are in sight at once on a laptop', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });

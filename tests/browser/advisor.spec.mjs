@@ -8,7 +8,7 @@ import { Ringside } from './ringside.mjs';
 const LOG = readFileSync(new URL('latencies.hlog', import.meta.url), 'utf8');
 
 const advisor = (page) =>
-  page.getByRole('region', { name: 'Staleness, predicted and measured' });
+  page.getByRole('region', { name: 'Compare', exact: true });
 const choices = (page) => page.getByRole('region', { name: 'Choices of N, R and W' });
 
 /** Drops the log, names its unit and sets an objective that some choices meet. */

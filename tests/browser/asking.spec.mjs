@@ -1,12 +1,13 @@
 // Asking the store: keys of the keyboard, time limits, and texts of any length and direction.
 import { expect, test } from '@playwright/test';
+import { openRun, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 const field = (page, name) => page.getByRole('textbox', { name, exact: true });
 
 /** Cuts all replicas but the first off; returns that one. */
 async function leaveOneReplica(time) {
-  await time.ask('Get');
+  await time.ask('Read');
   await time.stepToTheEnd();
   const [alone, ...others] = await time.replicasOfTheKey();
   await time.choose(...others);
@@ -17,7 +18,8 @@ async function leaveOneReplica(time) {
 test('Space pauses after a click on Put, and puts nothing', async ({ page }) => {
   const time = await Time.open(page);
   await time.press('Play');
-  await time.press('Put');
+  await time.press('Write');
+  await show(page, 'Log');
   await expect(time.log).toContainText('put colour');
   await page.keyboard.press('Space');
   await expect(time.button('Play')).toBeVisible();
@@ -26,6 +28,7 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
   await page.keyboard.press('Space');
   await expect(time.log.getByRole('listitem').filter({ hasText: 'you: put colour' })).toHaveCount(1);
   // A node that was clicked, and a list that the mouse has used.
+  await show(page, 'Nodes and links');
   await time.node('B').click();
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
@@ -33,14 +36,16 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
   await page.keyboard.press('Space');
   await expect(time.button('Play')).toBeVisible();
   // By keyboard: Enter presses a button, and Space changes what is switched.
-  await time.button('Put').focus();
+  await time.button('Write').focus();
   await page.keyboard.press('Tab');
-  await expect(time.button('Get')).toBeFocused();
+  await expect(time.button('Read')).toBeFocused();
   await page.keyboard.press('Enter');
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('get colour');
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
+  await show(page, 'Load');
   await time.load.focus();
   await page.keyboard.press('Shift+Tab');
   await page.keyboard.press('Tab');
@@ -52,7 +57,7 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
 
 test('keys put, get, partition and heal', async ({ page }) => {
   const time = await Time.open(page);
-  await page.getByRole('heading', { name: 'Ringside' }).click();
+  await page.getByRole('status', { name: 'What happens' }).click();
   await page.keyboard.press('p');
   await expect(time.operation).toContainText('put colour = blue');
   await time.stepToTheEnd();
@@ -60,47 +65,56 @@ test('keys put, get, partition and heal', async ({ page }) => {
   await expect(time.operation).toContainText('get colour');
   // Without a selection, the cut splits the replicas of the key.
   await page.keyboard.press('x');
-  await expect(page.getByText(/^cut: .* \| C, E$/)).toBeVisible();
+  await expect(time.ring).toHaveAccessibleName(/cut: .* \| C, E/);
   await page.keyboard.press('Shift+X');
   await time.choose('A', 'B', 'C', 'D', 'E');
   await page.keyboard.press('x');
   await expect(page.getByText('Select some nodes on the ring, but not all')).toBeVisible();
   await time.choose('C', 'D');
   await page.keyboard.press('x');
-  await expect(page.getByText(/^cut: .*C, D/)).toBeVisible();
+  await expect(time.ring).toHaveAccessibleName(/cut: .*C, D/);
   await page.keyboard.press('Shift+X');
-  await expect(page.getByText(/^cut: /)).toHaveCount(0);
+  await expect(time.ring).not.toHaveAccessibleName(/cut: /);
+  await show(page, 'Another value or key');
   await field(page, 'Key').fill('');
   await page.keyboard.press('p');
+  await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue('p');
 });
 
 test('steps by message end with the operation, and the next put asks nothing', async ({ page }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: 'blue' });
+  await time.ask('Write', { value: 'blue' });
+  await show(page, 'Speed and steps');
   await time.stride.selectOption({ value: 'message' });
   const over = page.getByText('The selected operation has no further message');
   for (let step = 0; step < 40 && !(await over.isVisible()); step += 1) await time.press('Step');
   await expect(over).toBeVisible();
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('ok: 2 of 3');
   expect(await time.us()).toBeLessThan(1_000_000);
+  await show(page, 'Speed and steps');
   await expect(time.toEnd).toContainText('newest');
-  await time.ask('Put', { value: 'red' });
+  await time.ask('Write', { value: 'red' });
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('put colour = red');
   await expect(time.dialog).toBeHidden();
 });
 
 test('a step by operation leads to the result of the selected one', async ({ page }) => {
   const time = await Time.open(page, { quiet: false });
-  await time.ask('Put', { key: 'note', value: 'blue' });
+  await time.ask('Write', { key: 'note', value: 'blue' });
+  await show(page, 'Speed and steps');
   await time.stride.selectOption({ value: 'operation' });
   await time.press('Step');
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('put note = blue');
   await expect(time.operation).toContainText(/ok: 2 of 3/);
   // The next one is of the load: its key is selected, and the way back to one's own is on the page.
   await time.press('Step');
   await expect(time.operation).toContainText(/^(?!.*note)/);
   await expect(time.operation.getByText(/^(ok|failed)/).first()).toBeVisible();
+  await show(page, 'Another value or key');
   await page.getByRole('button', { name: 'Back to note' }).click();
   await expect(field(page, 'Key')).toHaveValue('note');
 });
@@ -108,7 +122,8 @@ test('a step by operation leads to the result of the selected one', async ({ pag
 test('an operation that fails shows its time running out', async ({ page }) => {
   const time = await Time.open(page);
   const alone = await leaveOneReplica(time);
-  await time.ask('Put', { value: 'red', through: alone });
+  await time.ask('Write', { value: 'red', through: alone });
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('Time is paused: press Play or Step.');
   await expect(time.operation).toContainText('left of the 1 s that the client waits');
   const left = time.operation.getByText(`ms left of the 500 ms that ${alone} waits`);
@@ -128,25 +143,29 @@ test.describe('with reduced motion', () => {
   test.use({ contextOptions: { reducedMotion: 'reduce' } });
 
   test('the page opens paused, and a put says what to press', async ({ page }) => {
-    await page.goto('./');
+    await page.goto('./#?scenario=healthy');
     const time = new Time(page);
     await expect(time.button('Play')).toBeVisible();
-    await time.press('Put');
+    await time.press('Write');
+    await show(page, 'Votes');
     await expect(time.operation).toContainText('Time is paused: press Play or Step.');
   });
 });
 
 test('a jump to a mark says that it selected another key', async ({ page }) => {
   const time = await Time.open(page, { quiet: false });
-  await page.getByRole('combobox', { name: 'Scenario' }).selectOption({ label: 'A partition' });
+  await openRun(page, 'A partition');
   await time.pause();
   await time.playTo(6);
+  await show(page, 'Another value or key');
   await field(page, 'Key').fill('own');
+  await show(page, 'Speed and steps');
   await time.kind.selectOption({ value: 'failed operation' });
   await time.press('Previous mark');
   const said = page.getByText(/^Selected another key: \S+\. Before: own\.$/);
   await expect(said).toBeVisible();
   const key = (await said.innerText()).match(/key: (\S+)\./)[1];
+  await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue(key);
   await page.getByRole('button', { name: 'Back to own' }).click();
   await expect(field(page, 'Key')).toHaveValue('own');
@@ -154,32 +173,39 @@ test('a jump to a mark says that it selected another key', async ({ page }) => {
 
 test('a text that is too long is shortened with a word', async ({ page }) => {
   const time = await Time.open(page);
+  await show(page, 'Another value or key');
   await field(page, 'Value').fill('v'.repeat(230));
+  await show(page, 'Another value or key');
   await expect(field(page, 'Value')).toHaveValue('v'.repeat(200));
   await expect(page.getByText('Value: 200 characters is the most, so the last 30 of yours were left out.')).toBeVisible();
   await field(page, 'Key').fill('k'.repeat(64));
+  await show(page, 'Another value or key');
   await field(page, 'Key').press('Home');
   await page.keyboard.type('x');
+  await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue('k'.repeat(64));
   await expect(page.getByText('Key: 64 characters is the most, so the last 1 of yours were left out.')).toBeVisible();
-  await time.press('Put');
+  await time.press('Write');
   await expect(time.dialog).toBeHidden();
 });
 
 test('an empty value is visible, and one from right to left keeps its place', async ({ page }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: '' });
+  await time.ask('Write', { value: '' });
   await time.stepToTheEnd();
   await expect(time.operation).toContainText('put colour = empty');
+  await show(page, 'Log');
   await expect(time.log).toContainText('put colour = ""');
+  await show(page, 'Votes');
   await expect(time.replicas).toContainText('empty');
 
   const [key, value] = ['\u{645}\u{641}\u{62a}\u{627}\u{62d}', '\u{642}\u{64a}\u{645}\u{629} 123'];
-  await time.ask('Put', { key, value });
+  await time.ask('Write', { key, value });
   await time.stepToTheEnd();
   // What stands first in the text stands first on the screen.
   const texts = [key, value].map((text) => time.operation.getByText(text, { exact: true }).first());
   const places = await Promise.all(texts.map(async (text) => (await text.boundingBox()).x));
   expect(places[0]).toBeLessThan(places[1]);
+  await show(page, 'Log');
   await expect(time.log).toContainText(`put \u{2068}${key}\u{2069} = \u{2068}${value}\u{2069}`);
 });

@@ -2,6 +2,7 @@
 // ../compatibility/README.md says what is promised. These tests look for what people still have to find, wherever it is.
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@playwright/test';
+import { show } from './ringside.mjs';
 
 const links = Object.fromEntries(
   readFileSync(new URL('../compatibility/links.txt', import.meta.url), 'utf8')
@@ -11,7 +12,7 @@ const links = Object.fromEntries(
 );
 
 /** The title of the run, which the choice of scenarios shows. */
-const title = (page, label = 'Scenario') => page.getByRole('combobox', { name: label }).locator('option:checked');
+const title = (page) => page.locator('.bar-title');
 const lens = (page, name) => page.getByRole('tab', { name, exact: true, selected: true });
 const key = (page) => page.getByRole('textbox', { name: 'Key', exact: true });
 
@@ -35,8 +36,9 @@ test('the preferences of an earlier visit are kept', async ({ page }) => {
   await expect(lens(page, 'Gossip')).toBeVisible();
   await expect(page.locator('html')).toHaveAttribute('lang', 'de');
   await expect(page.locator('html')).toHaveCSS('color-scheme', 'dark');
-  await expect(page.getByRole('slider', { name: 'Geschwindigkeit' })).toHaveAttribute('aria-valuetext', /1\/200/);
   await expect(page.getByRole('region', { name: 'Mechanismen', exact: true })).toBeVisible();
+  await show(page, 'Tempo und Schritte');
+  await expect(page.getByRole('slider', { name: 'Geschwindigkeit' })).toHaveAttribute('aria-valuetext', /1\/200/);
   await page.keyboard.press('d');
   await expect(lens(page, 'Gossip')).toBeVisible();
 });
@@ -46,12 +48,13 @@ test('a link opens its run, and shows what follows its question mark', async ({ 
   await expect(title(page)).toContainText('A partition');
   await expect(page.getByRole('timer', { name: 'Virtual time' })).toContainText('20.000');
   await expect(lens(page, 'Diagram')).toBeVisible();
+  await show(page, 'Another value or key');
   await expect(key(page)).toHaveValue('k1');
 });
 
 test('an address names a scenario, a view and a language', async ({ page }) => {
   await page.goto('./#?scenario=partition&lens=versions&speed=1-30&lang=de');
-  await expect(title(page, 'Szenario')).toHaveText('Eine Partition');
+  await expect(title(page)).toHaveText('Eine Partition');
   await expect(page.getByRole('tab', { name: 'Versionen', selected: true })).toBeVisible();
 });
 
@@ -65,10 +68,10 @@ test('an address gives a lesson, and a link with a solution its challenge', asyn
 
 test('a page in another page can be for watching only', async ({ page }) => {
   await page.goto(`./?embed=1&readonly=1${links['built-in partition']}`);
-  await expect(page.getByRole('img', { name: /^Node A/ })).toBeVisible();
-  await expect(page.getByRole('button', { name: 'Put', exact: true })).toHaveCount(0);
+  await expect(page.getByRole('button', { name: /^Node A/ })).toBeDisabled();
+  await expect(page.getByRole('button', { name: 'Write', exact: true })).toHaveCount(0);
   await page.goto(`./?embed=1${links['built-in partition']}`);
-  await expect(page.getByRole('button', { name: 'Put', exact: true })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Write', exact: true })).toBeVisible();
 });
 
 test('the page shows what a screen reader finds if the address asks for it', async ({ page }) => {

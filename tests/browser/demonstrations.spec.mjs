@@ -1,7 +1,7 @@
 // What a lecture on Dynamo shows: ten demonstrations, each within four acts. An act is a click, a choice or a typed
 // field; to wait is none.
 import { expect, test } from '@playwright/test';
-import { Ringside } from './ringside.mjs';
+import { Ringside, openRun, show, within } from './ringside.mjs';
 
 const MOST_ACTS = 4;
 
@@ -12,8 +12,9 @@ class Demonstration extends Ringside {
   /** Opens the page as somebody finds it who works with all controls, at a speed such as '1' or '1-30'. */
   static async begin(page, speed) {
     await page.addInitScript((speed) => localStorage.setItem('ringside.speed', speed), speed);
-    await page.goto('./');
+    await page.goto('./#?scenario=healthy');
     await expect(page.getByRole('main')).toBeVisible();
+    await show(page, 'Votes');
     return new Demonstration(page);
   }
 
@@ -24,7 +25,7 @@ class Demonstration extends Ringside {
 
   async press(name) {
     this.count();
-    await this.button(name).click();
+    await super.press(name);
   }
 
   async look(name) {
@@ -34,12 +35,12 @@ class Demonstration extends Ringside {
 
   async type(field, text) {
     this.count();
-    await this.page.getByRole('textbox', { name: field, exact: true }).fill(text);
+    await within(this.page, 'Another value or key', () => this.page.getByRole('textbox', { name: field, exact: true }).fill(text));
   }
 
   async choose(title) {
     this.count();
-    await this.page.getByRole('combobox', { name: 'Scenario' }).selectOption({ label: title });
+    await openRun(this.page, title);
   }
 
   /** Waits for the result of the latest operation. */
@@ -50,27 +51,30 @@ class Demonstration extends Ringside {
 
 test('consistent hashing: another key has its own place and its own replicas', async ({ page }) => {
   const shown = await Demonstration.begin(page, '1');
+  await shown.look('Ranges');
   const ring = page.getByRole('img', { name: /^A ring of 5 nodes/ });
   await expect(ring).toHaveAccessibleName(/The key colour lies at .* its replicas are C, E, A\./);
   await shown.type('Key', 'cart');
   await expect(ring).toHaveAccessibleName(/The key cart lies at .* its replicas are (?!C, E, A\.)/);
+  await show(page, 'Votes');
   await expect(shown.replicas.getByRole('row')).toHaveCount(3);
 });
 
 test('a put with W = 2 lights two lamps, and the next one has another value', async ({ page }) => {
   const shown = await Demonstration.begin(page, '1');
-  await shown.press('Put');
+  await shown.press('Write');
   await shown.ends('ok: 2 of 3 replicas acknowledged, 2 needed');
+  await show(page, 'Votes');
   expect(await shown.litLamps()).toBe(2);
   await expect(shown.operation).toContainText('put colour = blue');
-  await shown.press('Put');
-  await expect(shown.operation).toContainText('put colour = red');
+  await shown.press('Write');
+  await expect(shown.operation).toContainText('put colour = yellow');
 });
 
 test('a partition splits the replicas of the key', async ({ page }) => {
   const shown = await Demonstration.begin(page, '1');
   await shown.press('Partition');
-  await expect(page.getByRole('region', { name: 'The ring' })).toContainText(/cut: .*A.* \| C, E/);
+  await expect(shown.ring).toHaveAccessibleName(/cut: .*A.* \| C, E/);
 });
 
 test('a put fails on the side of too few replicas', async ({ page }) => {
@@ -82,12 +86,16 @@ test('a put fails on the side of too few replicas', async ({ page }) => {
 
 test('under a sloppy quorum the same put succeeds, once the cut is noticed', async ({ page }) => {
   const shown = await Demonstration.begin(page, '1');
-  await shown.press('Sloppy');
+  const quorums = await shown.openGroup('Quorum rules');
+  await quorums.getByRole('radio', { name: 'sloppy' }).check();
+  await quorums.locator('.need').getByRole('button').click();
+  await show(page, 'Votes');
   await shown.press('Partition');
   await shown.press('Run on until they notice');
   await expect(shown.node('A')).toHaveAccessibleName(/believes C, E to be down/);
   await shown.press('Put through A');
   await shown.ends(/^ok: 1 replica and 1 stand-in acknowledged/);
+  await show(page, 'Votes');
   await expect(shown.operation.getByRole('list', { name: /Hints/ })).toContainText(/keeps it for C/);
 });
 
@@ -109,7 +117,8 @@ test('two puts at once are siblings, and their clocks say why', async ({ page })
   const shown = await Demonstration.begin(page, '1-30');
   await shown.press('Put through C');
   await shown.press('Put through A');
-  await expect(shown.replicas.getByRole('row').first()).toContainText(/blue.*red|red.*blue/);
+  await show(page, 'Votes');
+  await expect(shown.replicas.getByRole('row').first()).toContainText(/blue.*yellow|yellow.*blue/);
   await shown.look('Versions');
   await expect(page.getByText('2 siblings, on all replicas')).toBeVisible();
   await expect(page.getByText(/^concurrent: /)).toBeVisible();
@@ -122,7 +131,7 @@ test('siblings are resolved by a put that has seen both', async ({ page }) => {
   await shown.look('Versions');
   await expect(page.getByText('2 siblings, on all replicas')).toBeVisible();
   shown.count();
-  await page.getByRole('button', { name: /^Keep red/ }).click();
+  await page.getByRole('button', { name: /^Keep yellow/ }).click();
   await expect(page.getByText('one version, on all replicas')).toBeVisible({ timeout: 20_000 });
 });
 
@@ -135,6 +144,7 @@ test('a read is stale with R = W = 1', async ({ page }) => {
   await shown.press(`Put through ${first}`);
   await shown.ends(/^ok/);
   await shown.press(`Get through ${last}`);
+  await show(page, 'Votes');
   await expect(shown.operation).toContainText(/Stale/);
 });
 
@@ -154,14 +164,16 @@ test('a Merkle exchange finds what differs, level by level', async ({ page }) =>
 
 test('put, cut, put on each side, heal and get: two siblings, foretold beside the form', async ({ page }) => {
   const shown = await Ringside.open(page);
+  await show(page, 'Another value or key');
   const writer = page.locator('.writer');
   await expect(writer).toHaveText('A put writes the first version.');
-  await shown.press('Put');
+  await shown.press('Write');
   await shown.stepToTheEnd();
   await expect(writer).toHaveText(/^A put replaces blue \(\w\d\)\.$/);
+  await show(page, 'Another value or key');
   const person = page.getByRole('combobox', { name: 'As', exact: true });
   await person.selectOption({ label: 'Other' });
-  await shown.press('Get');
+  await shown.press('Read');
   await shown.stepToTheEnd();
   await person.selectOption({ label: 'You' });
   await shown.press('Partition');
@@ -169,13 +181,14 @@ test('put, cut, put on each side, heal and get: two siblings, foretold beside th
   await shown.stepToTheEnd();
   await person.selectOption({ label: 'Other' });
   await page.getByRole('combobox', { name: 'Through' }).selectOption('A');
-  await expect(writer).toHaveText(/^A put becomes a sibling of red \(C\d\)\.$/);
-  await shown.press('Put');
+  await expect(writer).toHaveText(/^A put becomes a sibling of yellow \(C\d\)\.$/);
+  await shown.press('Write');
   await shown.stepToTheEnd();
   await shown.press('Heal');
-  await shown.press('Get');
+  await shown.press('Read');
   await shown.stepToTheEnd();
   const returned = shown.operation.getByRole('listitem').filter({ hasText: 'replaces' });
   await expect(returned).toHaveCount(2);
+  await show(page, 'Votes');
   await expect(shown.operation).not.toContainText('blue');
 });

@@ -1,7 +1,7 @@
 // The space-time diagram: its window, messages and events by pointer and by keys, highlights, and the file.
 import { expect, test } from '@playwright/test';
 import { violations, violationsInBothThemes } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 /** The diagram, with names for its parts. */
 class Diagram extends Ringside {
@@ -49,7 +49,7 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
   const diagram = await Diagram.open(page);
   await expect(diagram.picture).toHaveAccessibleName(/0 messages/);
   const empty = await diagram.inked();
-  await diagram.askAndStep('Put', { key: 'cart', value: 'bread', through: 'A' });
+  await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'A' });
   // A request, a reply, and at least a write and its acknowledgement with each of two replicas.
   expect(await diagram.messages()).toBeGreaterThanOrEqual(6);
   expect(await diagram.inked()).toBeGreaterThan(empty);
@@ -70,6 +70,7 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
   await expect(diagram.said).toHaveText(delivered, { useInnerText: true });
 
   await diagram.press('Select operation');
+  await show(page, 'Votes');
   await expect(diagram.operation).toContainText('cart');
   await diagram.picture.focus();
   await page.keyboard.press('w');
@@ -84,7 +85,7 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
 
 test('Lamport timestamps and the order of events are in the table', async ({ page }) => {
   const diagram = await Diagram.open(page);
-  await diagram.askAndStep('Put', { key: 'cart', value: 'bread', through: 'A' });
+  await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'A' });
   await diagram.picture.focus();
   await page.keyboard.press('ArrowLeft');
   await expect(diagram.said).toContainText(/Lamport: \d+\. Vector clock: A = \d+/);
@@ -103,7 +104,7 @@ test('Lamport timestamps and the order of events are in the table', async ({ pag
 
 test('the window follows now, moves, and holds the whole operation', async ({ page }) => {
   const diagram = await Diagram.open(page);
-  await diagram.askAndStep('Put', { key: 'cart', value: 'bread', through: 'B' });
+  await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'B' });
   await expect(diagram.width).toHaveText('100 ms');
   await diagram.press('Wider window');
   await expect(diagram.width).toHaveText('200 ms');
@@ -133,7 +134,7 @@ test('the window follows now, moves, and holds the whole operation', async ({ pa
 
 test('a pointer shows a message, a click selects it, and the legend hides a family', async ({ page }) => {
   const diagram = await Diagram.open(page);
-  await diagram.askAndStep('Put', { key: 'cart', value: 'bread', through: 'A' });
+  await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'A' });
   await diagram.press('Operation');
   const box = await diagram.picture.boundingBox();
   const tip = diagram.view.locator('.diagram-tip');
@@ -159,7 +160,7 @@ test('a pointer shows a message, a click selects it, and the legend hides a fami
 
 test('the table has the same events, and an event selected in it is selected in the picture', async ({ page }) => {
   const diagram = await Diagram.open(page);
-  await diagram.askAndStep('Put', { key: 'cart', value: 'bread', through: 'A' });
+  await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'A' });
   await diagram.press('Operation');
   await diagram.press('Table of events');
   const rows = diagram.table.getByRole('row');
@@ -182,7 +183,7 @@ test('a crash and a cut are described, and a lost message has its reason', async
   await expect(diagram.picture).toHaveAccessibleName(/C stopped/);
   await expect(diagram.picture).toHaveAccessibleName(/D cut off from/);
   for (const key of ['one', 'two', 'three']) {
-    await diagram.ask('Put', { key, value: 'x', through: 'A' });
+    await diagram.ask('Write', { key, value: 'x', through: 'A' });
     await diagram.step(25);
   }
   for (let widths = 0; widths < 4; widths += 1) await diagram.press('Wider window');
@@ -194,7 +195,7 @@ test('a crash and a cut are described, and a lost message has its reason', async
 
 test('the picture is saved as an SVG file that stands alone', async ({ page }) => {
   const diagram = await Diagram.open(page);
-  await diagram.askAndStep('Put', { key: 'a<b>&"c"', value: 'x', through: 'A' });
+  await diagram.askAndStep('Write', { key: 'a<b>&"c"', value: 'x', through: 'A' });
   await diagram.press('Operation');
   const [download] = await Promise.all([
     page.waitForEvent('download'),

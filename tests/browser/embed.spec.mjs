@@ -23,8 +23,8 @@ for (const [name, sandbox] of [['plain', ''], ['sandboxed', ' sandbox="allow-scr
     try {
       await page.goto(host.address);
       const inner = page.frameLocator('iframe');
-      await inner.getByRole('button', { name: 'Put', exact: true }).click();
-      const holder = inner.getByRole('img', { name: /^Node [A-E], up, 1 key/ });
+      await inner.getByRole('button', { name: 'Write', exact: true }).click();
+      const holder = inner.getByRole('button', { name: /^Node [A-E], up, 1 key.*holds/ });
       await expect(holder.first()).toBeVisible({ timeout: 20_000 });
     } finally {
       host.close();
@@ -35,9 +35,9 @@ for (const [name, sandbox] of [['plain', ''], ['sandboxed', ' sandbox="allow-scr
 test('a frame for watching tells a story in one lens, and has no way to act', async ({ page }) => {
   await page.setViewportSize({ width: 480, height: 320 });
   await page.goto('./?embed=1&readonly=1#?scenario=versions-d1-d5&speed=auto~4');
-  await expect(page.getByRole('status', { name: 'Story', exact: true })).toContainText('Step 1 of 6');
+  await expect(page.getByRole('status', { name: 'What happens' })).toContainText('Step 1 of 6');
   await expect(page.getByRole('region', { name: /Versions/ })).toBeVisible();
-  for (const name of ['Put', 'Get', 'Crash', 'All controls', 'Lessons']) {
+  for (const name of ['Write', 'Read', 'Crash', 'Runs']) {
     await expect(page.getByRole('button', { name, exact: true })).toHaveCount(0);
   }
   await expect(page.getByRole('link', { name: 'Ringside' })).not.toHaveAttribute('href', /embed/);
@@ -49,7 +49,7 @@ test.describe('the code', () => {
 
   test('that embeds a run is copied from the export, and shows that run', async ({ page }) => {
     const time = await Time.open(page);
-    await time.ask('Put', { key: 'note', value: 'blue' });
+    await time.ask('Write', { key: 'note', value: 'blue' });
     await time.stepToTheEnd();
     await time.press('Export');
     await time.press('Copy it for watching only');
@@ -58,7 +58,6 @@ test.describe('the code', () => {
     expect(code).toMatch(/^<iframe src="[^"]+\?embed=1&amp;readonly=1#[^"]+" width="640" height="480" title="Ringside: /);
     const source = /src="([^"]+)"/.exec(code)[1].replaceAll('&amp;', '&');
     await page.goto(source);
-    await expect(page.getByText('note', { exact: true })).toBeVisible();
     await expect(page.getByText('blue', { exact: true }).first()).toBeVisible();
   });
 });

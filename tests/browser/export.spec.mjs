@@ -4,10 +4,11 @@ import { expect, test } from '@playwright/test';
 import { WIDTHS } from './axe.mjs';
 import { ringside as ringsideRun } from './command.mjs';
 import { dropFile } from './files.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 /** Opens the dialog. */
 async function openExport(page) {
+  await show(page, 'This run');
   await page.getByRole('button', { name: 'Export', exact: true }).click();
   const dialog = page.getByRole('dialog', { name: 'Export' });
   await expect(dialog).toBeVisible();
@@ -29,8 +30,9 @@ async function save(page, name) {
 async function aRunByHand(page) {
   const ringside = await Ringside.open(page, { quiet: false });
   await ringside.step(30);
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.step(30);
+  await show(page, 'Nodes and links');
   await ringside.node('B').click();
   await ringside.press('Crash');
   await ringside.step(40);
@@ -42,7 +44,7 @@ test('a scenario that is saved and dropped on the page leads to the same digest 
 }) => {
   test.slow();
   const ringside = await aRunByHand(page);
-  const [digest, clock] = [await ringside.digest.innerText(), await ringside.clock.innerText()];
+  const [digest, clock] = [await ringside.digestText(), await ringside.clock.innerText()];
   const file = await save(page, 'Save scenario');
   expect(file.name).toMatch(/^ringside-.*\.json$/);
   const scenario = JSON.parse(file.bytes);
@@ -64,6 +66,7 @@ test('a scenario that is saved and dropped on the page leads to the same digest 
       await new Promise((drawn) => setTimeout(drawn));
     }
   }, digest);
+  await show(page, 'Log');
   await expect(ringside.digest).toHaveText(digest);
   await expect(ringside.clock).toHaveText(clock);
 
@@ -75,7 +78,7 @@ test('a scenario that is saved and dropped on the page leads to the same digest 
 
 test('files are refused with the place of the error, and opened by a drop and by a button', async ({ page }) => {
   const ringside = await aRunByHand(page);
-  const digest = await ringside.digest.innerText();
+  const digest = await ringside.digestText();
   const scenario = JSON.parse((await save(page, 'Save scenario')).bytes);
   await page.keyboard.press('Escape');
   await test.step('a file that is no scenario leaves the run as it is', async () => {
@@ -85,6 +88,7 @@ test('files are refused with the place of the error, and opened by a drop and by
     const cluster = { ...scenario.cluster, r: 9 };
     await dropFile(page, 'many.json', JSON.stringify({ ...scenario, cluster }));
     await expect(page.getByText('many.json was not opened')).toContainText('cluster');
+    await show(page, 'Log');
     await expect(ringside.digest).toHaveText(digest);
   });
   await test.step('one with a byte order mark is read, and a refused command of its schedule is reported', async () => {
@@ -102,7 +106,8 @@ test('files are refused with the place of the error, and opened by a drop and by
     await dialog.getByRole('button', { name: 'Open a scenario file' }).click();
     const buffer = Buffer.from(JSON.stringify({ ...scenario, title: 'From my desk', seed: 77 }));
     await (await choosing).setFiles({ name: 'mine.json', mimeType: 'application/json', buffer });
-    await expect(page.getByRole('combobox', { name: 'Scenario' })).toContainText('From my desk (your own)');
+    await expect(page.getByTitle('This run')).toContainText('From my desk (your own)');
+    await show(page, 'This run');
     await expect(page.getByRole('textbox', { name: 'Seed' })).toHaveValue('77');
     await expect(ringside.node('A')).toBeVisible();
   });
@@ -111,7 +116,7 @@ test('files are refused with the place of the error, and opened by a drop and by
 test('a run is saved as pictures, a series, a history, a log, reports and rules', async ({ page }) => {
   test.slow();
   const ringside = await aRunByHand(page);
-  const [digest, clock] = [await ringside.digest.innerText(), await ringside.clock.innerText()];
+  const [digest, clock] = [await ringside.digestText(), await ringside.clock.innerText()];
 
   await test.step('a picture of the ring as SVG and as PNG', async () => {
     const svg = await save(page, 'Save as SVG');
@@ -210,6 +215,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     const both = (await save(page, 'Save as Markdown')).bytes.toString();
     expect(both.split('\n')[0]).toContain('two runs compared');
     expect(both).toContain(digest);
+    await show(page, 'Log');
     await expect(ringside.digest).toHaveText(digest);
   });
 });
@@ -223,6 +229,7 @@ test('a workload of YCSB that is dropped on the page becomes the load', async ({
   await expect(workload).toHaveValue('ycsb-f');
   const notice = page.getByRole('status').filter({ hasText: 'workloadf is now the load' });
   await expect(notice).toContainText('Without effect here: operationcount');
+  await show(page, 'Load');
   await expect(ringside.load).toHaveAttribute('aria-checked', 'true');
 
   await dropFile(page, 'workloadx', '# Mine\nreadproportion=most\n');
@@ -240,6 +247,7 @@ test('a link brings back what was open, and the command line reads it', async ({
   test.slow();
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   const ringside = await aRunByHand(page);
+  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('k 1&?#é');
   await ringside.look('Twins');
   const choose = (where, name) => where.getByRole('combobox', { name, exact: true });
@@ -251,12 +259,13 @@ test('a link brings back what was open, and the command line reads it', async ({
   const link = await page.evaluate(() => navigator.clipboard.readText());
   expect(link).toBe(page.url());
   expect(link).toContain('?lens=twins&key=k%201%26%3F%23');
-  const digest = await ringside.digest.innerText();
+  const digest = await ringside.digestText();
 
   const other = await context.newPage();
   await other.addInitScript(forget);
   await other.goto(link);
   await expect(other.getByRole('tab', { name: 'Twins' })).toHaveAttribute('aria-selected', 'true');
+  await show(other.page, 'Another value or key');
   await expect(other.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('k 1&?#é');
   await expect(choose(other, 'Differs in')).toHaveValue('Read repair');
   await expect(choose(other, 'In the twin')).toHaveValue('before the reply');
@@ -266,16 +275,18 @@ test('a link brings back what was open, and the command line reads it', async ({
 
 test('a link that a mail has broken and ended with a dot is read', async ({ page, context }) => {
   const ringside = await aRunByHand(page);
+  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('a b');
   await ringside.look('Gossip');
-  await ringside.press('Copy link');
+  await ringside.press('Share');
   const [address, run] = page.url().split('#');
-  const digest = await ringside.digest.innerText();
+  const digest = await ringside.digestText();
   const other = await context.newPage();
   await other.addInitScript(forget);
   await other.goto(`${address}#${run.slice(0, 70)} ${run.slice(70, 140)}%0A${run.slice(140)}>.`);
   await expect(new Ringside(other).digest).toHaveText(digest);
   await expect(other.getByRole('tab', { name: 'Gossip' })).toHaveAttribute('aria-selected', 'true');
+  await show(other.page, 'Another value or key');
   await expect(other.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('a b');
 });
 

@@ -1,101 +1,180 @@
-// A first visit: a small stage, the first story, controls that come as they are needed, and the checklist.
+// A first visit: the first ten seconds, the hands on the picture, and the walks of a lecturer, a student and an engineer.
 import { expect, test } from '@playwright/test';
-import { violations } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { expectNoViolations, violations } from './axe.mjs';
+import { ringside as command } from './command.mjs';
+import { dropFile } from './files.mjs';
+import { Ringside, show } from './ringside.mjs';
 
-test.use({ storageState: { cookies: [], origins: [] } });
+test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
 
-/** The number of elements that can be operated or get the focus, and are in sight. */
-const controls = (page) =>
-  page.evaluate(() => {
-    const all = 'a, button, input, select, textarea, summary, [tabindex]:not([tabindex="-1"]), [role=button]';
-    return [...document.querySelectorAll(all)].filter((it) => it.checkVisibility({ visibilityProperty: true })).length;
-  });
+/** The time for an operation at the pace of the eye, on a busy machine. */
+const SLOWLY = { timeout: 40_000 };
 
 /** Opens the page as on a first visit. */
-async function visit(page, fragment = '') {
-  await page.goto(`./${fragment}`);
-  await expect(page.getByRole('main')).toBeVisible();
+async function visit(page, address = '') {
+  await page.goto(`./${address}`);
+  await expect(page.getByRole('main')).toBeVisible(SLOWLY);
   return new Ringside(page);
 }
 
-/** A task of the checklist, by its title. */
-const task = (page, title) => page.getByRole('listitem').filter({ hasText: title });
-
-test('a first visit shows a ring, a sentence, Put, Get, the clock and Start, and fewer than 20 controls', async ({
-  page,
-}) => {
-  for (const [width, height] of [[1366, 768], [1024, 768], [1920, 1080], [390, 844]]) {
-    await page.setViewportSize({ width, height });
-    const ringside = await visit(page);
-    expect(await controls(page)).toBeLessThan(20);
-    const ring = page.getByRole('img', { name: /^A ring of 5 nodes/ });
-    const parts = [ring, ...['Put', 'Get', 'Start'].map((name) => ringside.button(name))];
-    if (width > 859) parts.push(ringside.clock);
-    for (const part of parts) await expect(part).toBeInViewport({ ratio: 0.99 });
-    await expect(page.getByText('5 nodes that keep 3 copies of each value')).toBeVisible();
-  }
-});
-
-test('the first story ends in a stale read, and the checklist ticks what the run has shown', async ({ page }) => {
+/** Opens the page, and goes to its first answer as a presenter's remote does. */
+async function atFirstAnswer(page) {
   const ringside = await visit(page);
-  await ringside.press('Start');
-  const said = page.getByRole('status', { name: 'Story', exact: true });
-  await expect(said).toContainText('Step 1 of 5');
-  // Four times as fast as the default pace, at which a native test measures it.
-  for (const key of ['+', '+']) await page.keyboard.press(key);
-  await expect(page.getByRole('button', { name: 'Increase R' })).toBeHidden();
-  await expect(said).toContainText('Step 5 of 5: It gets blue, the old value.', { timeout: 30_000 });
-  await expect(ringside.operation).toContainText('Stale by 1 write');
-  await expect(said).toContainText('The end.', { timeout: 20_000 });
+  await page.keyboard.press('PageDown');
+  await expect(ringside.sentence).toContainText('the old value', SLOWLY);
+  return ringside;
+}
 
-  // More controls are there now. The story was not the user's own work.
-  await expect(page.getByRole('button', { name: 'Increase R' })).toBeVisible();
-  await expect(page.getByText('0 of 5 done')).toBeVisible();
-  const failing = task(page, 'Make a put fail');
-  await failing.getByRole('button', { name: 'Make a put fail' }).click();
-  const acts = failing.getByRole('list').getByRole('button');
-  const names = await acts.allInnerTexts();
-  expect(names[0]).toBe('Set W to 3');
-  expect(names.length).toBeLessThanOrEqual(4);
-  for (const name of names.slice(0, -1)) await failing.getByRole('button', { name }).click();
-  await expect(failing).not.toContainText('(done)');
-  await failing.getByRole('button', { name: names.at(-1) }).click();
-  await expect(ringside.operation).toContainText(/failed: only \d of 3/, { timeout: 20_000 });
-  await expect(failing).toContainText('(done)');
-  expect(await violations(page)).toEqual([]);
+const seats = (page) => page.getByRole('region', { name: 'Copies' }).getByRole('img');
 
-  await page.reload();
-  await expect(page.getByText('1 of 5 done')).toBeVisible();
-  await page.getByRole('button', { name: /^To try/ }).click();
-  await expect(failing).toBeHidden();
-});
-
-test('a request on the small stage lets time run, also in dark colours and with reduced motion', async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: 'reduce', colorScheme: 'dark' });
+test('a student sees an old value untouched, cures it, and goes through a lesson to its challenge', async ({ page }) => {
   const ringside = await visit(page);
+  const said = 'The read gets blue, the old value. Nothing is lost: yellow is still on its way to E.';
+  await expect(ringside.sentence).toHaveText(said, SLOWLY);
+  await expect(ringside.ring).toContainText(/it readblue.*newestyellow/);
+  await expect(seats(page)).toHaveAccessibleName('R: E. W: A, C. In both: none.');
   await expect(ringside.button('Play')).toBeVisible();
-  await ringside.press('Put');
-  await expect(ringside.operation).toContainText('ok: 1 of 3', { timeout: 20_000 });
+  await expect(page).toHaveTitle('A write, and a read at once · Ringside');
+
+  await ringside.press('R 1 → 2');
+  await expect(page.getByRole('region', { name: 'Copies' })).toContainText('Every read sees the last write.');
+  await expect(ringside.sentence).toContainText('The read gets green.', SLOWLY);
+  await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read old with R 2, W 2');
+
+  await ringside.press('Runs');
+  await page.getByRole('link', { name: 'A stale read with nothing broken' }).click();
+  const challenge = ringside.button('Take the challenge');
+  while (!(await challenge.isVisible())) {
+    await page.locator('#lesson-next').click();
+    await page.waitForTimeout(100);
+  }
+  await challenge.click();
+  await ringside.press('Run to the end');
+  await expect(ringside.clock).toHaveText('10.000000 s');
+  await ringside.press('Check and copy the link');
+  await expect(page.getByText('Not yet: a criterion fails at 10.000 s')).toBeVisible();
+  await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
+  const failed = await command('grade', 'stale', page.url()).catch((error) => error);
+  expect([failed.code, failed.stdout]).toEqual([1, expect.stringMatching(/^1: fail/)]);
+  const other = await command('grade', 'keys', page.url()).catch((error) => error);
+  expect(other.stdout).toContain('made for the lesson “stale”, not for “keys”');
+});
+
+test('a lecturer shows a stale read, R and W, and a partition, and hands out the run', async ({ page }) => {
+  const ringside = await atFirstAnswer(page);
+  await ringside.press('Stage');
+  await page.keyboard.press('PageDown');
+  await expect(page.getByRole('spinbutton', { name: 'R', exact: true })).toHaveValue('2');
+  await ringside.press('Cut the network');
+  await expect(ringside.ring).toHaveAccessibleName(/It is cut: /);
+  await expect(ringside.sentence).toContainText(/is not confirmed|fails/, SLOWLY);
+  await ringside.press('Heal the network');
+  await ringside.press('Stage');
+  await ringside.pause();
+  await ringside.press('Share');
+  await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
+  const summary = JSON.parse(await command('run', page.url(), '--json'));
+  expect([summary.staleness.stale, summary.digest]).toEqual([1, await ringside.digestText()]);
+});
+
+test('an engineer drops their latencies, runs their N, R and W, and measures another R', async ({ page }) => {
+  const ringside = await atFirstAnswer(page);
+  await ringside.look('Compare');
+  await expect(page.locator('tr[aria-current]')).toContainText('ONE / QUORUM');
+  const rows = Array.from({ length: 400 }, (_, row) => `${1 + (row % 40)},${1 + (row % 7)}`);
+  await dropFile(page, 'delays.csv', `w,ars\n${rows.join('\n')}\n`);
+  const choices = page.getByRole('region', { name: 'Choices of N, R and W' });
+  await choices.getByRole('button', { name: /3, 1, 2/ }).click(SLOWLY);
+  await ringside.press('Run it');
+  await ringside.press('Increase R');
+  await expect(choices.getByRole('row').filter({ hasText: 'runs now' })).toContainText('3, 2, 2');
+  await ringside.press('Measure 1,000 reads');
+  await expect(page.getByRole('contentinfo')).toContainText(/0% of [\d\s]+ old with R 2, W 2/, SLOWLY);
+});
+
+test('Write, Read, N, R, W and the cut are in sight at once, among few controls', async ({ page }) => {
+  const ringside = await atFirstAnswer(page);
+  for (const [width, height] of [[1366, 768], [1280, 720], [1024, 768], [390, 844]]) {
+    await page.setViewportSize({ width, height });
+    const names = ['R 1 → 2', 'Write', 'Read', 'Increase N', 'Increase R', 'Increase W', 'Cut the network', 'Play'];
+    for (const part of [ringside.ring, ...names.map((name) => ringside.button(name))]) {
+      await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
+    }
+    expect(await page.locator('button:visible:not(.copies *)').count()).toBeLessThan(35);
+  }
+  await expectNoViolations(page);
+});
+
+test('a line cuts the ring, a second press crashes a node, and a press holds a message', async ({ page }) => {
+  const ringside = await atFirstAnswer(page);
+  const write = page.getByRole('button', { name: 'Hold the message from A to E: write' });
+  await write.click();
+  await expect(write).toHaveAttribute('aria-pressed', 'true');
+  await ringside.pause();
+  await write.first().press('Enter');
+  await expect(write.first()).toHaveAttribute('aria-pressed', 'false');
+
+  const node = await ringside.node('B').boundingBox();
+  const press = () => page.mouse.click(node.x + node.width / 2, node.y + node.height / 2);
+  await press();
+  await expect(page.getByRole('group', { name: 'Node B' })).toBeFocused();
   expect(await violations(page)).toEqual([]);
+  await press();
+  await expect(ringside.node('B')).toHaveAccessibleName(/^Node B, down/);
+  await expect(ringside.node('B')).toBeFocused();
+
+  const { x, y, width, height } = await ringside.ring.boundingBox();
+  await page.mouse.move(x + 10, y + 0.65 * height);
+  await page.mouse.down();
+  await page.mouse.move(x + width - 10, y + 0.65 * height, { steps: 3 });
+  await page.mouse.up();
+  await expect(ringside.ring).toHaveAccessibleName(/It is cut: A, B, E \| C, D\./);
 });
 
-test('all controls are remembered, and lead back to a few', async ({ page }) => {
+test('a measurement takes a thousand reads, and the line leads back to each mark', async ({ page }) => {
+  const ringside = await atFirstAnswer(page);
+  const line = page.getByRole('slider', { name: 'Operations' });
+  await line.press('ArrowLeft');
+  await expect(ringside.sentence).toContainText('The write counts.');
+  await line.press('ArrowRight');
+  await expect(ringside.sentence).toContainText('the old value');
+  await ringside.press('Measure 1,000 reads');
+  await expect(page.getByRole('contentinfo')).toContainText(/% of 1\s00[01] old with R 1, W 2/, SLOWLY);
+  await expect(ringside.button('Play')).toBeVisible();
+  await show(page, 'Load');
+  await expect(ringside.load).toHaveAttribute('aria-checked', 'false');
+});
+
+test('with reduced motion the page opens at its first answer, and keeps its plain address', async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   const ringside = await visit(page);
-  await ringside.press('All controls');
-  await expect(page.getByRole('tablist', { name: 'View' })).toBeVisible();
-  await page.reload();
-  await expect(page.getByRole('tablist', { name: 'View' })).toBeVisible();
-  await ringside.press('Few controls');
-  await expect(ringside.button('Start')).toBeVisible();
-  expect(await controls(page)).toBeLessThan(20);
+  await expect(ringside.sentence).toContainText('the old value');
+  await page.waitForTimeout(1_500);
+  expect(page.url()).not.toContain('#');
 });
 
-test('a link shows the lens that it asks for, without the controls around it', async ({ page }) => {
-  const ringside = await visit(page, '#?scenario=healthy&lens=staleness&speed=1');
-  await expect(page.getByRole('heading', { name: 'The ring' })).toBeHidden();
-  await expect(page.getByRole('img', { name: /fresh/i }).first()).toBeVisible();
-  await expect(page.getByRole('tablist', { name: 'View' })).toBeHidden();
-  await ringside.press('Back to the ring');
-  await expect(page.getByRole('heading', { name: 'The ring' })).toBeVisible();
+test('a story is shared by its name, and a parameter without effect is named', async ({ page }) => {
+  const ringside = await visit(page, '#?scenario=partition&lense=diagram');
+  await expect(page.getByText('The page knows no parameter “lense”')).toBeVisible();
+  await expect(ringside.sentence).toContainText('Step 1 of', SLOWLY);
+  await ringside.press('Share');
+  await expect(page).toHaveURL(/#\?scenario=partition$/);
+  await visit(page, '?scenario=partition');
+  await expect(page.getByText('The address lacks a # before its ?')).toBeVisible();
+});
+
+test('the checklist ticks what the user has done, and outlives a reload', async ({ page }) => {
+  await atFirstAnswer(page);
+  await show(page, 'To try');
+  await expect(page.getByText('0 of 5 done')).toBeVisible();
+  const failing = page.getByRole('listitem').filter({ hasText: 'Make a put fail' });
+  await failing.getByRole('button', { name: 'Make a put fail' }).click();
+  for (const act of await failing.getByRole('list').getByRole('button').all()) {
+    await expect(failing).not.toContainText('(done)');
+    await act.click();
+  }
+  await expect(failing).toContainText('(done)', SLOWLY);
+  await page.reload();
+  await show(page, 'To try');
+  await expect(page.getByText('1 of 5 done')).toBeVisible();
 });

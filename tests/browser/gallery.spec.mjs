@@ -11,16 +11,16 @@ test('the gallery opens by keyboard, and a card tells the story of its run', asy
     if (request.url().includes('/gallery/')) pictures.push(request.url());
   });
   await page.goto('./');
-  const button = page.getByRole('button', { name: 'Gallery', exact: true });
+  const button = page.getByRole('button', { name: 'Runs', exact: true });
   await expect(button).toBeVisible();
   expect(pictures, 'nothing is loaded before the gallery opens').toEqual([]);
 
   await button.press('Enter');
-  const gallery = page.getByRole('dialog', { name: 'Gallery' });
+  const gallery = page.getByRole('dialog', { name: 'Runs' });
   await expect(gallery).toBeVisible();
   expect(await violationsInBothThemes(page, { part: 'dialog[open]' })).toEqual([]);
 
-  const cards = gallery.getByRole('listitem');
+  const cards = gallery.getByRole('region', { name: /^See/ }).getByRole('listitem');
   expect(await cards.count()).toBeGreaterThan(20);
   for (const card of await cards.all()) {
     await card.scrollIntoViewIfNeeded();
@@ -32,8 +32,11 @@ test('the gallery opens by keyboard, and a card tells the story of its run', asy
   await expect(gallery).toBeHidden();
   await expect(button).toBeFocused();
   await button.press('Enter');
-  await gallery.getByRole('link', { name: 'A partition' }).press('Enter');
+  await gallery.getByRole('searchbox').fill('xylophone');
+  await expect(gallery.getByRole('link')).toHaveCount(0);
+  await gallery.getByRole('searchbox').fill('Partition');
+  await gallery.getByRole('link', { name: 'A partition', exact: true }).press('Enter');
   await expect(gallery).toBeHidden();
-  const story = page.getByRole('status', { name: 'Story', exact: true });
+  const story = page.getByRole('status', { name: 'What happens' });
   await expect(story).toContainText('Each key has three copies.');
 });

@@ -1,5 +1,6 @@
 // The page as a screen reader has it, as text. `--update-snapshots` rewrites the texts: read them before you keep them.
 import { expect, test } from '@playwright/test';
+import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 /** Opens the page with its text beside it, and returns the text without what differs from run to run. */
@@ -16,7 +17,7 @@ test.describe('on a first visit', () => {
   test('the text has what Playwright finds by role and name', async ({ page }) => {
     const list = await heard(page);
     // The page selects a key a moment after it is there.
-    await expect(list).toContainText('selected key colour lives on');
+    await expect(list).toContainText('the old value');
     const text = await list.innerText();
     expect(`${text}\n`).toMatchSnapshot('first-visit.txt');
     const found = [...text.matchAll(/^ *(button|heading|textbox|region) "([^"]+)"/gm)];
@@ -45,6 +46,7 @@ test('letters work with Alt, also when single keys are switched off', async ({ p
   await page.keyboard.press('Alt+g');
   await expect(page.getByRole('tab', { name: 'Gossip', selected: true })).toBeVisible();
   await page.keyboard.press('Alt+p');
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('put colour');
-  await expect(time.button('Put')).toHaveAttribute('aria-keyshortcuts', 'Alt+P P');
+  await expect(time.button('Write')).toHaveAttribute('aria-keyshortcuts', 'Alt+P P');
 });

@@ -32,7 +32,7 @@ test('markup in a scenario is shown as text, from a file and from a link', async
   await time.press('Close the story');
   await time.playTo(2);
   await time.look('Versions');
-  await time.press('Copy link');
+  await time.press('Share');
   await expect.poll(() => page.url()).toContain('#');
   const other = await context.newPage();
   await other.goto(page.url());
@@ -60,7 +60,7 @@ test('a lesson of one\'s own opens from its file, with its texts as texts', asyn
 });
 
 test('the policy lets no text run, and no other host be asked', async ({ page }) => {
-  await page.goto('./');
+  await page.goto('./#?scenario=healthy');
   const violated = await page.evaluate(async () => {
     const found = [];
     document.addEventListener('securitypolicyviolation', (event) => found.push(event.effectiveDirective));

@@ -1,14 +1,15 @@
 // Interventions of the user: on single messages, on links, scheduled, at random, and in the scenario itself.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, openRun, show } from './ringside.mjs';
 
 const log = (ringside) => ringside.page.getByRole('tab', { name: 'Event log' });
 
 /** Puts a value and steps until a write is in flight; returns the page and the name of the first write. */
 async function withWrite(page) {
   const ringside = await Ringside.open(page);
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
+  await show(page, 'Log');
   await page.getByRole('tab', { name: /In flight/ }).click();
   const holds = page.getByRole('button', { name: /^Hold write/ });
   for (let step = 0; step < 12 && (await holds.count()) < 2; step += 1) await ringside.press('Step');
@@ -18,11 +19,13 @@ async function withWrite(page) {
 
 async function logSays(ringside, words) {
   await log(ringside).click();
+  await show(ringside.page, 'Log');
   await expect(ringside.log).toContainText(words);
 }
 
 /** Opens the less common faults. */
 async function moreFaults(ringside) {
+  await show(ringside.page, 'Nodes and links');
   const more = ringside.button('More faults');
   if ((await more.getAttribute('aria-expanded')) === 'false') await more.click();
   return ringside.page.getByRole('region', { name: 'A link, one way' });
@@ -60,7 +63,8 @@ test('a message can be delayed, and the others overtake it', async ({ page }) =>
 
 test('a message of a client cannot be duplicated, and the button says why', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.ask('Get');
+  await ringside.ask('Read');
+  await show(page, 'Log');
   await page.getByRole('tab', { name: /In flight/ }).click();
   await page.getByRole('button', { name: /^More for/ }).first().click();
   const duplicate = page.getByRole('button', { name: /^Duplicate/ });
@@ -79,6 +83,7 @@ test('a link can be cut, slowed and made lossy in one direction, and healed', as
   await link.getByRole('button', { name: 'Cut' }).click();
   await expect(link.getByRole('button', { name: 'Cut' })).toBeDisabled();
   await logSays(ringside, 'the link from A to B takes 50ms longer');
+  await show(page, 'Log');
   await expect(ringside.log).toContainText('the link from A to B loses 50.0% of its messages');
   await expect(ringside.log).toContainText('the network was cut: A to B blocked');
   await link.getByRole('button', { name: 'Restore link' }).click();
@@ -87,6 +92,7 @@ test('a link can be cut, slowed and made lossy in one direction, and healed', as
   await expect(listed.getByRole('listitem')).toHaveCount(1);
   await ringside.press('Heal');
   await expect(listed.getByRole('listitem')).toHaveCount(0);
+  await show(page, 'Nodes and links');
   await expect(ringside.button('Heal')).toBeDisabled();
 });
 
@@ -123,7 +129,7 @@ test('a scheduled fault is listed and takes effect in time, and another is cance
   await expect(ringside.node('A')).toHaveAccessibleName(/up/);
 
   // A link carries the schedule, and the faults wait for their time there as well.
-  await ringside.press('Copy link');
+  await ringside.press('Share');
   await expect(page).toHaveURL(/#/);
   await page.reload();
   await expect(planned.getByRole('listitem')).toHaveCount(2);
@@ -139,7 +145,7 @@ test('a scheduled fault is listed and takes effect in time, and another is cance
 
 test('the schedule of a scenario is listed and can be cancelled', async ({ page }) => {
   const ringside = await Ringside.open(page, { quiet: false });
-  await page.getByRole('combobox', { name: 'Scenario' }).selectOption({ label: 'A partition' });
+  await openRun(page, 'A partition');
   await ringside.pause();
   const planned = page.getByRole('region', { name: 'Scheduled' });
   await expect(planned).toContainText('Cut A, B off from the others');

@@ -2,6 +2,7 @@
 import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
 import { ringside } from './command.mjs';
+import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 /** Opens a built-in scenario, and pauses it at its beginning. */
@@ -70,8 +71,10 @@ test('a search finds the run that the command line finds, and opens it at its mo
   const notice = page.getByRole('status').filter({ hasText: `Seed ${found.seed}, at ` });
   await expect(notice).toContainText(found.caption, { timeout: 30_000 });
   await expect(dialog).toBeHidden();
+  await show(page, 'This run');
   await expect(page.getByRole('textbox', { name: 'Seed' })).toHaveValue(String(found.seed));
   expect(await time.us()).toBe(Math.round(found.at_ms * 1e3));
+  await show(page, 'Votes');
   await expect(time.operation).toContainText(/get k\d+/);
   await time.press('Undo');
   await expect(page.getByRole('combobox', { name: 'Scenario' })).toHaveValue('latency-alone');

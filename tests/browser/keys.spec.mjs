@@ -1,6 +1,6 @@
 // The keys: the help lists what they do, they can be switched off, and all controls can be reached.
 import { expect, test } from '@playwright/test';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 const map = (page) => page.getByRole('dialog', { name: 'Keys', exact: true });
@@ -12,12 +12,11 @@ async function state(ringside) {
   const role = (name, options = {}) => page.getByRole(name, { includeHidden: true, ...options });
   return JSON.stringify([
     await role('timer', { name: 'Virtual time' }).innerText(),
-    await role('status', { name: 'Digest' }).innerText(),
     await role('tab', { selected: true }).allInnerTexts(),
-    await role('slider', { name: 'Speed' }).inputValue(),
-    await role('button', { name: /^(Play|Pause)$/ }).innerText(),
+    await page.evaluate(() => localStorage.getItem('ringside.speed')),
+    await role('button', { name: /^(Play|Pause)$/ }).getAttribute('aria-label'),
     await role('region', { name: 'Mechanisms', exact: true }).count(),
-    await page.getByText(/^Selected:/).allInnerTexts(),
+    await role('button', { name: /^Node /, pressed: true }).count(),
     await page.getByText('There is no mark').allInnerTexts(),
     await page.getByText('No link is cut').allInnerTexts(),
     await page.getByRole('dialog').allInnerTexts(),
@@ -51,7 +50,7 @@ test('every listed key that needs no focus has an effect, and none when switched
   await page.keyboard.press('Escape');
   await expect(map(page)).toBeHidden();
 
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.step(6);
   const last = await ringside.us();
   /** A part of the run lies ahead and a part behind, a node is chosen, and the ring is near. */
@@ -60,26 +59,23 @@ test('every listed key that needs no focus has an effect, and none when switched
     await expect(page.getByRole('dialog')).toHaveCount(0);
     await ringside.pause();
     await ringside.showMechanisms(false);
-    await ringside.look('Ring');
+    await ringside.look('Ranges');
     await ringside.scrubTo(Math.round(last / 2));
     await ringside.choose('E');
     const whole = page.getByRole('button', { name: /show the whole ring/ });
     if (await whole.isEnabled()) await whole.click();
     await ringside.press('Zoom in');
-    await page.getByRole('heading', { name: 'Ringside' }).click();
+    await page.getByRole('status', { name: 'What happens' }).click();
   };
   for (const printed of keys) {
     if (printed === 'L') {
       // On the stage there is little of what the state is made of.
       await page.keyboard.press('l');
-      await expect(ringside.button('Leave stage mode')).toBeVisible();
+      await expect(ringside.button('Stage')).toHaveAttribute('aria-pressed', 'true');
       await page.keyboard.press('l');
       continue;
     }
     await started();
-    // The ring is open already, so its key is tested from another lens.
-    if (printed === 'R') await ringside.look('Staleness');
-    if (printed === 'R') await page.getByRole('heading', { name: 'Ringside' }).click();
     const before = await state(ringside);
     await page.keyboard.press(named(printed));
     await expect.poll(() => state(ringside), { message: printed }).not.toBe(before);
@@ -112,10 +108,11 @@ test('every listed key that needs no focus has an effect, and none when switched
 
 test('a presenter’s remote steps, on request also where the page can scroll', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.ask('Put', { value: 'blue' });
-  await page.getByRole('heading', { name: 'Ringside' }).click();
-  const first = await ringside.digest.innerText();
+  await ringside.ask('Write', { value: 'blue' });
+  await page.getByRole('status', { name: 'What happens' }).click();
+  const first = await ringside.digestText();
   await page.keyboard.press('PageDown');
+  await show(page, 'Log');
   await expect(ringside.digest).not.toHaveText(first);
   await page.keyboard.press('PageUp');
   await expect(ringside.digest).toHaveText(first);
@@ -129,12 +126,13 @@ test('a presenter’s remote steps, on request also where the page can scroll', 
   await map(page).getByRole('checkbox', { name: /PgUp and PgDn step even/ }).check();
   await page.keyboard.press('Escape');
   await page.keyboard.press('PageDown');
+  await show(page, 'Log');
   await expect(ringside.digest).not.toHaveText(first);
 });
 
 test('arrow keys lead through tabs and lines', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
   await page.getByRole('tab', { name: 'Ring', exact: true }).focus();
   const views = page.getByRole('tablist', { name: 'View' }).getByRole('tab');
@@ -150,6 +148,7 @@ test('arrow keys lead through tabs and lines', async ({ page }) => {
   await expect(views.last()).toBeFocused();
   await page.keyboard.press('Home');
 
+  await show(page, 'Log');
   const times = ringside.log.getByRole('button', { name: /^\d/ });
   await times.last().focus();
   await page.keyboard.press('ArrowUp');
@@ -163,8 +162,9 @@ test('arrow keys lead through tabs and lines', async ({ page }) => {
 test('every control can be reached by Tab, and shows its focus', async ({ page }) => {
   test.setTimeout(120_000);
   const ringside = await Ringside.open(page);
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
+  await show(page, 'Nodes and links');
   await ringside.press('More faults');
   // The notice of the reset would disappear meanwhile. On a slow machine it has done so already.
   if (await ringside.button('Dismiss').isVisible()) await ringside.press('Dismiss');
@@ -187,7 +187,7 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
       document.activeElement?.blur();
       getSelection().removeAllRanges();
     });
-    await page.getByRole('heading', { name: 'Ringside' }).click();
+    await page.getByRole('status', { name: 'What happens' }).click();
     const reached = new Set();
     const unseen = [];
     for (let press = 0; press < expected.length + 60 && reached.size < expected.length; press += 1) {

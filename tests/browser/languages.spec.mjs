@@ -1,7 +1,7 @@
 // The page in another language: how it is chosen, and that nothing of English is left.
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@playwright/test';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 /** Words that are in most English sentences, and in no German one. */
 const ENGLISH =
@@ -42,9 +42,9 @@ async function look(page, left) {
 
 test('one button changes the language, and the run stays', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
-  const [digest, clock] = [await ringside.digest.innerText(), await ringside.clock.innerText()];
+  const [digest, clock] = [await ringside.digestText(), await ringside.clock.innerText()];
 
   await ringside.press('Deutsch');
   await expect(page.getByRole('button', { name: 'Link kopieren' })).toBeVisible();
@@ -54,17 +54,18 @@ test('one button changes the language, and the run stays', async ({ page }) => {
   await expect.poll(() => page.url()).toContain('lang=de');
 
   await page.getByRole('button', { name: 'English' }).click();
-  await expect(ringside.button('Copy link')).toBeVisible();
+  await expect(ringside.button('Share')).toBeVisible();
+  await show(page, 'Log');
   await expect(ringside.digest).toHaveText(digest);
   await page.reload();
-  await expect(ringside.button('Copy link')).toBeVisible();
+  await expect(ringside.button('Share')).toBeVisible();
 });
 
 test('a link opens in its language, and its reader keeps their own', async ({ page }) => {
   await page.goto('./#?scenario=partition&lang=de');
   await expect(page.getByRole('combobox', { name: 'Szenario' })).toHaveValue('partition');
   await page.goto('about:blank');
-  await page.goto('./');
+  await page.goto('./#?scenario=healthy');
   await expect(page.getByRole('combobox', { name: 'Scenario' })).toBeVisible();
 });
 
@@ -72,7 +73,7 @@ test('a language that does not arrive leaves the page in English, and says so', 
   await page.route('**/languages/de.json', (route) => route.abort());
   await page.goto('./#?scenario=partition&lang=de');
   await expect(page.getByText('The texts in Deutsch did not arrive.')).toBeVisible();
-  await expect(page.getByRole('button', { name: 'Copy link' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Share' })).toBeVisible();
 });
 
 test('no lens, panel or dialog has a text in English that German has', async ({ page }) => {
@@ -116,7 +117,7 @@ test('a lesson is told and asked in German', async ({ page }) => {
 
 test('German fits into windows of all sizes', async ({ page }) => {
   await page.goto('./#?scenario=partition&lang=de');
-  await expect(page.getByRole('button', { name: 'Put', exact: true }).first()).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Write', exact: true }).first()).toBeVisible();
   for (const tab of await lenses(page).all()) {
     await tab.click();
     for (const [width, height] of [[1024, 768], [1280, 720], [1366, 768], [1920, 1080], [390, 844]]) {

@@ -2,7 +2,7 @@
 import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
 import { ringside } from './command.mjs';
-import { Time } from './time.mjs';
+import { show } from './ringside.mjs';
 
 /** The page while a lesson is given. */
 class Lesson {
@@ -67,13 +67,14 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
 
 test('a lesson is found in the list, and axe finds nothing on any of its screens', async ({ page }) => {
   test.setTimeout(120_000);
+  await show(page, 'Speed and steps');
   await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto~4'));
-  await page.goto('./');
+  await page.goto('./#?scenario=healthy');
   const check = async () => expect(await violationsInBothThemes(page)).toEqual([]);
-  await page.getByRole('button', { name: 'Lessons', exact: true }).click();
-  await expect(page.getByRole('heading', { name: 'Lessons' })).toBeFocused();
+  await page.getByRole('button', { name: 'Runs', exact: true }).click();
+  await expect(page.getByRole('searchbox')).toBeFocused();
   await check();
-  await page.getByRole('button', { name: /^A stale read with nothing broken/ }).click();
+  await page.getByRole('link', { name: /^A stale read with nothing broken/ }).click();
   const lesson = new Lesson(page);
   await expect(lesson.next).toHaveText('Begin the lesson');
   await check();
@@ -89,30 +90,7 @@ test('a lesson is found in the list, and axe finds nothing on any of its screens
   await check();
   await page.getByRole('button', { name: 'Why?', exact: true }).first().click();
   await expect(page.getByRole('region', { name: 'Why', exact: true })).toBeVisible();
+  await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'End the lesson' }).click();
   await expect(lesson.panel).toBeHidden();
-});
-
-test('a challenge is judged on the page as on the command line', async ({ page }) => {
-  await page.goto('./#?lesson=stale');
-  const lesson = new Lesson(page);
-  await lesson.next.click();
-  const [time, challenge] = [new Time(page), page.getByRole('button', { name: 'Take the challenge' })];
-  while (!(await challenge.isVisible())) {
-    await lesson.next.click();
-    await page.waitForTimeout(100);
-  }
-  await challenge.click();
-  await expect(time.button('Put')).toBeVisible();
-  await expect(lesson.panel).toContainText('A read is stale');
-  // The run stands still at ten seconds.
-  await time.playTo(9.999);
-  await time.press('Check this run');
-  await expect(lesson.panel.getByRole('status')).toContainText('Not yet: a criterion fails at 10.000 s');
-  await time.press('Check and copy the link');
-  await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
-  const failed = await ringside('grade', 'stale', page.url()).catch((error) => error);
-  expect([failed.code, failed.stdout]).toEqual([1, expect.stringMatching(/^1: fail/)]);
-  const other = await ringside('grade', 'keys', page.url()).catch((error) => error);
-  expect(other.stdout).toContain('made for the lesson \u201cstale\u201d, not for \u201ckeys\u201d');
 });

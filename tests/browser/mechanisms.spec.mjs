@@ -1,7 +1,7 @@
 // Every mechanism of the store can be switched during a run, has a description, and shows its effect.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 /** The controls of each group that have a sentence of their own. */
 const MECHANISMS = {
@@ -134,6 +134,7 @@ test('with gossip on, its messages are shown', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.showMechanisms();
   await ringside.switch('Gossip').click();
+  await show(page, 'Log');
   await page.getByRole('tab', { name: /In flight/ }).click();
   const flights = page.getByRole('tabpanel', { name: /In flight/ });
   for (let step = 0; step < 40 && !(await flights.innerText()).includes('gossip'); step += 1) {
@@ -184,7 +185,7 @@ test('a sloppy quorum keeps a hint for a node that is down, and delivers it when
   await ringside.playUntil(() =>
     expect(ringside.node(lost)).toHaveAccessibleName(/believed to be down by .*[A-E], .*[A-E]/),
   );
-  await ringside.ask('Put', { value: 'blue', through: alive });
+  await ringside.ask('Write', { value: 'blue', through: alive });
   expect((await ringside.stepToTheEnd()).words).toContain('ok');
   const holder = page.getByRole('button', { name: new RegExp(`keeps 1 hint for ${lost}`) });
   for (let step = 0; step < 30 && !(await holder.isVisible()); step += 1) await ringside.press('Step');
@@ -196,12 +197,14 @@ test('a sloppy quorum keeps a hint for a node that is down, and delivers it when
   await ringside.playUntil(() => expect(holder).toHaveCount(0));
   await ringside.showMechanisms();
   await expect(ringside.group('Hinted handoff')).toContainText('1 delivered');
+  await show(page, 'Votes');
   await expect(ringside.replicas.getByRole('row').last()).toContainText('blue');
 });
 
 test('a node joins, leaves and is listed', async ({ page }) => {
   const ringside = await Ringside.open(page);
   const ring = page.getByRole('img', { name: /^A ring of/ });
+  await show(page, 'Nodes and links');
   await ringside.press('More faults');
   await ringside.press('Join F');
   await expect(page.getByRole('status').filter({ hasText: 'gossip, which is off' })).toBeVisible();
@@ -229,6 +232,7 @@ test('a node joins, leaves and is listed', async ({ page }) => {
 
 test('nodes show that they are paused or slow, or that their clock is wrong', async ({ page }) => {
   const ringside = await Ringside.open(page);
+  await show(page, 'Nodes and links');
   await ringside.press('More faults');
   await ringside.choose('C');
   await ringside.press('Pause node');
@@ -243,6 +247,7 @@ test('nodes show that they are paused or slow, or that their clock is wrong', as
   await ringside.press('Set clock');
   await expect(ringside.node('C')).toHaveAccessibleName(/clock 500 ms ahead/);
   await slide(page.getByRole('slider', { name: 'Chaos' }), 'End');
+  await show(page, 'Log');
   await expect(ringside.log).toContainText('chaos is at 1');
   await ringside.choose('A', 'B');
   await ringside.press('Swizzle');
@@ -252,6 +257,7 @@ test('nodes show that they are paused or slow, or that their clock is wrong', as
 test('one-way cuts and clogged links are distinguished, and healed', async ({ page }) => {
   const ringside = await Ringside.open(page);
   const ring = page.getByRole('region', { name: 'The ring' });
+  await show(page, 'Nodes and links');
   await ringside.press('More faults');
   await ringside.choose('B', 'D');
   await ringside.press('Cut');
@@ -267,15 +273,18 @@ test('one-way cuts and clogged links are distinguished, and healed', async ({ pa
 
 test('a value that expires is gone, and a delete leaves a tombstone', async ({ page }) => {
   const ringside = await Ringside.open(page);
+  await show(page, 'Another value or key');
   await page.getByRole('combobox', { name: 'Expires after' }).selectOption('1 s');
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
+  await show(page, 'Votes');
   await expect(ringside.replicas).toContainText('blue');
   await ringside.playUntil(() => expect(ringside.replicas).not.toContainText('blue'));
   await ringside.showMechanisms();
   await expect(ringside.group('Deletes and expiry')).toContainText(/[1-3] expired/);
   await ringside.ask('Delete', { key: 'fruit' });
   await ringside.stepToTheEnd();
+  await show(page, 'Votes');
   await expect(ringside.replicas.getByText('deleted').first()).toBeVisible();
   // The expired value has become a tombstone as well.
   await expect(ringside.group('Deletes and expiry')).toContainText(/[56] tombstones/);
@@ -289,7 +298,7 @@ test('the settings survive in a copied link', async ({ page, context }) => {
   await ringside.switch('Anti-entropy').click();
   const group = await ringside.openGroup('Anti-entropy');
   await slide(group.getByRole('slider', { name: 'Every' }), 'Home');
-  await ringside.press('Copy link');
+  await ringside.press('Share');
   await expect(page.getByRole('status').filter({ hasText: 'Link copied' })).toBeVisible();
   const link = await page.evaluate(() => navigator.clipboard.readText());
   const other = await context.newPage();
@@ -300,12 +309,13 @@ test('the settings survive in a copied link', async ({ page, context }) => {
   await expect(reopened.group('Anti-entropy')).toContainText('every 50 ms');
   await expect(reopened.group('Versions')).toContainText('plain vectors');
   await expect(other.getByRole('radio', { name: 'plain vectors' })).toBeChecked();
-  await expect(reopened.digest).toHaveText(await ringside.digest.innerText());
+  await show(reopened.page, 'Log');
+  await expect(reopened.digest).toHaveText(await ringside.digestText());
 });
 
 test('a key opens the panel, Escape closes it, and the focus follows', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await page.getByRole('heading', { name: 'Ringside' }).click();
+  await page.getByRole('status', { name: 'What happens' }).click();
   await page.keyboard.press('m');
   await expect(page.getByRole('heading', { name: 'Mechanisms' })).toBeFocused();
   await page.keyboard.press('Tab');
@@ -314,6 +324,7 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
   await expect(page.getByRole('radiogroup', { name: 'Order' })).toBeVisible();
   await page.keyboard.press('Tab');
   await page.keyboard.press('ArrowRight');
+  await show(page, 'Log');
   await expect(ringside.log).toContainText('versions.order = plain');
   await page.keyboard.press('Escape');
   await expect(ringside.button('Mechanisms')).toBeFocused();
@@ -322,6 +333,7 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
 
 test('axe finds nothing where everything is open', async ({ page }) => {
   const ringside = await Ringside.open(page);
+  await show(page, 'Nodes and links');
   await ringside.press('More faults');
   await ringside.choose('A');
   await ringside.press('Pause node');

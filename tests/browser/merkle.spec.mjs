@@ -19,13 +19,13 @@ async function runTo(page, seconds) {
 
 /** Makes a replica stale: it is stopped while another value is written. Returns its letter. */
 async function makeStale(ringside) {
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
   const replicas = await ringside.replicasOfTheKey();
   const stale = replicas.at(-1);
   await ringside.choose(stale);
   await ringside.press('Crash');
-  await ringside.ask('Put', { value: 'green', through: replicas[0] });
+  await ringside.ask('Write', { value: 'green', through: replicas[0] });
   await ringside.stepToTheEnd();
   await ringside.press('Restart');
   return stale;

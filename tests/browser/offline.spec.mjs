@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from '@playwright/test';
 import { Chromium } from '../engines/chromium.mjs';
 import { play } from '../engines/story.mjs';
+import { Ringside } from './ringside.mjs';
 import { SUB_PATH, answerFrom } from './server.mjs';
 
 const DIST = fileURLToPath(new URL('../../dist', import.meta.url));
@@ -35,7 +36,8 @@ async function serveCopy() {
 /** Uses the page for a moment, and waits until the browser has kept the site. */
 async function visit(page, site, path = '') {
   await page.goto(site.address + path);
-  await page.getByRole('button', { name: 'Put', exact: true }).click();
+  await new Ringside(page).press('Keep for use offline');
+  await expect(page.getByText('The page is kept')).toBeVisible({ timeout: 30_000 });
   await page.evaluate(async () => {
     await navigator.serviceWorker.ready;
   });
@@ -48,8 +50,8 @@ test('the second visit works without a network, with all parts of the page', asy
     site.isDown = true;
     await page.goto('about:blank');
     await page.goto(site.address);
-    await page.getByRole('button', { name: 'Put', exact: true }).click();
-    await expect(page.getByRole('region', { name: 'Selected operation' })).toContainText('put colour');
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await expect(page.getByRole('status', { name: 'What happens' })).toContainText('You write');
     await page.getByRole('button', { name: 'Lessons', exact: true }).click();
     await expect(page.getByRole('button', { name: /^A stale read with nothing broken/ })).toBeVisible();
     await page.getByRole('button', { name: 'Close the lessons' }).click();
@@ -94,7 +96,7 @@ test('a new build is shown at once, and never with files of the old one', async 
     await page.goto('about:blank');
     await page.goto(site.address);
     await expect(page).toHaveTitle('Newer');
-    await page.getByRole('button', { name: 'Put', exact: true }).click();
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
     await page.getByRole('button', { name: 'Lessons', exact: true }).click();
     await expect(page.getByRole('button', { name: /^A stale read with nothing broken/ })).toBeVisible();
     const programs = loaded.filter((url) => url.includes('/program-'));
@@ -139,7 +141,7 @@ test('two copies of the page on one host keep their own files', async ({ page })
     await page.goto('about:blank');
     site.isDown = true;
     await page.goto(site.address + copy);
-    await page.getByRole('button', { name: 'Put', exact: true }).click();
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
     await expect.poll(async () => (await ownOf('')).every((it) => it.includes(newer))).toBe(true);
     expect((await ownOf('')).length).toBeGreaterThan(10);
   } finally {

@@ -1,6 +1,6 @@
 // The parts of the page: a first visit loads few of them, and one that does not arrive can be asked for again.
 import { expect, test } from '@playwright/test';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 /** The names of the program's parts that a page asks for, as they are asked for. */
 function asked(page) {
@@ -19,10 +19,11 @@ test.describe('on a first visit', () => {
     const names = asked(page);
     await page.goto('./');
     const ringside = new Ringside(page);
-    await expect(ringside.button('Put')).toBeVisible();
+    await expect(ringside.button('Write')).toBeVisible();
     await page.waitForLoadState('networkidle');
     expect(names).toEqual([]);
-    await ringside.press('Put');
+    await ringside.press('Write');
+    await show(page, 'Votes');
     await expect(ringside.operation).toContainText('put colour');
     await expect.poll(() => names).toContain('controls');
     expect(names).not.toContain('lenses');
@@ -35,7 +36,7 @@ test('a lens that does not arrive says so in its place, and can be asked for aga
   await ringside.look('Merkle');
   await expect(page.getByRole('alert')).toContainText('did not arrive');
   // The rest of the page goes on.
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await expect(ringside.operation).toContainText('put colour');
   await page.unroute('**/split_lenses.wasm');
   await ringside.press('Try again');

@@ -1,5 +1,6 @@
 // Presenting: a second window of the browser shows the run in step, without any control.
 import { expect, test } from '@playwright/test';
+import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 /** Opens the second window from the list of lessons. */
@@ -25,11 +26,12 @@ test('the second window shows the same run, also after commands and in the past'
     await expect(digest(screen)).toHaveText(expected, { timeout: 15_000 });
   };
   await same();
-  await time.ask('Put', { key: 'note', value: 'blue' });
+  await time.ask('Write', { key: 'note', value: 'blue' });
   await time.stepToTheEnd();
   await same();
   await time.playTo(2);
   await same();
+  await show(page, 'Nodes and links');
   await time.node('B').click();
   await time.press('Crash');
   await expect(screen.getByRole('img', { name: /^Node B, down/ })).toBeVisible();

@@ -2,7 +2,7 @@
 import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
 import { ringside } from './command.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, openRun, show } from './ringside.mjs';
 
 /** The page, with names for the parts of the ring. */
 class Ring extends Ringside {
@@ -16,13 +16,13 @@ class Ring extends Ringside {
   }
 
   static async open(page, options) {
-    await Ringside.open(page, options);
+    await (await Ringside.open(page, options)).look('Ranges');
     return new Ring(page);
   }
 
   /** Opens a scenario by its title, stopped at its beginning. */
   async scenario(title) {
-    await this.page.getByRole('combobox', { name: 'Scenario' }).selectOption({ label: title });
+    await openRun(this.page, title);
     await this.pause();
   }
 
@@ -51,14 +51,14 @@ class Ring extends Ringside {
 
 test('a key that a replica missed is marked, counted and listed, until it is repaired', async ({ page }) => {
   const ring = await Ring.open(page);
-  await ring.ask('Put', { value: 'first' });
+  await ring.ask('Write', { value: 'first' });
   await ring.runUntil(() => expect(ring.keys).toContainText('1 key agree'), '1/5×');
   await expect(ring.keys).not.toContainText('behind');
 
   const [first, second, third] = await ring.replicasOfTheKey();
   await ring.choose(third);
   await ring.press('Partition');
-  await ring.ask('Put', { value: 'second', through: first });
+  await ring.ask('Write', { value: 'second', through: first });
   await ring.runUntil(() => expect(ring.node(third)).toHaveAccessibleName(/behind on 1 key/));
   await expect(ring.keys).toContainText('1 key behind');
   await expect(ring.keys).toContainText('0 keys agree');
@@ -72,7 +72,7 @@ test('a key that a replica missed is marked, counted and listed, until it is rep
 
   // A read repairs it.
   await ring.press('Heal');
-  await ring.ask('Get', { through: first });
+  await ring.ask('Read', { through: first });
   await ring.runUntil(() => expect(ring.keys).toContainText('1 key agree'), '1/5×');
   await expect(ring.keys).not.toContainText('behind');
   await ring.runUntil(() => expect(ring.node(third)).not.toHaveAccessibleName(/behind on/));
@@ -84,8 +84,8 @@ test('a key with different versions has a mark of its own', async ({ page }) => 
   const [first, second] = await ring.replicasOfTheKey();
   await ring.choose(first);
   await ring.press('Partition');
-  await ring.ask('Put', { value: 'here', through: first });
-  await ring.ask('Put', { value: 'there', through: second });
+  await ring.ask('Write', { value: 'here', through: first });
+  await ring.ask('Write', { value: 'there', through: second });
   await ring.runUntil(() => expect(ring.keys).toContainText('1 key differ'));
   await ring.tabulate();
   expect((await ring.cells('colour'))[0]).toMatch(/hold different versions$/);
@@ -161,6 +161,7 @@ test('zooming and panning keep every node within reach', async ({ page }) => {
   const near = await ring.node('D').boundingBox();
   expect(near.width).toBeGreaterThan(before.width * 3.5);
   await expect(ring.node('D')).toBeInViewport();
+  await show(page, 'Nodes and links');
   await ring.node('D').click();
   await expect(ring.node('D')).toHaveAttribute('aria-pressed', 'false');
 
@@ -222,7 +223,7 @@ test('two fingers zoom and pan the ring', async ({ page }) => {
 
 test('a message can be selected where it is shown, also when zoomed in', async ({ page }) => {
   const ring = await Ring.open(page);
-  await ring.ask('Get', { through: 'A' });
+  await ring.ask('Read', { through: 'A' });
   const dial = page.getByRole('img', { name: /^A ring of 5 nodes/ });
   await ring.choose('A');
   await ring.press('Zoom in');
@@ -230,6 +231,7 @@ test('a message can be selected where it is shown, also when zoomed in', async (
   const node = await ring.node('A').boundingBox();
   const middle = await page.getByText('you', { exact: true }).boundingBox();
   await expect(dial).toBeVisible();
+  await show(page, 'Log');
   const picked = page.getByRole('tab', { name: /In flight/ });
   for (let part = 0.1; part < 1 && (await picked.getAttribute('aria-selected')) !== 'true'; part += 0.05) {
     const between = (one, other) => one + (other - one) * part;

@@ -7,12 +7,59 @@ const SPEEDS = [
   ...['1/5×', '1/3×', '1/2×', '1×', '2×', '3×', '5×', '10×'],
 ];
 
+/** All views. */
+export const VIEWS = ['Diagram', 'Versions', 'Staleness', 'Compare', 'Ranges', 'Merkle', 'Gossip', 'Twins', 'Ring'];
+
+/** The panels that have these buttons. */
+const PANELS = {
+  'Another value or key': /^Delete$/,
+  Votes: /^((Put|Get) through \w+|Follow|Back to mine|(Previous|Next) operation)$/,
+  'Nodes and links': /^(Crash|Restart|Wipe|Partition|Heal|More faults|Deselect all|Join \w+|Leave|Remove)$/,
+  'Speed and steps': /^(Back|Reset|Faster|Slower|To the start|(Previous|Next) mark)$/,
+  'This run': /^(Export|Edit|Tell the story)$/,
+};
+
+/** The entries of the bar's menu. */
+const IN_MENU = /^(Keys|(Dark|Light) colours|Deutsch|Second window|Keep for use offline)$/;
+
+/** Opens a panel, or with null closes it, and returns the one that was open. It acts within the page, which is quicker. */
+export async function show(page, name) {
+  const before = await page.locator('.side').evaluate((side, name) => {
+    const before = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
+    const buttons = [...document.querySelectorAll('#more-menu button, .picks button')];
+    const opener = buttons.find((it) => (it.ariaLabel ?? it.textContent) === name);
+    if (before !== name) (name ? opener : side.querySelector('.panel-close')).click();
+    return before;
+  }, name);
+  if (name && before !== name) await page.locator(`.side-panel[aria-label="${name}"] > .panel`).first().waitFor();
+  return before;
+}
+
+/** Does something in a panel, and returns to the one that was open. */
+export async function within(page, name, work) {
+  const before = await show(page, name);
+  const result = await work();
+  if (before !== name) await show(page, before);
+  return result;
+}
+
+/** Opens a built-in scenario from "Runs", by its title or its name. */
+export async function openRun(page, name) {
+  await page.getByRole('button', { name: 'Runs', exact: true }).click();
+  const runs = page.getByRole('dialog', { name: 'Runs' });
+  const named = runs.getByRole('link', { name, exact: true }).or(runs.locator(`a[href$="=${name}"]`));
+  await named.and(runs.locator('a[href*=scenario]')).click();
+  await expect(runs).toBeHidden();
+}
+
 /** The page, with names for its parts. */
 export class Ringside {
   constructor(page) {
     this.page = page;
     this.operation = page.getByRole('region', { name: 'Selected operation' });
     this.replicas = page.getByRole('table', { name: 'What each replica holds' });
+    this.sentence = page.getByRole('status', { name: 'What happens' });
+    this.ring = page.getByRole('img', { name: /^A ring of/ });
     this.log = page.getByRole('log', { name: 'Event log' });
     this.digest = page.getByRole('status', { name: 'Digest' });
     this.clock = page.getByRole('timer', { name: 'Virtual time' });
@@ -20,10 +67,10 @@ export class Ringside {
     this.speed = page.getByRole('slider', { name: 'Speed', exact: true });
   }
 
-  /** Opens the page and pauses it; with `quiet`, the load is off, so that only the test acts. */
+  /** Opens the healthy cluster and pauses it; with `quiet`, the load is off, so that only the test acts. */
   static async open(page, { quiet = true, fragment = '' } = {}) {
     const ringside = new Ringside(page);
-    await page.goto(`./${fragment}`);
+    await page.goto(`./${fragment || '#?scenario=healthy'}`);
     // The first page of a worker compiles the whole program, which takes long on a busy machine.
     await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
     if (!fragment) await ringside.pause();
@@ -31,9 +78,11 @@ export class Ringside {
       // Operations that the load began earlier must not be mistaken for the test's.
       await ringside.press('Reset');
       await ringside.pause();
+      await show(page, 'Load');
       await ringside.load.click();
       await expect(ringside.load).toHaveAttribute('aria-checked', 'false');
     }
+    await show(page, 'Votes');
     return ringside;
   }
 
@@ -45,8 +94,18 @@ export class Ringside {
     return this.page.getByRole('button', { name: new RegExp(`^Node ${letter},`) });
   }
 
+  /** Presses a button, in the panel or the menu that has it. */
   async press(name) {
-    await this.button(name).click();
+    const panel = Object.keys(PANELS).find((panel) => PANELS[panel].test(name));
+    const press = () => this.button(name).click();
+    if (IN_MENU.test(name)) await this.button('Menu').click();
+    // The dialogs of this panel need it to stay.
+    if (panel === 'This run') await show(this.page, panel);
+    await (panel ? within(this.page, panel, press) : press());
+  }
+
+  async digestText() {
+    return within(this.page, 'Log', () => this.digest.innerText());
   }
 
   /** Presses "Step" so many times: once as a user does, and then within the page, which waits for nothing. */
@@ -59,7 +118,10 @@ export class Ringside {
 
   /** Selects a lens by its name. */
   async look(name) {
-    await this.page.getByRole('tab', { name, exact: true }).click();
+    const tab = this.page.getByRole('tab', { name, exact: true });
+    if (await tab.isVisible()) return tab.click();
+    await this.button('More').click();
+    return this.page.getByRole('group', { name: 'More' }).getByRole('button', { name, exact: true }).click();
   }
 
   switch(name) {
@@ -73,9 +135,7 @@ export class Ringside {
 
   /** Shows or hides the panel of all mechanisms. */
   async showMechanisms(shown = true) {
-    const panel = this.page.getByRole('region', { name: 'Mechanisms', exact: true });
-    if ((await panel.isVisible()) !== shown) await this.press('Mechanisms');
-    await expect(panel).toBeVisible({ visible: shown });
+    await show(this.page, shown ? 'Mechanisms' : 'Votes');
   }
 
   /** Opens a group of mechanisms and returns it. */
@@ -88,26 +148,32 @@ export class Ringside {
 
   /** Selects exactly these nodes on the ring. */
   async choose(...letters) {
-    const clear = this.button('Deselect all');
-    if (await clear.isVisible()) await clear.click();
-    for (const letter of letters) await this.node(letter).click();
+    await within(this.page, 'Nodes and links', async () => {
+      const clear = this.button('Deselect all');
+      if (await clear.isVisible()) await clear.click();
+      for (const letter of letters) await this.node(letter).click();
+    });
   }
 
   /** Moves the speed control to a notch, and takes the focus from it, since keys would move it on. */
   async #turnTo(notch) {
-    await this.speed.fill(String(notch));
-    await this.speed.blur();
+    await within(this.page, 'Speed and steps', async () => {
+      await this.speed.fill(String(notch));
+      await this.speed.blur();
+    });
   }
 
   /** Sets a fixed speed, by what its control shows. */
   async setSpeed(shown) {
-    await this.#turnTo(SPEEDS.indexOf(shown));
-    await expect(this.page.getByText(shown, { exact: true })).toBeVisible();
+    await within(this.page, 'Speed and steps', async () => {
+      await this.#turnTo(SPEEDS.indexOf(shown));
+      await expect(this.page.getByText(shown, { exact: true })).toBeVisible();
+    });
   }
 
   /** Plays at a speed `faster` notches higher until `holds` returns. */
   async playUntil(holds, { faster = 9 } = {}) {
-    const before = Number(await this.speed.inputValue());
+    const before = Number(await within(this.page, 'Speed and steps', () => this.speed.inputValue()));
     await this.#turnTo(before + faster);
     await this.press('Play');
     await holds();
@@ -124,14 +190,16 @@ export class Ringside {
 
   /** Fills in a key, a value, a person and a coordinator, and presses a button; the value is optional. */
   async ask(what, { key = 'colour', value, as = 'You', through } = {}) {
-    await this.page.getByRole('textbox', { name: 'Key', exact: true }).fill(key);
-    if (value !== undefined) {
-      await this.page.getByRole('textbox', { name: 'Value', exact: true }).fill(value);
-    }
-    await this.page.getByRole('combobox', { name: 'As', exact: true }).selectOption({ label: as });
-    await this.page
-      .getByRole('combobox', { name: 'Through' })
-      .selectOption({ label: through ?? 'Automatic' });
+    await within(this.page, 'Another value or key', async () => {
+      await this.page.getByRole('textbox', { name: 'Key', exact: true }).fill(key);
+      if (value !== undefined) {
+        await this.page.getByRole('textbox', { name: 'Value', exact: true }).fill(value);
+      }
+      await this.page.getByRole('combobox', { name: 'As', exact: true }).selectOption({ label: as });
+      await this.page
+        .getByRole('combobox', { name: 'Through' })
+        .selectOption({ label: through ?? 'Automatic' });
+    });
     await this.press(what);
   }
 
@@ -142,12 +210,15 @@ export class Ringside {
 
   /** The outcome of the selected operation, or undefined while it is in progress. */
   async outcome() {
-    const words = this.operation.getByText(/^(ok|failed|no answer)\b/);
-    return (await words.count()) > 0 ? words.first().innerText() : undefined;
+    return within(this.page, 'Votes', async () => {
+      const words = this.operation.getByText(/^(ok|failed|no answer)\b/);
+      return (await words.count()) > 0 ? words.first().innerText() : undefined;
+    });
   }
 
   /** Steps until the selected operation has ended; returns its outcome and the counts of lit lamps. */
   async stepToTheEnd() {
+    const before = await show(this.page, 'Votes');
     // Within the page, since each click of a test takes longer than ten steps.
     const lamps = await this.button('Step').evaluate(async (step) => {
       const operation = document.querySelector('[aria-labelledby=operation-heading]');
@@ -160,21 +231,16 @@ export class Ringside {
         // The page is drawn in a task of its own.
         await new Promise((drawn) => setTimeout(drawn));
       }
-      // Figures such as the digest are drawn a few times a second, and later on a busy machine.
-      const digest = document.querySelector('output[aria-label=Digest]');
-      for (let before; before !== digest?.innerText;) {
-        before = digest?.innerText;
-        await new Promise((drawn) => setTimeout(drawn, 400));
-      }
       return seen;
     });
     const words = await this.outcome();
     if (words === undefined) throw new Error('The operation has not ended after 400 steps.');
+    await show(this.page, before);
     return { words, lamps };
   }
 
   /** The letters of the replicas of the selected key, in ring order. */
   async replicasOfTheKey() {
-    return this.replicas.getByRole('rowheader').allInnerTexts();
+    return within(this.page, 'Votes', () => this.replicas.getByRole('rowheader').allInnerTexts());
   }
 }

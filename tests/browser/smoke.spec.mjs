@@ -45,6 +45,6 @@ test('the page works below a path', async ({ page, baseURL }) => {
 
 test('a page that cannot start says so', async ({ page }) => {
   await page.route('**/*.wasm', (route) => route.abort());
-  await page.goto('./');
+  await page.goto('./#?scenario=healthy');
   await expect(page.getByRole('status')).toContainText('Ringside could not start');
 });

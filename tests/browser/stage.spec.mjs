@@ -1,7 +1,7 @@
 // Stage mode: large letters, the ring and Put on one screen, one key in and out, and a presenter's remote.
 import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, openRun, show } from './ringside.mjs';
 
 /** The least size of a letter, in pixels. */
 const LEAST_PX = 18;
@@ -28,10 +28,10 @@ function smallTexts(least) {
 /** The height of the smallest capital among the names of the nodes, in pixels. */
 function capital() {
   const context = document.createElement('canvas').getContext('2d');
-  const heights = [...document.querySelectorAll('.node-name')].map((name) => {
+  const heights = [...document.querySelectorAll('.copies .name')].map((name) => {
     const { fontWeight, fontSize, fontFamily } = getComputedStyle(name);
     context.font = `${fontWeight} ${fontSize} ${fontFamily}`;
-    return context.measureText('E').actualBoundingBoxAscent;
+    return context.measureText('E').actualBoundingBoxAscent * name.getScreenCTM().a;
   });
   return Math.min(...heights);
 }
@@ -39,17 +39,17 @@ function capital() {
 test('in stage mode all letters are large, and the ring and Put are on one screen', async ({ page }) => {
   test.slow();
   const ringside = await Ringside.open(page);
-  await ringside.ask('Put', { value: 'blue' });
+  await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
-  await ringside.press('Get');
+  await ringside.press('Read');
   await ringside.stepToTheEnd();
   const ring = page.getByRole('img', { name: /^A ring of/ });
-  const votes = ringside.operation.getByRole('table', { name: 'The replicas that were asked' });
   const steppers = ['N', 'R', 'W'].map((name) => page.getByRole('spinbutton', { name, exact: true }));
-  const parts = [ring, votes, ringside.button('Put'), ringside.button('Get'), ringside.clock, ...steppers];
+  const parts = [ring, ringside.button('Write'), ringside.button('Read'), ...steppers];
   for (const theme of ['light', 'dark']) {
     await page.keyboard.press('l');
-    await expect(ringside.operation).toContainText('ok: 2 of 3');
+    await show(page, null);
+    await expect(ringside.sentence).toContainText('The read gets blue.');
     for (const [width, height] of [[1024, 768], [1280, 720]]) {
       const where = `${width} by ${height}, ${theme}`;
       await page.setViewportSize({ width, height });
@@ -66,29 +66,30 @@ test('in stage mode all letters are large, and the ring and Put are on one scree
     expect(await violations(page), theme).toEqual([]);
     await page.keyboard.press('l');
     await expect(page.getByRole('tablist', { name: 'View' })).toBeVisible();
-    await ringside.press('Dark colours');
+    if (theme === 'light') await ringside.press('Dark colours');
   }
 });
 
 test('a presenter’s remote goes through the story in stage mode', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   const ringside = await Ringside.open(page, { quiet: false });
-  await page.getByRole('combobox', { name: 'Scenario' }).selectOption('first-look');
-  await ringside.press('Stage mode');
+  await openRun(page, 'first-look');
+  await ringside.press('Stage');
   // A remote's key for the first slide would reload the page otherwise.
   await page.keyboard.press('F5');
-  const said = page.getByRole('status', { name: 'Story', exact: true });
+  const said = page.getByRole('status', { name: 'What happens' });
   await expect(said).toContainText('Step 1 of 5');
   await page.keyboard.press('b');
   await expect(ringside.button('Play')).toBeVisible();
+  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Value' }).focus();
   for (const [key, step] of [['PageDown', 2], ['PageDown', 3], ['PageUp', 2]]) {
     await page.keyboard.press(key);
     await expect(said).toContainText(`Step ${step} of 5`);
   }
   expect(await page.evaluate(smallTexts, LEAST_PX)).toEqual([]);
-  await ringside.press('Leave stage mode');
-  await expect(page.getByRole('region', { name: 'The story' })).toContainText('Step 2 of 5');
+  await ringside.press('Stage');
+  await expect(page.getByRole('banner')).toContainText('2 of 5');
 });
 
 /** Stories that lead to another view than the ring, each with the step that shows it. */
@@ -101,7 +102,7 @@ test('letters are as large in the views to which stories lead', async ({ page })
     await test.step(scenario, async () => {
       await page.goto('about:blank');
       await page.goto(`./#?scenario=${scenario}&speed=auto`);
-      const said = page.getByRole('status', { name: 'Story', exact: true });
+      const said = page.getByRole('status', { name: 'What happens' });
       // The moments of a long story are searched for some seconds.
       await expect(said).toContainText('Step 1 of', { timeout: 20_000 });
       await page.keyboard.press('l');
@@ -109,7 +110,7 @@ test('letters are as large in the views to which stories lead', async ({ page })
         await page.keyboard.press('PageDown');
         await expect(said).toContainText(`Step ${next} of`);
       }
-      await expect(page.getByRole('button', { name: 'Back to the ring' })).toBeVisible();
+      await expect(page.getByRole('tabpanel').getByRole('region').first()).toBeVisible();
       expect(await page.evaluate(smallTexts, LEAST_PX)).toEqual([]);
     });
   }

@@ -2,7 +2,7 @@
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
 import { ringside as command } from './command.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, openRun, show } from './ringside.mjs';
 import { SUB_PATH } from './server.mjs';
 
 const CHARTS = [
@@ -21,7 +21,7 @@ const figure = (page, name) => page.getByRole('figure', { name, exact: true });
 /** Opens a scenario and pauses it at its start. */
 async function openScenario(page, label) {
   const ringside = await Ringside.open(page, { quiet: false });
-  await page.getByRole('combobox', { name: 'Scenario' }).selectOption({ label });
+  await openRun(page, { label });
   await ringside.press('Reset');
   await ringside.pause();
   return ringside;
@@ -95,9 +95,10 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
   }
   await expect(figure(page, 'Hints')).toContainText('switch hinted handoff on');
 
-  await ringside.press('Copy link');
+  await ringside.press('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();
   const summary = JSON.parse(await command('run', page.url(), '--json'));
+  await show(page, 'Log');
   await expect(ringside.digest).toHaveText(summary.digest);
   const { reads, stale } = summary.staleness;
   expect(stale).toBeGreaterThan(0);
@@ -183,6 +184,7 @@ test('a key that was not linearizable has a witness of operations', async ({ pag
   await expect(sessions).toContainText('monotonic reads');
   await operations.last().click();
   await expect(lens(page)).toBeHidden();
+  await show(page, 'Votes');
   await expect(ringside.operation).toContainText('cart');
 
   // The answer that broke the history has a mark, and says so itself.
@@ -191,6 +193,7 @@ test('a key that was not linearizable has a witness of operations', async ({ pag
   await ringside.press('Previous mark');
   await expect(page.getByText('Non-linearizable answer at 5.750 s')).toBeVisible();
   await expect(ringside.operation).toContainText('Not linearizable');
+  await show(page, 'Log');
   const line = ringside.log.getByRole('listitem').filter({ hasText: 'not linearizable' });
   await expect(line).toContainText('You at D: ok, the value is old');
 });
@@ -199,19 +202,20 @@ test('a stale read says so on the operation and in the log', async ({ page }) =>
   const ringside = await Ringside.open(page);
   await ringside.press('Decrease R');
   await ringside.press('Decrease W');
-  await ringside.ask('Put', { value: 'one' });
+  await ringside.ask('Write', { value: 'one' });
   await ringside.stepToTheEnd();
   await ringside.step(20);
   const [first, , last] = await ringside.replicasOfTheKey();
   await ringside.choose(last);
   await ringside.press('Partition');
-  await ringside.ask('Put', { value: 'two', through: first });
+  await ringside.ask('Write', { value: 'two', through: first });
   await ringside.stepToTheEnd();
   await expect(ringside.operation).not.toContainText('Stale');
-  await ringside.ask('Get', { through: last });
+  await ringside.ask('Read', { through: last });
   const { words } = await ringside.stepToTheEnd();
   expect(words).toContain('ok: 1 of 3 replicas answered');
   await expect(ringside.operation).toContainText('Stale by 1 write');
+  await show(page, 'Log');
   const line = ringside.log.getByRole('listitem').filter({ hasText: 'stale by 1 write' });
   await expect(line).toContainText('ok, the value is one');
   await expect(page.getByRole('img', { name: /^Marks: .*1 stale read/ })).toBeVisible();
@@ -219,7 +223,7 @@ test('a stale read says so on the operation and in the log', async ({ page }) =>
 
 test('a key opens the view, Escape closes it, and the focus follows', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await page.getByRole('heading', { name: 'Ringside' }).click();
+  await page.getByRole('status', { name: 'What happens' }).click();
   await page.keyboard.press('s');
   const shown = (name) => page.getByRole('tabpanel', { name, exact: true });
   await expect(shown('Staleness')).toBeFocused();
@@ -251,6 +255,7 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
 
 test('a new seed is drawn', async ({ page }) => {
   const ringside = await Ringside.open(page, { quiet: false });
+  await show(page, 'This run');
   const seed = page.getByRole('textbox', { name: 'Seed' });
   const before = await seed.inputValue();
   await ringside.press('New seed');

@@ -34,7 +34,7 @@ test('a term is explained while the pointer is on it or on its explanation', asy
 
 test('controls explain their terms with the focus, and keys lead to all others', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.press('Put');
+  await ringside.press('Write');
   await ringside.stepToTheEnd();
   const r = page.getByRole('spinbutton', { name: 'R', exact: true });
   await page.getByRole('button', { name: 'Decrease R' }).focus();
@@ -68,7 +68,7 @@ test.describe('on a phone', () => {
 
   test('a tap on a term explains it, and a tap elsewhere hides that', async ({ page }) => {
     const ringside = await Ringside.open(page);
-    await ringside.press('Put');
+    await ringside.press('Write');
     await ringside.stepToTheEnd();
     await ringside.replicas.getByRole('listitem').first().tap();
     await expect(tip(page)).toContainText(/The writer of \w1 had read no version/);

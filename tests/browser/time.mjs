@@ -1,6 +1,6 @@
 // A page object of the time controls: the scrubber, the marks, the runs, and "Why?".
 import { expect } from '@playwright/test';
-import { Ringside } from './ringside.mjs';
+import { Ringside, within } from './ringside.mjs';
 
 /** The page, with names for the parts that control time. */
 export class Time extends Ringside {
@@ -28,7 +28,7 @@ export class Time extends Ringside {
 
   /** The time and digest, which identify a moment of a run. */
   async now() {
-    return { us: await this.us(), digest: await this.digest.innerText() };
+    return { us: await this.us(), digest: await this.digestText() };
   }
 
   /** Plays until the virtual time is past `second`; by how much, depends on the speed and on the machine. */
@@ -42,7 +42,7 @@ export class Time extends Ringside {
   }
 
   async scrubTo(us) {
-    await this.moment.fill(String(us));
+    await within(this.page, 'Speed and steps', () => this.moment.fill(String(us)));
     await expect.poll(() => this.us()).toBe(us);
   }
 }

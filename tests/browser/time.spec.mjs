@@ -1,6 +1,7 @@
 // Time travel: scrubbing, jumps between marks, commands in the past, and explanations.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
+import { openRun, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 /** The notch of the speed control at which virtual time is real time. */
@@ -9,6 +10,7 @@ const REAL_TIME = '12';
 test('a past moment is restored exactly, and so is the run after it', async ({ page }) => {
   const time = await Time.open(page, { quiet: false });
   await time.playTo(3);
+  await show(page, 'Nodes and links');
   await time.node('B').click();
   await time.press('Crash');
   await expect(time.node('B')).toHaveAccessibleName(/down/);
@@ -18,8 +20,10 @@ test('a past moment is restored exactly, and so is the run after it', async ({ p
   expect(last.digest).not.toBe(then.digest);
 
   await time.scrubTo(then.us);
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(then.digest);
   await expect(time.node('B')).toHaveAccessibleName(/down/);
+  await show(page, 'Speed and steps');
   await expect(time.toEnd).toContainText('ahead');
   await time.scrubTo(1_000_000);
   await expect(time.node('B')).toHaveAccessibleName(/up/);
@@ -33,6 +37,7 @@ test('a past moment is restored exactly, and so is the run after it', async ({ p
   await time.pause();
   await time.toEnd.click();
   await expect.poll(() => time.us()).toBe(last.us);
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(last.digest);
   await time.press('To the start');
   await expect.poll(() => time.us()).toBe(0);
@@ -40,9 +45,10 @@ test('a past moment is restored exactly, and so is the run after it', async ({ p
 
 test('jumps lead from mark to mark of a kind, and list what changed', async ({ page }) => {
   const time = await Time.open(page, { quiet: false });
-  await page.getByRole('combobox', { name: 'Scenario' }).selectOption({ label: 'A partition' });
+  await openRun(page, 'A partition');
   await time.pause();
   await time.playTo(10);
+  await show(page, 'Speed and steps');
   await time.kind.selectOption({ value: 'fault' });
   await time.press('Previous mark');
   await expect.poll(() => time.us()).toBe(8_000_000);
@@ -61,13 +67,15 @@ test('jumps lead from mark to mark of a kind, and list what changed', async ({ p
   await time.kind.selectOption({ value: 'failed operation' });
   await time.press('Previous mark');
   await expect(page.getByText(/Failed operation at [2-8]\.\d{3} s/)).toBeVisible();
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('failed');
 });
 
 test('the dialog does not open while nothing lies ahead', async ({ page }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: 'blue' });
+  await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
+  await show(page, 'Nodes and links');
   await time.node('B').click();
   await time.press('Crash');
   await expect(time.node('B')).toHaveAccessibleName(/down/);
@@ -76,7 +84,7 @@ test('the dialog does not open while nothing lies ahead', async ({ page }) => {
 
 test('a command in the past opens the dialog, which can be cancelled', async ({ page }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: 'blue' });
+  await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
   const last = await time.now();
   await time.scrubTo(0);
@@ -90,7 +98,9 @@ test('a command in the past opens the dialog, which can be cancelled', async ({ 
   await time.press('Crash');
   await time.dialog.getByRole('button', { name: 'Cancel' }).click();
   await expect(time.dialog).toBeHidden();
+  await show(page, 'Speed and steps');
   await time.toEnd.click();
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(last.digest);
 });
 
@@ -98,7 +108,7 @@ test('replacing what comes after is one decision for all commands, and final', a
   page,
 }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: 'blue' });
+  await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
   await time.scrubTo(0);
   await time.choose('A', 'B');
@@ -106,6 +116,7 @@ test('replacing what comes after is one decision for all commands, and final', a
   await time.dialog.getByRole('button', { name: 'Replace what comes after' }).click();
   for (const letter of 'AB') await expect(time.node(letter)).toHaveAccessibleName(/down/);
   await expect(time.node('C')).toHaveAccessibleName(/up/);
+  await show(page, 'Speed and steps');
   await expect(time.toEnd).toContainText('newest');
   await expect(time.run).toBeHidden();
   await time.press('Restart');
@@ -121,6 +132,7 @@ test('a fork keeps the original run, and both can be continued', async ({ page }
   const fork = await time.now();
   await time.press('Decrease R');
   await time.dialog.getByRole('button', { name: 'Fork: keep it' }).click();
+  await show(page, 'Speed and steps');
   await expect(time.run).toHaveValue('1');
   await expect(time.run).toContainText('Run 2 (forked at 1.5 s)');
   await expect(page.getByRole('spinbutton', { name: 'R', exact: true })).toHaveValue('1');
@@ -128,13 +140,18 @@ test('a fork keeps the original run, and both can be continued', async ({ page }
   const other = await time.now();
 
   await time.run.selectOption({ label: 'Run 1' });
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(fork.digest);
   await expect(page.getByRole('spinbutton', { name: 'R', exact: true })).toHaveValue('2');
+  await show(page, 'Speed and steps');
   await time.toEnd.click();
   await expect.poll(() => time.us()).toBe(old.us);
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(old.digest);
 
+  await show(page, 'Speed and steps');
   await time.run.selectOption({ label: 'Run 2 (forked at 1.5 s)' });
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(other.digest);
 });
 
@@ -144,7 +161,7 @@ test('the explanation of a stale read in a partition names the link and the time
   const time = await Time.open(page);
   await time.press('Decrease R');
   await time.press('Decrease W');
-  await time.ask('Put', { key: 'cart', value: 'bread' });
+  await time.ask('Write', { key: 'cart', value: 'bread' });
   await time.stepToTheEnd();
   const [first, , last] = await time.replicasOfTheKey();
   // The put must reach all replicas before the network is cut.
@@ -152,16 +169,18 @@ test('the explanation of a stale read in a partition names the link and the time
   await time.choose(last);
   await time.press('Partition');
   const cut = ((await time.us()) / 1e6).toFixed(3);
-  await time.ask('Put', { key: 'cart', value: 'milk', through: first });
+  await time.ask('Write', { key: 'cart', value: 'milk', through: first });
   await time.stepToTheEnd();
-  await time.ask('Get', { key: 'cart', through: last });
+  await time.ask('Read', { key: 'cart', through: last });
   const end = await time.stepToTheEnd();
   expect(end.words).toContain('ok: 1 of 3');
   await time.step(5);
 
+  await show(page, 'Speed and steps');
   await time.kind.selectOption({ value: 'stale read' });
   await time.press('Previous mark');
   await expect(page.getByText(/^Stale read at/)).toBeVisible();
+  await show(page, 'Votes');
   await time.operation.getByRole('button', { name: 'Why?' }).click();
   await expect(time.why).toContainText('get cart: this read was stale');
   const sentence = time.why.getByRole('button', { name: `link from ${first} to ${last} was cut` });
@@ -176,14 +195,17 @@ test('the explanation of a stale read in a partition names the link and the time
   await expect(sentence).toBeVisible();
   await time.press('Close why');
   await expect(time.why).toBeHidden();
+  await show(page, 'Votes');
   await expect(time.operation.getByRole('button', { name: 'Why?' })).toBeFocused();
+  await show(page, 'Log');
   await expect(time.log).toBeVisible();
 });
 
 test('a write can be explained from the event log', async ({ page }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: 'blue' });
+  await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
+  await show(page, 'Log');
   const row = time.log.getByRole('listitem').filter({ hasText: 'ok, stored as' });
   await row.hover();
   await row.getByRole('button', { name: /^Why/ }).click();
@@ -193,7 +215,9 @@ test('a write can be explained from the event log', async ({ page }) => {
 test('steps go by event, by message of the selected operation, and by operation', async ({ page }) => {
   const time = await Time.open(page, { quiet: false });
   await time.playTo(2);
+  await show(page, 'Speed and steps');
   await time.stride.selectOption({ value: 'operation' });
+  await show(page, 'Votes');
   const asked = time.operation.getByText(/ at \d+\.\d+ s/);
   await time.press('Step');
   // The client and the time; the coordinator follows once there is one.
@@ -202,26 +226,32 @@ test('steps go by event, by message of the selected operation, and by operation'
   await time.press('Step');
   await expect(asked).not.toHaveText(first.asked);
   await time.press('Back');
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(first.digest);
   await expect(asked).toHaveText(first.asked);
 
+  await show(page, 'Speed and steps');
   await time.stride.selectOption({ value: 'message' });
   const digests = [first.digest];
   // The operation has ended, so its messages lie behind.
   for (let step = 0; step < 4; step += 1) {
     await time.press('Back');
+    await show(page, 'Log');
     await expect(time.digest).not.toHaveText(digests.at(-1));
-    digests.push(await time.digest.innerText());
+    digests.push(await time.digestText());
     await expect(asked).toHaveText(first.asked);
   }
   for (let step = 3; step >= 0; step -= 1) {
     await time.press('Step');
+    await show(page, 'Log');
     await expect(time.digest).toHaveText(digests[step]);
   }
 
+  await show(page, 'Speed and steps');
   await time.stride.selectOption({ value: 'event' });
   const before = await time.now();
   await time.press('Step');
+  await show(page, 'Log');
   await expect(time.digest).not.toHaveText(before.digest);
   await time.press('Back');
   await expect(time.digest).toHaveText(before.digest);
@@ -229,14 +259,15 @@ test('steps go by event, by message of the selected operation, and by operation'
 
 test('keys go back and forth as well, but not while typing', async ({ page }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: 'blue' });
+  await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
   await time.choose('E');
   await time.press('Crash');
   await expect(time.node('E')).toHaveAccessibleName(/down/);
-  await page.getByRole('heading', { name: 'Ringside' }).click();
+  await page.getByRole('status', { name: 'What happens' }).click();
   const last = await time.now();
   await page.keyboard.press('ArrowLeft');
+  await show(page, 'Log');
   await expect(time.digest).not.toHaveText(last.digest);
   await page.keyboard.press('ArrowRight');
   await expect(time.digest).toHaveText(last.digest);
@@ -252,9 +283,11 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   await page.keyboard.press('Shift+ArrowLeft');
   await expect(page.getByText('There is no mark before this.')).toBeVisible();
   await page.keyboard.press('End');
+  await show(page, 'Speed and steps');
   await expect(time.toEnd).toContainText('newest');
 
   const stays = await time.now();
+  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).focus();
   for (const key of ['ArrowLeft', 'Home', 'PageUp']) await page.keyboard.press(key);
   expect(await time.now()).toEqual(stays);
@@ -262,7 +295,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
 
 test('axe finds nothing in a jump, an explanation and the dialog', async ({ page }) => {
   const time = await Time.open(page);
-  await time.ask('Put', { value: 'blue' });
+  await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
   await time.choose('E');
   await time.press('Crash');

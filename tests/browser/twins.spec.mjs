@@ -1,7 +1,7 @@
 // Two runs side by side that differ in one setting, and their first difference; and a fork beside its origin.
 import { expect, test } from '@playwright/test';
 import { WIDTHS, violationsInBothThemes } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 /** The twins lens, with names for its parts. */
 function twins(page) {
@@ -67,6 +67,7 @@ test('R = 1 beside R = 2 shows the first difference, both indicators and one cha
   const words = await both.first.innerText();
   const [, asked] = words.match(/: Client \d+: ((?:get|put|delete) \w+)/);
   await both.first.getByRole('button', { name: /^Go there: first difference/ }).first().click();
+  await show(page, 'Votes');
   await expect(ringside.operation).toContainText(asked.split(' ')[1]);
   await expect(ringside.button('Play')).toBeVisible();
   // The other run is there as well, and the first difference is still the same.
@@ -80,7 +81,7 @@ test('a command is also applied to the twin, at the same instant', async ({ page
   const both = twins(page);
   await both.differsIn.selectOption({ label: 'W' });
   await both.value.selectOption({ label: '3' });
-  await ringside.ask('Put', { value: 'green' });
+  await ringside.ask('Write', { value: 'green' });
   await ringside.stepToTheEnd();
   await ringside.step(40);
   for (const name of ['This run: W = 2', 'Twin: W = 3']) {

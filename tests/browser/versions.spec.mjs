@@ -2,7 +2,7 @@
 // and resolving them is a get and a put through the store.
 import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 const graph = (page) => page.getByRole('group', { name: /^Graph of the versions/ });
 const clocks = (page) => page.getByRole('table', { name: /^The clock of each version/ });
@@ -16,21 +16,21 @@ async function set(page, name, value) {
 
 /** Two people write on two sides of a partition, with R = W = 1; returns the replicas, in ring order. */
 async function conflict(ringside, page) {
-  await ringside.ask('Get');
+  await ringside.ask('Read');
   await ringside.stepToTheEnd();
   const replicas = await ringside.replicasOfTheKey();
   const [first, , last] = replicas;
   await set(page, 'R', 1);
   await set(page, 'W', 1);
-  await ringside.ask('Put', { value: 'blue', through: first });
+  await ringside.ask('Write', { value: 'blue', through: first });
   await ringside.playUntil(() => expect(ringside.page.getByText('all agree')).toBeVisible());
-  await ringside.ask('Get', { as: 'Other', through: last });
+  await ringside.ask('Read', { as: 'Other', through: last });
   await ringside.stepToTheEnd();
   await ringside.choose(last);
   await ringside.press('Partition');
-  await ringside.ask('Put', { value: 'red', through: first });
+  await ringside.ask('Write', { value: 'red', through: first });
   await ringside.stepToTheEnd();
-  await ringside.ask('Put', { value: 'green', as: 'Other', through: last });
+  await ringside.ask('Write', { value: 'green', as: 'Other', through: last });
   await ringside.stepToTheEnd();
   await ringside.look('Versions');
   return replicas;
@@ -64,6 +64,7 @@ test('siblings of a partition are merged by hand, and one version is left on all
   await page.getByRole('textbox', { name: 'Or merge by hand' }).fill('red and green');
   await ringside.press('Put merged');
   await expect(page.getByText(/^1 of 2: getting the siblings/)).toBeVisible();
+  await show(page, 'Votes');
   await expect(ringside.operation).toContainText('get colour');
   await ringside.playUntil(() => expect(page.getByText(/was put with a context/)).toBeVisible());
   await expect(ringside.operation).toContainText('put colour = red and green');
@@ -75,7 +76,7 @@ test('siblings of a partition are merged by hand, and one version is left on all
   await expect(page.getByText(/1 conflict so far, among 2 writes/)).toBeVisible();
 
   // The store agrees: a read of all three returns this one version.
-  await ringside.ask('Get');
+  await ringside.ask('Read');
   expect((await ringside.stepToTheEnd()).words).toContain('one version');
 });
 
@@ -83,6 +84,7 @@ test('a get that misses a sibling is not followed by a put', async ({ page }) =>
   test.slow();
   const ringside = await Ringside.open(page);
   const [first] = await conflict(ringside, page);
+  await show(page, 'Another value or key');
   await page.getByRole('combobox', { name: 'Through' }).selectOption(first);
   await page.getByRole('button', { name: /^Keep red/ }).click();
   await ringside.playUntil(() =>
@@ -120,14 +122,14 @@ test('the selected operation counts its votes, and lists the hints and repairs t
 }) => {
   test.slow();
   const ringside = await Ringside.open(page);
-  await ringside.ask('Get');
+  await ringside.ask('Read');
   await ringside.stepToTheEnd();
   const [first, second, last] = await ringside.replicasOfTheKey();
   const counts = ringside.operation.getByRole('list', { name: 'Replicas' });
   const caused = ringside.operation.getByRole('list', { name: /Hints and repairs/ });
   await ringside.choose(last);
   await ringside.press('Partition');
-  await ringside.ask('Put', { value: 'blue', through: first });
+  await ringside.ask('Write', { value: 'blue', through: first });
   await ringside.stepToTheEnd();
   await expect(counts).toContainText('3 asked');
   await expect(counts).toContainText('2 answered');
@@ -136,7 +138,7 @@ test('the selected operation counts its votes, and lists the hints and repairs t
 
   // Once the partition is healed, a read that asks all three replicas finds the stale one and repairs it.
   await ringside.press('Heal');
-  await ringside.ask('Get', { through: second });
+  await ringside.ask('Read', { through: second });
   await ringside.playUntil(() => expect(caused).toContainText(`${last} lacked blue`));
   await expect(caused).toContainText('repaired +');
   await expect(counts).toContainText('1 late');

@@ -1,6 +1,7 @@
 // A whole lesson: a partition with writes on both sides, found by its mark, explained, resolved and judged;
 // and the same again with W = 2, compared with it.
 import { expect, test } from '@playwright/test';
+import { openRun, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 test('both sides of a partition write: the conflict is found, explained, resolved and judged, and W = 2 is compared', async ({
@@ -8,14 +9,14 @@ test('both sides of a partition write: the conflict is found, explained, resolve
 }) => {
   test.setTimeout(240_000);
   const time = await Time.open(page, { quiet: false });
-  await page.getByRole('combobox', { name: 'Scenario' }).selectOption({ label: 'A partition' });
+  await openRun(page, 'A partition');
   await time.press('Reset');
   await time.pause();
   await time.press('Decrease R');
   await time.press('Decrease W');
 
   // The network is cut at two seconds: A and B on one side, C, D and E on the other.
-  await time.ask('Get');
+  await time.ask('Read');
   await time.stepToTheEnd();
   const replicas = await time.replicasOfTheKey();
   const [here] = replicas.filter((letter) => 'AB'.includes(letter));
@@ -25,29 +26,33 @@ test('both sides of a partition write: the conflict is found, explained, resolve
   const slowly = { speed: '2×' };
   await time.playTo(2.2, slowly);
   const before = await time.us();
-  await time.ask('Put', { value: 'red', through: here });
+  await time.ask('Write', { value: 'red', through: here });
   expect((await time.stepToTheEnd()).words).toContain('ok: 1 of 3');
-  await time.ask('Put', { value: 'green', as: 'Other', through: there });
+  await time.ask('Write', { value: 'green', as: 'Other', through: there });
   expect((await time.stepToTheEnd()).words).toContain('ok: 1 of 3');
 
   // Without the load, everything that follows is about this key.
   await time.playTo(before / 1e6 + 1, slowly);
+  await show(page, 'Load');
   await time.load.click();
 
   // It heals at eight seconds; a read of all three replicas returns both values.
   await time.playTo(9, slowly);
   await time.press('Increase R');
   await time.press('Increase R');
-  await time.ask('Get');
+  await time.ask('Read');
   expect((await time.stepToTheEnd()).words).toContain('ok: 3 of 3');
+  await show(page, 'Votes');
   for (const value of ['red', 'green']) await expect(time.operation).toContainText(value);
   await time.playTo(10, slowly);
   const last = await time.now();
 
   // Its mark leads back to the conflict, and “Why?” explains it from the events.
+  await show(page, 'Speed and steps');
   await time.kind.selectOption({ value: 'conflict' });
   await time.press('Previous mark');
   await expect(page.getByText(/^Conflict at \d+\.\d{3} s/)).toBeVisible();
+  await show(page, 'Votes');
   await expect(time.operation).toContainText('get colour');
   await time.operation.getByRole('button', { name: 'Why?' }).click();
   await expect(time.why).toContainText('get colour');
@@ -55,7 +60,9 @@ test('both sides of a partition write: the conflict is found, explained, resolve
   await expect(time.why).toContainText('each was written by a client that had not read the other');
   await expect(time.why).toContainText(/did not have red .* was cut at 2\.000 s/);
   await time.press('Close why');
+  await show(page, 'Speed and steps');
   await time.toEnd.click();
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(last.digest);
 
   // Resolving is a get and a put through the store.
@@ -65,7 +72,7 @@ test('both sides of a partition write: the conflict is found, explained, resolve
     faster: 0,
   });
   await expect(page.getByText('one version, on all replicas')).toBeVisible();
-  await time.ask('Get');
+  await time.ask('Read');
   expect((await time.stepToTheEnd()).words).toContain('one version');
 
   // The checker and the objectives agree: the key was not linearizable, and convergence was slow.
@@ -85,8 +92,9 @@ test('both sides of a partition write: the conflict is found, explained, resolve
   await time.scrubTo(before - 1_000);
   await time.press('Increase W');
   await time.dialog.getByRole('button', { name: 'Fork: keep it' }).click();
+  await show(page, 'Speed and steps');
   await expect(time.run).toContainText('Run 2');
-  await time.ask('Put', { value: 'red', through: here });
+  await time.ask('Write', { value: 'red', through: here });
   expect((await time.stepToTheEnd()).words).toContain('failed: only 1 of 3');
   await time.playTo(5);
 
@@ -101,5 +109,6 @@ test('both sides of a partition write: the conflict is found, explained, resolve
   await expect(view.getByRole('region', { name: 'Run 1' })).toBeVisible();
   await time.run.selectOption({ label: 'Run 1' });
   await time.toEnd.click();
+  await show(page, 'Log');
   await expect(time.digest).toHaveText(resolved.digest);
 });

@@ -12,8 +12,10 @@ const LENSES = {
   Merkle: /Merkle trees of two replicas/,
   Gossip: /what each node believes[^]*incarnation/,
   Twins: /Differs in[^]*compared up to/,
-  Staleness: /Playbook[^]*measured/,
-  Ring: /As seen by/,
+  Staleness: /Objectives and alerts/,
+  Compare: /QUORUM[^]*Measured/,
+  Ranges: /As seen by/,
+  Ring: /fruit/,
 };
 
 /** The time that the page has for an answer. */
@@ -35,27 +37,29 @@ export async function play(driver, address) {
   const moments = [await page.moment()];
 
   // Not the words that a fresh page has in these fields.
+  await driver.click('button', 'Another value or key');
+  await page.shows('region', 'Ask the store', /Key/);
   await driver.type('textbox', 'Key', 'fruit');
   await driver.type('textbox', 'Value', 'green pear');
-  await driver.click('button', 'Put');
+  await driver.click('button', 'Write');
   const put = await page.outcome(/put fruit = green pear/);
   expect(put).toMatch(/ok: 2 of 3/);
   moments.push({ put: compact(put), ...(await page.moment()) });
 
-  await driver.click('button', 'Get');
+  await driver.click('button', 'Read');
   const get = await page.outcome(/get fruit/);
   expect(get).toMatch(/ok: [23] of 3[^]*green pear/);
   moments.push({ get: compact(get), ...(await page.moment()) });
 
   await driver.click('button', { starts: 'Node B,' });
-  await driver.click('button', 'Partition');
+  await driver.click('button', 'Cut off');
   for (let step = 0; step < STEPS_AFTER_PARTITION; step += 1) await driver.click('button', 'Step');
   const log = await page.shows('log', 'Event log', /cut/);
   const partition = await page.moment();
   moments.push({ log: compact(log), ...partition });
 
   for (const [lens, words] of Object.entries(LENSES)) {
-    await driver.click('tab', lens);
+    await ((await driver.text('tab', lens)) === undefined ? page.more(lens) : driver.click('tab', lens));
     await page.shows('tabpanel', lens, words);
     // Looking at a run does not change it.
     expect(await page.moment()).toEqual(partition);
@@ -82,19 +86,24 @@ class Page {
     this.#driver = driver;
   }
 
-  /** Opens the page with all controls, which a first visit does not show, and sets its run back to the start. */
+  /** Opens the page, then the healthy cluster, and sets that back to the start. */
   async begin(address) {
     await this.#driver.open(address);
     await this.#pause();
-    if ((await this.#driver.text('button', 'All controls')) !== undefined) {
-      await this.#driver.click('button', 'All controls');
-      await this.shows('tab', 'Ring', /Ring/);
-    }
     // At a fixed speed a scenario does not tell its story.
     await this.#driver.open(`${address}#?scenario=healthy&speed=1-30`);
+    await this.shows('button', 'A healthy cluster', /./);
     await this.#pause();
+    await this.more('Speed and steps');
+    await this.shows('button', 'Reset', /./);
     await this.#driver.click('button', 'Reset');
     await expect.poll(() => this.#now(), LIMIT).toBe(0);
+  }
+
+  /** Chooses an entry of the menu "More". */
+  async more(name) {
+    await this.#driver.click('button', 'More');
+    await this.#driver.click('button', name);
   }
 
   /** Waits until an element has a text that matches; returns the text. */
@@ -107,12 +116,14 @@ class Page {
 
   /** Returns the virtual time, in microseconds, and the digest of the run until then. */
   async moment() {
+    if ((await this.#driver.text('status', 'Digest')) === undefined) await this.more('Log');
     const digest = await this.shows('status', 'Digest', /^[0-9a-f]{16,}$/);
     return { us: await this.#now(), digest };
   }
 
   /** Steps until the selected operation has ended; returns its text. */
   async outcome(request) {
+    await this.more('Votes');
     let text = await this.shows('region', 'Selected operation', request);
     for (let step = 0; step < STEPS && text.includes('in progress'); step += 1) {
       await this.#driver.click('button', 'Step');
@@ -123,6 +134,7 @@ class Page {
 
   /** Plays, faster than at first, until the virtual time is past `second`. */
   async playTo(second) {
+    await this.more('Speed and steps');
     for (let notch = 0; notch < NOTCHES; notch += 1) await this.#driver.click('button', 'Faster');
     await this.#driver.click('button', 'Play');
     await expect.poll(() => this.#now(), { timeout: 60_000 }).toBeGreaterThan(second * 1e6);
@@ -131,7 +143,7 @@ class Page {
 
   /** Returns the link to the run at this moment. */
   async link() {
-    await this.#driver.click('button', 'Copy link');
+    await this.#driver.click('button', 'Share');
     await expect.poll(() => this.#driver.address(), LIMIT).toContain('#');
     return this.#driver.address();
   }

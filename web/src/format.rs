@@ -43,11 +43,6 @@ pub(crate) fn ordinal(number: usize) -> String {
     }
 }
 
-/// Formats a number with its sign, with a true minus: `\u{2212}1`.
-pub(crate) fn signed(number: i32) -> String {
-    if number < 0 { format!("\u{2212}{}", number.unsigned_abs()) } else { number.to_string() }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -65,6 +60,5 @@ mod tests {
             [1, 2, 3, 4, 11, 22, 113].map(ordinal).join(" "),
             "1st 2nd 3rd 4th 11th 22nd 113th"
         );
-        assert_eq!([signed(-1), signed(2)], ["\u{2212}1", "2"]);
     }
 }

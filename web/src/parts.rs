@@ -13,7 +13,7 @@ use wasm_bindgen::{JsCast, JsValue};
 /// A part of the program that has a place on the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
-    /// The page with all controls, and the dialogs.
+    /// The panels, the menu and the dialogs.
     Controls,
     /// The lenses, except the ring.
     Lenses,

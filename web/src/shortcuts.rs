@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use ringside_lab::Command;
+use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
 use ringside_language::text;
 use wasm_bindgen::JsCast;
@@ -13,14 +14,13 @@ use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::{UseReducerHandle, hook, use_effect_with, use_memo};
 
 use crate::browser::preferences;
-use crate::components::controls::toggle_mechanisms;
 use crate::components::lessons::NEXT_ID;
 use crate::components::shell::{show_help, toggle_lens};
 use crate::engine::Engine;
 use crate::graphics::ring::Point;
 use crate::keys::{self, Shortcut};
 use crate::parts::table;
-use crate::state::controls::Layout;
+use crate::state::layout::{Layout, SidePanel};
 use crate::state::lens::Lens;
 use crate::state::request_form::RequestForm;
 use crate::state::ring::RingAction;
@@ -36,12 +36,16 @@ enum Guide {
     Story,
     /// A lesson, whose button leads on.
     Lesson,
+    /// The first round of a first visit.
+    Opening,
 }
 
 impl Guide {
     fn of(state: &State) -> Option<Self> {
         let is_told = state.story.is_some().then_some(Self::Story);
-        if state.is_taught() { Some(Self::Lesson) } else { is_told }
+        let opens =
+            state.snapshot.opening.filter(|it| *it != OpeningStage::GoingOn).map(|_| Self::Opening);
+        if state.is_taught() { Some(Self::Lesson) } else { is_told.or(opens) }
     }
 }
 
@@ -57,6 +61,7 @@ pub(crate) struct Moment {
     lens: Lens,
     shortcuts: Shortcuts,
     layout: Layout,
+    panel: Option<SidePanel>,
     /// The centre of the ring's view, and the place to zoom in on.
     centre: Point,
     aim: Point,
@@ -70,7 +75,7 @@ pub(crate) struct Moment {
 impl Moment {
     /// Whether a presenter's remote leads through the page.
     fn has_remote(&self) -> bool {
-        self.guide == Some(Guide::Lesson) || self.layout == Layout::Stage
+        matches!(self.guide, Some(Guide::Lesson | Guide::Opening)) || self.layout == Layout::Stage
     }
 }
 
@@ -87,6 +92,7 @@ pub(crate) fn use_shortcuts(engine: &Engine, state: &UseReducerHandle<State>) {
         lens: state.lens,
         shortcuts: state.shortcuts,
         layout: state.layout(),
+        panel: state.panel,
         centre: state.ring.view.centre(),
         aim: state.aim(),
         form: state.request_form(),
@@ -187,6 +193,10 @@ fn press(event: &KeyboardEvent, engine: &Engine, moment: &Moment, led: bool) {
     if event.repeat() && acts_once(shortcut) {
         return;
     }
+    execute(shortcut, engine, moment);
+}
+
+fn execute(shortcut: Shortcut, engine: &Engine, moment: &Moment) {
     let Moment { playing, stride, kind, lens, .. } = *moment;
     match shortcut {
         Shortcut::PlayOrPause => engine.dispatch(Action::Play(!playing)),
@@ -195,6 +205,10 @@ fn press(event: &KeyboardEvent, engine: &Engine, moment: &Moment, led: bool) {
         Shortcut::Stride { forward: true } if moment.guide == Some(Guide::Lesson) => {
             go_on_in_lesson();
         }
+        Shortcut::Stride { forward: true } if moment.guide == Some(Guide::Opening) => {
+            engine.go_on_in_opening();
+        }
+        Shortcut::TellStory if moment.guide == Some(Guide::Opening) => engine.begin_again(),
         Shortcut::Stride { forward } if moment.guide.is_some() => engine.turn_story(forward),
         Shortcut::Stride { forward } => engine.stride(stride, forward),
         Shortcut::Mark { forward } => engine.to_mark(kind, forward),
@@ -204,18 +218,19 @@ fn press(event: &KeyboardEvent, engine: &Engine, moment: &Moment, led: bool) {
         Shortcut::Slower => engine.choose_speed(moment.speed.beside(false)),
         Shortcut::ShowLens(other) => toggle_lens(engine, lens, other),
         Shortcut::Zoom { nearer: true } => {
+            if lens == Lens::Ring {
+                engine.dispatch(Action::Look(Lens::Ranges));
+            }
             engine.dispatch(Action::Ring(RingAction::Toward(moment.aim)));
         }
         Shortcut::Zoom { nearer: false } => {
             engine.dispatch(Action::Ring(RingAction::Farther(moment.centre)));
         }
         Shortcut::Fit => engine.dispatch(Action::Ring(RingAction::Fit)),
-        Shortcut::Ask(verb) => {
-            act(engine, moment.form.command(verb), text!("Type a key first."));
-            if moment.layout == Layout::Small {
-                engine.dispatch(Action::Play(true));
-            }
+        Shortcut::Ask(_) if moment.form.key.is_empty() => {
+            act(engine, None, text!("Type a key first."));
         }
+        Shortcut::Ask(verb) => engine.request(moment.form.command(verb)),
         Shortcut::Partition => {
             let requires = text!("Select some nodes on the ring, but not all, to cut them off.");
             act(engine, moment.partition.clone(), requires);
@@ -224,8 +239,14 @@ fn press(event: &KeyboardEvent, engine: &Engine, moment: &Moment, led: bool) {
             let heal = moment.broken.then_some(Command::Heal);
             act(engine, heal, text!("No link is cut, clogged, slow or lossy."));
         }
-        Shortcut::Mechanisms => toggle_mechanisms(engine),
-        Shortcut::DeselectNodes => engine.dispatch(Action::ClearNodes),
+        Shortcut::Mechanisms => {
+            let panel = Some(SidePanel::Mechanisms).filter(|it| moment.panel != Some(*it));
+            engine.dispatch(Action::ShowPanel(panel));
+        }
+        Shortcut::DeselectNodes => {
+            engine.dispatch(Action::ClearNodes);
+            engine.dispatch(Action::ShowPanel(None));
+        }
         Shortcut::Help => show_help(),
         Shortcut::Stage => {
             engine.dispatch(Action::ToggleStage);
@@ -286,7 +307,7 @@ fn is_taken(event: &KeyboardEvent, shortcuts: Shortcuts, has_remote: bool, led: 
         "Home" | "End" => (format!("{typed_into}, {moved_in}"), true),
         _ => (typed_into, false),
     };
-    let asked = target.closest("dialog").ok().flatten().is_some();
+    let asked = target.closest("dialog, [popover]").ok().flatten().is_some();
     asked || target.matches(&taken).unwrap_or(false) || (may_scroll && page_scrolls())
 }
 

@@ -49,8 +49,8 @@ pub use lenses::*;
 pub use observers::{Anomaly, Interest};
 pub use ringside_checker as checker;
 pub use ringside_sim::{
-    ClientId, CoordinatorChoice, Digest, Endpoint, Entry, EntryKind, InFlight, LinkImpairment,
-    Loss, MessageId, MessageKind, Outcome, Regions,
+    ClientId, Contents, CoordinatorChoice, Digest, Endpoint, Entry, EntryKind, InFlight,
+    LinkImpairment, Loss, MessageId, MessageKind, Outcome, Regions,
 };
 pub use ringside_sorted as sorted;
 pub use ringside_staleness::{pbs, slo};

@@ -8,6 +8,7 @@ mod by_quorum;
 mod checklist;
 mod commands;
 mod companion;
+mod copies;
 mod diagram;
 mod diff;
 mod exchanges;

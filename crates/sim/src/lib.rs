@@ -69,6 +69,6 @@ pub use journal::{
     Digest, Entry, EntryKind, Envelope, Intervention, Journal, Loss, MessageCounts, Outcome,
 };
 pub use load::{Load, PopularKeys};
-pub use message::{ClientId, Endpoint, InFlight, MessageId};
+pub use message::{ClientId, Contents, Endpoint, InFlight, MessageId};
 pub use network::{Channels, Legs, LinkImpairment, LinkModel, Regions};
 pub use ringside_store::MessageKind;

@@ -1,6 +1,9 @@
 //! Messages between nodes and between clients and nodes, and the clients' identifiers.
 
-use ringside_store::{Instant, Message, MessageKind, NodeId, Request, RequestId, Response};
+use ringside_store::version::Siblings;
+use ringside_store::{
+    Instant, Key, Message, MessageKind, NodeId, Request, RequestId, Response, Value,
+};
 use serde::{Deserialize, Serialize};
 
 /// A client, by number.
@@ -129,7 +132,52 @@ pub(crate) enum Payload {
     Node(Message),
 }
 
+/// The contents of a message, as far as a picture shows them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Contents {
+    /// A value; of several siblings the last one.
+    Value(Value),
+    /// A delete, or an answer without a value.
+    NoValue,
+    /// A read.
+    Question,
+    /// An acknowledgement, or a digest in place of a value.
+    Acknowledgement,
+    /// The answer that an operation has failed.
+    Failure,
+    /// Gossip, hashes, or many keys at once.
+    Other,
+}
+
 impl Payload {
+    /// Returns the contents, with their key if the message names it.
+    pub(crate) fn contents(&self) -> (Contents, Option<&Key>) {
+        let of =
+            |it: &Siblings| it.values().last().cloned().map_or(Contents::NoValue, Contents::Value);
+        match self {
+            Self::Request(request) => match &**request {
+                Request::Get { key } => (Contents::Question, Some(key)),
+                Request::Put { key, value, .. } => (Contents::Value(value.clone()), Some(key)),
+                Request::Delete { key, .. } => (Contents::NoValue, Some(key)),
+            },
+            Self::Node(
+                Message::Write { key, siblings, .. }
+                | Message::Repair { key, siblings, .. }
+                | Message::Hint { key, siblings, .. }
+                | Message::HandOff { key, siblings, .. },
+            ) => (of(siblings), Some(key)),
+            Self::Node(Message::Read { key, .. }) => (Contents::Question, Some(key)),
+            Self::Reply(Response::Found { siblings, .. })
+            | Self::Node(Message::ReadAnswer { siblings, .. }) => (of(siblings), None),
+            Self::Reply(Response::Stored { .. })
+            | Self::Node(
+                Message::WriteAck { .. } | Message::RepairAck { .. } | Message::DigestAnswer { .. },
+            ) => (Contents::Acknowledgement, None),
+            Self::Reply(Response::Unavailable { .. }) => (Contents::Failure, None),
+            Self::Node(_) => (Contents::Other, None),
+        }
+    }
+
     pub(crate) fn kind(&self) -> MessageKind {
         match self {
             Self::Request(_) => MessageKind::Request,

@@ -9,9 +9,9 @@ use crate::programs::CHROMIUM;
 use crate::site;
 
 /// The picture, by its path from the root.
-const PICTURE: &str = "docs/ringside.png";
+const PICTURE: &str = "docs/ringside.gif";
 
-/// Builds the page and takes a picture of it.
+/// Builds the page and films its first seconds.
 pub(crate) fn picture(context: &Context) -> Result<()> {
     let project = &context.project;
     node::ensure()?;
@@ -19,7 +19,7 @@ pub(crate) fn picture(context: &Context) -> Result<()> {
     node::install_packages(project)?;
     site::build(context)?;
     Invocation::new(project, "node")
-        .arg("picture/still.mjs")
+        .arg("picture/film.mjs")
         .arg(project.path(PICTURE))
         .in_folder(project, "tests")
         .env(CHROMIUM.variable, chromium)

@@ -6,7 +6,6 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{ADVISOR_VIEW, CONTROL_VIEWS, LENS_VIEWS, LESSON_VIEWS, STORY_VIEW};
-use crate::components::ring::SURROUNDINGS;
 use crate::engine::{self, Engine, use_run};
 use crate::parts::{Missing, Part};
 use crate::shortcuts;
@@ -59,7 +58,6 @@ async fn fetch(part: Part) -> Result<(), Missing> {
             STORY_VIEW.load().await?;
             engine::CONTROL_READINGS.load().await?;
             shortcuts::KEY_HANDLER.load().await?;
-            SURROUNDINGS.load().await?;
             CONTROL_VIEWS.load().await?;
         }
         Part::Advisor => _ = ADVISOR_VIEW.load().await?,

@@ -3,10 +3,9 @@
 use yew::prelude::*;
 
 use crate::components::export::DropTarget;
-use crate::components::gallery::GalleryDialog;
 use crate::components::invariants::FindDialog;
 use crate::components::shell::Help;
-use crate::components::time::PastDialog;
+use crate::components::time::{PastDialog, StepAnnouncer};
 use crate::components::widgets::{Explainer, draw};
 use crate::state::State;
 
@@ -16,10 +15,11 @@ pub(super) fn dialogs(state: &State) -> Html {
         <>
             { draw!(Explainer { snapshot: state.snapshot.clone() }) }
             { draw!(PastDialog { asking: state.time.asking.clone() }) }
-            { draw!(GalleryDialog { is_open: state.gallery }) }
             { draw!(FindDialog { state: state.find.clone(), selected: state.key.clone() }) }
             { draw!(Help { shortcuts: state.shortcuts }) }
             { draw!(DropTarget) }
+            <StepAnnouncer lines={state.snapshot.log.clone()} now={state.snapshot.frame.now} playing={state.playing}
+                jumped={state.time.jump.is_some()} />
         </>
     }
 }

@@ -3,19 +3,24 @@
 use crate::components::widgets::draw;
 use yew::prelude::*;
 
-use super::{ADVISOR_VIEW, awaited};
+use super::{ADVISOR_VIEW, CONTROL_VIEWS, awaited};
 use crate::components::diagram::DiagramLens;
 use crate::components::gossip::GossipLens;
 use crate::components::merkle::MerkleLens;
-use crate::components::staleness::StalenessLens;
+use crate::components::ring::Stage;
+use crate::components::staleness::{CompareLens, StalenessLens, StalenessStrip};
 use crate::components::twins::TwinsLens;
 use crate::components::versions::VersionsLens;
+use crate::engine::Engine;
+use crate::graphics::ring::LetterSize;
 use crate::parts::Part;
-use crate::state::State;
+use crate::state::embedding::Embedding;
+use crate::state::layout::{Layout, SidePanel};
 use crate::state::lens::{Lens, LensFrame};
+use crate::state::{Action, State};
 
 /// Renders the open lens; nothing for the ring.
-pub(super) fn open_lens(state: &State) -> Html {
+pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {
     let snapshot = &state.snapshot;
     match state.lens {
         Lens::Ring => Html::default(),
@@ -42,16 +47,39 @@ pub(super) fn open_lens(state: &State) -> Html {
             playing: state.playing
         }),
         Lens::Twins => twins(state),
-        Lens::Staleness => draw!(StalenessLens {
-            readings: snapshot.readings.clone(),
-            predictions: state.predictions.clone(),
-            quorum: snapshot.frame.quorum,
-            nodes: snapshot.dial.members().len(),
-            read_out_ms: state.read_out_ms,
-            theme: state.theme,
-            playing: state.playing,
-            advisor: state.advisor.is_open.then(|| advisor(state))
-        }),
+        Lens::Staleness => staleness(engine, state),
+        Lens::Compare => html! {
+            <CompareLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
+                quorum={snapshot.frame.quorum} nodes={snapshot.dial.members().len()}
+                advisor={state.advisor.is_open.then(|| advisor(state))} />
+        },
+        Lens::Ranges => html! {
+            <Stage snapshot={snapshot.clone()} ring={state.ring} aim={state.aim()} chosen={state.chosen.clone()}
+                highlighted={state.time.highlighted.clone()} hidden={state.hidden}
+                is_bare={state.layout() != Layout::Window || state.is_taught()}
+                letters={if state.layout() == Layout::Stage { LetterSize::Large } else { LetterSize::Usual }}
+                is_still={state.embedding.is_some_and(|it| it != Embedding::Acting)} />
+        },
+    }
+}
+
+/// Renders the staleness lens below the strip of objectives.
+fn staleness(engine: &Engine, state: &State) -> Html {
+    let snapshot = &state.snapshot;
+    html! {
+        <>
+            if state.embedding.is_none() && CONTROL_VIEWS.get().is_none() {
+                { awaited(state, Part::Controls) }
+            } else if state.embedding.is_none() {
+                <StalenessStrip board={snapshot.board.clone()} verdict={state.verdict()}>
+                    <button type="button" class="link" onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Objectives)))}>
+                        { SidePanel::Objectives.title() }
+                    </button>
+                </StalenessStrip>
+            }
+            <StalenessLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
+                quorum={snapshot.frame.quorum} read_out_ms={state.read_out_ms} theme={state.theme} playing={state.playing} />
+        </>
     }
 }
 

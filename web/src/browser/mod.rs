@@ -5,6 +5,7 @@ pub(crate) mod files;
 pub(crate) mod history;
 pub(crate) mod language;
 pub(crate) mod media;
+pub(crate) mod offline;
 pub(crate) mod preferences;
 pub(crate) mod resize_observer;
 pub(crate) mod storage;

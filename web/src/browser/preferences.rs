@@ -2,8 +2,8 @@
 
 use super::{language, media, storage};
 use crate::state::checklist::Checklist;
-use crate::state::controls::{Controls, Layout};
 use crate::state::disclosures::Disclosures;
+use crate::state::layout::Layout;
 use crate::state::lens::Lens;
 use crate::state::preferences::Preferences;
 use crate::state::shortcuts::Shortcuts;
@@ -15,7 +15,6 @@ const DISCLOSURES: &str = "ringside.open";
 const SPEED: &str = "ringside.speed";
 const THEME: &str = "ringside.theme";
 const SHORTCUTS: &str = "ringside.keys";
-const CONTROLS: &str = "ringside.controls";
 const CHECKLIST: &str = "ringside.checklist";
 
 /// Loads the preferences of the previous visit; the theme is the system's if none was chosen.
@@ -35,7 +34,6 @@ pub(crate) fn read(
         theme: stored(THEME).and_then(|name| Theme::find(&name)).unwrap_or_else(system),
         language: language::current(),
         shortcuts: stored(SHORTCUTS).map(|text| Shortcuts::read(&text)).unwrap_or_default(),
-        controls: stored(CONTROLS).and_then(|name| Controls::find(&name)).unwrap_or_default(),
     }
 }
 
@@ -62,11 +60,6 @@ pub(crate) fn save_theme(theme: Theme) {
 /// Saves which keyboard shortcuts are on.
 pub(crate) fn save_shortcuts(shortcuts: Shortcuts) {
     storage::save(SHORTCUTS, shortcuts.written());
-}
-
-/// Saves the extent of the controls.
-pub(crate) fn save_controls(controls: Controls) {
-    storage::save(CONTROLS, controls.name());
 }
 
 /// Loads the checklist of this visit.

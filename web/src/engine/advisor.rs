@@ -151,7 +151,7 @@ impl Engine {
                     (Some(job), Ok(content)) => {
                         self.advise(AdvisorAction::Read(job, content));
                         self.dispatch(Action::Advisor(AdvisorNews::Open(true)));
-                        self.dispatch(Action::Look(Lens::Staleness));
+                        self.dispatch(Action::Look(Lens::Compare));
                     }
                     (Some(job), Err(reason)) => self.refuse_file(&job.name, &reason),
                 }

@@ -13,7 +13,6 @@ use super::opening::open_link;
 use crate::browser::{language, preferences};
 use crate::state::Origin;
 use crate::state::checklist::Checklist;
-use crate::state::controls::Controls;
 use crate::state::disclosures::{Disclosure, Disclosures, Group};
 use crate::state::embedding::Embedding;
 use crate::state::language::Language;
@@ -246,8 +245,8 @@ fn stored_preferences_are_read() {
     for (name, theme) in [("light", Theme::Light), ("dark", Theme::Dark)] {
         assert_eq!(read("ringside.theme", name), Preferences { theme, ..default });
     }
-    for (name, controls) in [("few", Controls::Few), ("all", Controls::All)] {
-        assert_eq!(read("ringside.controls", name), Preferences { controls, ..default });
+    for name in ["few", "all"] {
+        assert_eq!(read("ringside.controls", name), default, "both are the one view");
     }
     for (text, on, remote) in [
         ("on", true, false),
@@ -268,6 +267,4 @@ fn stored_preferences_are_read() {
 fn the_checklist_of_a_tab_is_read() {
     let list = Checklist::read("read-back stale-read failed-put siblings repair closed seen-story");
     assert!(Task::ALL.into_iter().all(|task| list.has(task)));
-    assert_eq!((list.is_open, list.has_seen_story), (Some(false), true));
-    assert_eq!(Checklist::read("siblings open").is_open, Some(true));
 }

@@ -73,6 +73,20 @@ impl Engine {
         }
     }
 
+    /// Fits the window to the selected operation if it would be empty otherwise.
+    pub(crate) fn open_diagram(&self) {
+        let is_missed = {
+            let player = self.0.player.borrow();
+            let (lab, (diagram, run)) = (player.timeline.lab(), player.diagram());
+            let (from, _) = player.diagram_state().window(lab.now());
+            let is_empty = lab.journal(0..u64::MAX).next_back().is_some_and(|last| last.at < from);
+            is_empty && !player.is_led() && diagram.fit(&run).is_some()
+        };
+        if is_missed {
+            self.fit_diagram_to_operation();
+        }
+    }
+
     /// Describes the item drawn near a place on the canvas.
     pub(crate) fn diagram_at(&self, x: f64, y: f64) -> Option<Description> {
         {

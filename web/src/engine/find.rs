@@ -64,7 +64,7 @@ impl Engine {
             FindAnswer::Found(found) => {
                 self.dispatch(Action::Find(FindAction::Close));
                 // The operation takes the place of the invariants.
-                self.dispatch(Action::ShowInvariants(false));
+                self.dispatch(Action::ShowPanel(None));
                 self.open_found(&found);
             }
         }

@@ -22,7 +22,6 @@ impl Engine {
             }
         };
         let Evidence { at, entry: number, request, .. } = *evidence;
-        self.dispatch(Action::ShowInvariants(false));
         if matches!(
             invariant,
             Invariant::Siblings | Invariant::MonotonicWrites | Invariant::WritesFollowReads

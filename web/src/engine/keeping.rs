@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use ringside_lab::{Instant, LinkError};
+use ringside_lab::{BuiltIn, Instant, LinkError};
 use ringside_language::text;
 use wasm_bindgen_futures::spawn_local;
 
@@ -171,6 +171,9 @@ impl Engine {
 
     /// Writes the run into the address, unless the address holds it already.
     pub(super) fn keep_now(&self) {
+        if self.0.player.borrow().is_untouched_opening() {
+            return;
+        }
         if let Some(functions) = RUN_FUNCTIONS.get() {
             return self.keep_by(functions);
         }
@@ -232,13 +235,31 @@ impl Engine {
     /// Refuses a run that is too long for a link.
     pub(crate) fn publish(&self) -> Result<String, LinkError> {
         self.finish();
+        if let Some(name) = self.unchanged_scenario() {
+            let language = self.0.keeping.view.borrow().language;
+            let view =
+                ViewParams { scenario: Some(name.to_owned()), language, ..ViewParams::default() };
+            return Ok(self.publish_as(&view.behind("")));
+        }
         let run = self.0.player.borrow_mut().timeline.link()?;
         // Packing completes the events of this very instant.
         self.refresh();
         let fragment = self.0.keeping.view.borrow().behind(&run);
-        self.0.keeping.entry().replace(&fragment);
+        Ok(self.publish_as(&fragment))
+    }
+
+    fn publish_as(&self, fragment: &str) -> String {
+        self.0.keeping.entry().replace(fragment);
         self.note_kept();
-        Ok(address::with_fragment(&fragment))
+        address::with_fragment(fragment)
+    }
+
+    /// Returns the name of the built-in scenario whose story leads the view, if the user has changed nothing.
+    fn unchanged_scenario(&self) -> Option<&'static str> {
+        let player = self.0.player.borrow();
+        let is_told =
+            player.is_as_told() && player.is_led() && self.0.keeping.view.borrow().lesson.is_none();
+        is_told.then(|| BuiltIn::of(player.timeline.lab().scenario())).flatten().map(|it| it.name)
     }
 
     /// Stores the run with the tab, so that a reload shows it as it is now, and not as of its last pause.
@@ -246,7 +267,9 @@ impl Engine {
         // Without the functions nothing has happened yet.
         let functions = RUN_FUNCTIONS.get().filter(|_| !self.0.player.borrow().is_between());
         let Some(functions) = functions else { return };
-        if let Ok(fragment) = self.whole_fragment(functions, &self.to_keep()) {
+        if !self.0.player.borrow().is_untouched_opening()
+            && let Ok(fragment) = self.whole_fragment(functions, &self.to_keep())
+        {
             storage::save_in_tab(RUN, &format!("{} {fragment}", self.0.keeping.entry().run));
         }
     }

@@ -16,7 +16,6 @@ use yew::Callback;
 
 use super::Engine;
 use crate::parts::table;
-use crate::state::controls::Controls;
 use crate::state::lens::Lens;
 use crate::state::lesson::{LessonPlace, Section};
 use crate::state::{Action, Notice, Origin};
@@ -84,7 +83,11 @@ impl Engine {
 
     /// Goes to a place in a lesson, or ends it.
     pub(crate) fn go_in_lesson(&self, place: Option<LessonPlace>) {
-        self.dispatch(Action::OpenLessons(false));
+        // A lesson begins and ends without the story or the clients of the run before.
+        if place.as_ref().is_none_or(|it| it.section == Section::Goal) {
+            self.close_story();
+        }
+        self.dispatch(Action::OpenRuns(false));
         self.dispatch(Action::Teach(place));
     }
 
@@ -113,26 +116,25 @@ impl Engine {
         }
     }
 
-    /// Opens the scenario that one can try freely after a lesson, with all controls.
+    /// Opens the scenario that one can try freely after a lesson.
     pub(crate) fn try_freely(&self, lesson: &Lesson) {
         if self.open_of_lesson(lesson.free.scenario()) {
             self.go_in_lesson(None);
-            self.show_controls();
+            self.dispatch(Action::Look(Lens::Ring));
         }
     }
 
-    /// Opens the run of a lesson's challenge, with all controls.
+    /// Opens the run of a lesson's challenge.
     pub(crate) fn begin_challenge(&self, place: &LessonPlace, lesson: &Lesson) {
         if self.open_of_lesson(lesson.challenge.scenario()) {
-            self.0.player.borrow_mut().end = Some(Instant::ZERO + lesson.challenge.lasts);
             self.go_in_lesson(Some(place.at(Section::Challenge)));
-            self.show_controls();
+            self.dispatch(Action::Look(Lens::Ring));
         }
     }
 
-    fn show_controls(&self) {
-        self.dispatch(Action::Look(Lens::Ring));
-        self.dispatch(Action::SetControls(Controls::All));
+    /// Has time stop at the end of a challenge, or no longer.
+    pub(crate) fn stop_at(&self, end: Option<Instant>) {
+        self.0.player.borrow_mut().end = end;
     }
 
     /// Answers a question of the story that is told: another run goes on from here, while this one stands still.

@@ -9,12 +9,12 @@ mod compatibility;
 mod diagram;
 mod export;
 mod find;
-mod first_story;
 mod hook;
 mod instruments;
 mod invariants;
 mod keeping;
 mod lesson;
+mod main_view;
 mod merkle;
 mod opening;
 mod pace;
@@ -139,6 +139,7 @@ impl Engine {
         }
         self.finish();
         self.leave_story();
+        self.dispatch(Action::CloseNodeMenu);
         if self.must_ask() {
             self.ask(command);
             return;
@@ -150,6 +151,9 @@ impl Engine {
             self.turn();
         }
         let is_done = result.is_ok();
+        if is_done && self.0.player.borrow().is_at_first_answer() {
+            self.dispatch(Action::Play(true));
+        }
         self.tell(vec![result]);
         if is_beside && is_done {
             self.say(Notice::done(text!(
@@ -380,6 +384,7 @@ impl Engine {
             self.present(snapshot);
         }
         if self.0.player.borrow_mut().is_at_end() {
+            self.refresh();
             self.dispatch(Action::Play(false));
         }
         self.show_in_step();

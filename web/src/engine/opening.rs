@@ -2,11 +2,12 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::opening;
+use ringside_lab::words::shortened;
 use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, Scenario, clean_link};
 use ringside_language::{text, translated};
 use wasm_bindgen_futures::spawn_local;
 
-use super::first_story::at_rest;
 use super::keeping::{Keeping, LeftRun, stored_in_tab};
 use super::player::{Player, Run};
 use super::runs::RUN_FUNCTIONS;
@@ -16,7 +17,6 @@ use crate::browser::history::HistoryEntry;
 use crate::browser::{address, language, media, preferences};
 use crate::format;
 use crate::parts::Missing;
-use crate::state::controls::Controls;
 use crate::state::embedding::Embedding;
 use crate::state::language::Language;
 use crate::state::story::StoryAction;
@@ -70,7 +70,7 @@ impl Engine {
     /// A part of the program did not arrive.
     pub(crate) async fn prepare() -> Result<(), Missing> {
         let fragment = first_fragment();
-        let needs_runs = fragment.is_some() || preferences::load().controls == Controls::All;
+        let needs_runs = fragment.is_some();
         if needs_runs {
             // The part arrives together with the language. Nothing calls its functions before both are there.
             spawn_local(async { _ = RUN_FUNCTIONS.load().await });
@@ -115,8 +115,9 @@ impl Engine {
                 state = (functions.begin_story)(&mut player, &state);
             }
         } else {
-            let (lab, origin) = open_default(preferences::load().controls)?;
+            let (lab, origin) = open_default()?;
             player = Player::new(lab, origin, calm);
+            let playing = player.begin_opening();
             state = State::new(player.opened(), playing, preferences::load());
         }
         state.embedding = Embedding::read(&address::parameters());
@@ -129,6 +130,7 @@ impl Engine {
             let text = text!("Sorry, {error}. The default scenario was opened instead.");
             Rc::new(Notice::damaged(text))
         });
+        state.notice = state.notice.or_else(|| unknown_parameter().map(Rc::new));
         if let Some(language) = language::missing() {
             let name = language.own_name();
             let text = format!("The texts in {name} did not arrive. Reload the page to try again.");
@@ -152,7 +154,7 @@ impl Engine {
 
     /// Opens a scenario at its beginning; a refusal is shown as a notice, and the present run stays.
     pub(crate) fn open(&self, scenario: Scenario, origin: Origin, playing: bool) {
-        let has_begun = self.has_begun();
+        let has_begun = self.has_begun() && !self.0.player.borrow().is_untouched_opening();
         let left = {
             let player = self.0.player.borrow();
             let title = translated(&player.timeline.lab().scenario().title);
@@ -239,8 +241,7 @@ impl Engine {
             }
         };
         let entry = marked.unwrap_or_else(|| {
-            let default = || default_origin(preferences::load().controls);
-            let origin = linked.as_ref().map_or_else(default, |linked| linked.origin);
+            let origin = linked.as_ref().map_or(Origin::Own, |linked| linked.origin);
             HistoryEntry::new(origin, Some(shown))
         });
         entry.mark();
@@ -287,10 +288,11 @@ impl Engine {
 
     /// Shows the default run, which is what an address without a run says.
     fn show_default(&self, entry: HistoryEntry) {
-        if let Ok((lab, origin)) = open_default(preferences::load().controls) {
+        if let Ok((lab, origin)) = open_default() {
             let left = self.0.player.borrow_mut().exchange(Run::new(lab, origin));
             self.0.keeping.leave(left, entry, true);
-            self.show_run(!media::wants_little_motion());
+            self.show_run(false);
+            self.begin_opening();
         }
     }
 
@@ -334,29 +336,25 @@ pub(super) fn begin_story(player: &mut Player, state: &State) -> State {
     reduce(state, Action::Story(StoryAction::Begin))
 }
 
-/// Returns the origin of the default run.
-const fn default_origin(controls: Controls) -> Origin {
-    match controls {
-        Controls::Few => Origin::Own,
-        Controls::All => Origin::BuiltIn(BUILT_IN[0].name),
-    }
+/// Opens the run of a first visit.
+fn open_default() -> Result<(Lab, Origin), String> {
+    Ok((Lab::open(opening::scenario()).map_err(|error| error.to_string())?, Origin::Own))
 }
 
-/// Opens the default run: with few controls the cluster of the first story at rest, and otherwise a healthy cluster
-/// under load.
-fn open_default(controls: Controls) -> Result<(Lab, Origin), String> {
-    match RUN_FUNCTIONS.get() {
-        Some(functions) if controls == Controls::All => (functions.open_healthy)(),
-        _ => {
-            let lab = Lab::open(at_rest()).map_err(|error| error.to_string())?;
-            Ok((lab, default_origin(controls)))
-        }
+/// Returns the notice about a parameter of the address that has no effect, if there is one.
+fn unknown_parameter() -> Option<Notice> {
+    if address::fragment().is_none()
+        && ViewParams::read(&address::parameters()) != ViewParams::default()
+    {
+        return Some(Notice::refused(text!(
+            "The address lacks a # before its ?, so its parameters have no effect."
+        )));
     }
-}
-
-/// Opens the healthy cluster under load.
-pub(super) fn open_healthy() -> Result<(Lab, Origin), String> {
-    open_built_in(BUILT_IN[0])
+    let fragment = address::fragment()?;
+    let name = shortened(ViewParams::unknown(&fragment)?, 40);
+    Some(Notice::refused(text!(
+        "The page knows no parameter \u{201c}{name}\u{201d}, and has left it out."
+    )))
 }
 
 fn open_built_in(built_in: BuiltIn) -> Result<(Lab, Origin), String> {

@@ -1,29 +1,33 @@
 //! The functions that lead elsewhere: to another run, another moment or a story. They are loaded when they are first
 //! needed; a run can be opened, watched and acted on without them.
 
-use ringside_lab::{Lab, LinkError, RequestId};
+use ringside_lab::timeline::Column;
+use ringside_lab::{LinkError, RequestId};
 use ringside_language::text;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Engine;
-use super::opening::{Linked, begin_story, open_healthy, open_link};
+use super::opening::{Linked, begin_story, open_link};
 use super::player::{Clock, Player, SeekResult};
 use crate::parts::{Table, table};
 use crate::state::speed::SpeedChoice;
-use crate::state::{Notice, Origin, State};
+use crate::state::time::Stride;
+use crate::state::{Notice, State};
 
 /// The functions that lead elsewhere.
 pub(crate) struct RunFunctions {
     /// Opens the run or the scenario of an address's fragment at its beginning.
     pub(super) open_link: fn(&str) -> Result<Linked, String>,
-    /// Opens the healthy cluster under load.
-    pub(super) open_healthy: fn() -> Result<(Lab, Origin), String>,
     /// Begins the story of the run that was just opened.
     pub(super) begin_story: fn(&mut Player, &State) -> State,
     /// Packs the whole run of a player into a link's text.
     pub(super) pack: fn(&Player) -> Result<String, LinkError>,
-    /// Opens the scenario of the first story and tells it.
-    tell_first_story: fn(&Engine),
+    /// Opens the run of a first visit again.
+    pub(super) open_first: fn(&Engine),
+    /// Seeks to a column of the line of time, or to the beginning.
+    pub(super) to_column: fn(&Engine, Option<&Column>),
+    /// Steps forward or back.
+    pub(super) stride: fn(&Engine, Stride, bool),
     /// Explains the outcome of an operation.
     explain: fn(&Engine, RequestId),
     /// Shows what the address says.
@@ -46,10 +50,11 @@ table! {
     /// The functions that lead elsewhere.
     RUN_FUNCTIONS in runs: RunFunctions = RunFunctions {
         open_link,
-        open_healthy,
         begin_story,
         pack: |player| player.timeline.whole_link(),
-        tell_first_story: Engine::open_first_story,
+        open_first: Engine::open_first,
+        to_column: Engine::to_column,
+        stride: Engine::stride,
         explain: Engine::explain,
         follow_address: Engine::show_address,
         arrive: Engine::arrive,
@@ -86,11 +91,6 @@ impl Engine {
     /// Calls one of the functions that lead elsewhere, once they are loaded.
     pub(super) fn with_runs(&self, call: impl FnOnce(&Self, &'static RunFunctions) + 'static) {
         self.with_part(&RUN_FUNCTIONS, call);
-    }
-
-    /// Opens the scenario of the first story and tells it.
-    pub(crate) fn tell_first_story(&self) {
-        self.with_runs(|engine, functions| (functions.tell_first_story)(engine));
     }
 
     /// Stops time and explains the outcome of an operation, or its state so far.

@@ -1,6 +1,7 @@
 //! Pictures as plain data, and their painters.
 
 pub(crate) mod charts;
+pub(crate) mod copies;
 pub(crate) mod diagram;
 pub(crate) mod kinds;
 pub(crate) mod messages;

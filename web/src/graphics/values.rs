@@ -3,6 +3,8 @@
 //! A mark is a function of the text alone, so that a value looks the same on every node, in every view and in every
 //! run. Shapes and letters carry the difference where colours can't.
 
+use ringside_lab::story::opening::VALUES;
+
 use Hue::{Blue, Green, Orange, Pink, Red, Teal, Violet, Yellow};
 
 /// The colour of a mark.
@@ -31,12 +33,12 @@ pub(crate) enum Outline {
     House,
 }
 
-/// The values that are proposed, in their order, each with its mark. No two begin with the same letter.
-const PROPOSED: [(&str, Hue, Outline); 8] = [
-    ("blue", Blue, Outline::Square),
-    ("red", Red, Outline::Triangle),
-    ("green", Green, Outline::Circle),
-    ("yellow", Yellow, Outline::Diamond),
+/// The names of colours, each with its mark. No two begin with the same letter.
+const NAMED: [(&str, Hue, Outline); 8] = [
+    ("blue", Blue, Outline::Circle),
+    ("red", Red, Outline::Diamond),
+    ("green", Green, Outline::Triangle),
+    ("yellow", Yellow, Outline::Square),
     ("orange", Orange, Outline::Hexagon),
     ("violet", Violet, Outline::Funnel),
     ("pink", Pink, Outline::Cross),
@@ -109,34 +111,25 @@ impl ValueMark {
         let letters = value.trim().chars().find(|it| it.is_alphanumeric()).into_iter();
         let digit = if word.is_empty() { None } else { number.and_then(|it| it.chars().last()) };
         let letters = letters.chain(digit).collect();
-        if let Some((_, hue, outline)) = PROPOSED.into_iter().find(|it| it.0 == word) {
+        if let Some((_, hue, outline)) = NAMED.into_iter().find(|it| it.0 == word) {
             return Self { hue, outline, letters };
         }
         let mixed = mix(&lower);
-        let (hue, outline) = (PROPOSED[mixed % 8].1, PROPOSED[mixed / 8 % 8].2);
+        let (hue, outline) = (NAMED[mixed % 8].1, NAMED[mixed / 8 % 8].2);
         let hue = SYNONYMS.into_iter().find(|it| it.0 == word).map_or(hue, |it| it.1);
         Self { hue, outline, letters }
     }
 }
 
-/// Returns the value that is proposed after another one: the next colour, and the colours with numbers after the
-/// last.
+/// Returns the value that is proposed after another one.
 pub(crate) fn proposed_after(value: &str) -> String {
-    let (word, number) = split_number(value);
-    let round: u32 = number.and_then(|it| it.parse().ok()).unwrap_or(1);
-    let Some(place) = PROPOSED.iter().position(|it| it.0 == word) else {
-        return first_proposed();
-    };
-    let (next, round) = match PROPOSED.get(place + 1) {
-        Some(next) => (next.0, round),
-        None => (PROPOSED[0].0, round.saturating_add(1)),
-    };
-    if round == 1 { next.to_owned() } else { format!("{next} {round}") }
+    let next = VALUES.iter().position(|it| *it == value).map_or(0, |place| place + 1);
+    VALUES[next % VALUES.len()].to_owned()
 }
 
 /// Returns the value that is proposed first.
 pub(crate) fn first_proposed() -> String {
-    PROPOSED[0].0.to_owned()
+    VALUES[0].to_owned()
 }
 
 /// Splits a text into its beginning, without spaces at its end, and the number that ends it.
@@ -161,22 +154,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn proposals_go_on_without_an_end_or_a_repetition() {
-        let mut proposed = vec![first_proposed()];
-        for place in 0..40 {
-            proposed.push(proposed_after(&proposed[place]));
-        }
-        assert_eq!(proposed[..4], ["blue", "red", "green", "yellow"]);
-        assert_eq!(proposed[7..10], ["teal", "blue 2", "red 2"]);
-        assert_eq!(proposed.iter().collect::<BTreeSet<_>>().len(), proposed.len());
-        assert_eq!(proposed_after("milk"), "blue");
-        assert_eq!(proposed_after("teal 4294967295"), "blue 4294967295");
+    fn the_three_values_are_proposed_in_turn() {
+        assert_eq!(VALUES.map(proposed_after), ["yellow", "green", "blue"]);
+        assert_eq!(proposed_after("milk"), first_proposed());
     }
 
     #[test]
     fn proposed_values_differ_in_colour_in_outline_and_in_letter() {
-        for (place, (one, ..)) in PROPOSED.into_iter().enumerate() {
-            for (other, ..) in PROPOSED.into_iter().skip(place + 1) {
+        for (place, (one, ..)) in NAMED.into_iter().enumerate() {
+            for (other, ..) in NAMED.into_iter().skip(place + 1) {
                 let (one, other) = (ValueMark::of(one), ValueMark::of(other));
                 assert!(one.hue != other.hue && one.outline != other.outline);
                 assert_ne!(one.letters, other.letters);

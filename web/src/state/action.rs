@@ -8,11 +8,11 @@ use ringside_lab::{Duration, MessageId, NodeId, Person, RequestId};
 use crate::graphics::kinds::Family;
 use crate::parts::Part;
 use crate::state::advisor::AdvisorNews;
-use crate::state::controls::Controls;
 use crate::state::diagram::DiagramAction;
 use crate::state::disclosures::Disclosure;
 use crate::state::find::FindAction;
 use crate::state::gossip::GossipAction;
+use crate::state::layout::SidePanel;
 use crate::state::lens::Lens;
 use crate::state::lesson::LessonPlace;
 use crate::state::merkle::MerkleAction;
@@ -44,12 +44,18 @@ pub(crate) enum Action {
     ToggleFamily(Family),
     /// Selects or deselects a node.
     ToggleNode(NodeId),
+    /// Selects one node alone, and opens its menu.
+    OpenNodeMenu(NodeId),
+    /// Closes the menu of a node, if one is open, and deselects the node.
+    CloseNodeMenu,
     /// Deselects all nodes.
     ClearNodes,
     /// Sets the text of the key field.
     SetKey(String),
     /// Sets the text of the value field.
     SetValue(String),
+    /// Chooses one of the proposed values.
+    ProposeValue(&'static str),
     /// Notes that the user has put this value.
     HasPut(String),
     /// Sets the person who asks.
@@ -84,14 +90,12 @@ pub(crate) enum Action {
     Follow(RequestId, String),
     /// Lets the view follow the run, or hold what it shows.
     SetFollowing(bool),
-    /// Opens or closes the list of invariants.
-    ShowInvariants(bool),
+    /// Opens a panel, or closes the one that is open.
+    ShowPanel(Option<SidePanel>),
     /// An action on the search for a run.
     Find(FindAction),
-    /// Opens or closes the gallery.
-    OpenGallery(bool),
-    /// Opens or closes the list of lessons.
-    OpenLessons(bool),
+    /// Opens or closes the list of lessons and runs.
+    OpenRuns(bool),
     /// Goes to a place in a lesson, or ends it.
     Teach(Option<LessonPlace>),
     /// Shows one of the two lists.
@@ -102,16 +106,12 @@ pub(crate) enum Action {
     SetTheme(Theme),
     /// Sets which keyboard shortcuts are on.
     SetShortcuts(Shortcuts),
-    /// Shows a few controls, or all of them.
-    SetControls(Controls),
     /// Notes that a second window shows the run.
     Present(bool),
     /// Shows a sentence in the place of the story's caption, or that again.
     Slide(Option<Slide>),
     /// Enters or leaves stage mode.
     ToggleStage,
-    /// Opens or closes the checklist.
-    OpenChecklist(bool),
     /// An action on the time controls.
     Time(TimeAction),
     /// An action on the story.

@@ -8,18 +8,9 @@ use ringside_lab::checklist::Task;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Checklist {
     done: SortedSet<Task>,
-    /// Whether the list is open, or `None` if the user has not decided: it is open on the small stage only.
-    pub(crate) is_open: Option<bool>,
-    /// Whether a story has been seen.
-    pub(crate) has_seen_story: bool,
     /// The tasks that were done in the run when it was opened, perhaps by the author of its link.
     known: SortedSet<Task>,
 }
-
-/// The words for the other fields in storage.
-const OPEN: &str = "open";
-const CLOSED: &str = "closed";
-const SEEN: &str = "seen-story";
 
 impl Checklist {
     /// Whether a task is done.
@@ -45,21 +36,12 @@ impl Checklist {
 
     /// Reads the form that [`Checklist::written`] returns; words without a meaning do nothing.
     pub(crate) fn read(text: &str) -> Self {
-        let has = |word: &str| text.split(' ').any(|it| it == word);
-        let is_open = [(OPEN, true), (CLOSED, false)].into_iter().find(|(word, _)| has(word));
-        Self {
-            done: text.split(' ').filter_map(Task::find).collect(),
-            is_open: is_open.map(|(_, is_open)| is_open),
-            has_seen_story: has(SEEN),
-            known: SortedSet::new(),
-        }
+        Self { done: text.split(' ').filter_map(Task::find).collect(), known: SortedSet::new() }
     }
 
     /// The form that the browser stores.
     pub(crate) fn written(&self) -> String {
-        let is_open = self.is_open.map(|is_open| if is_open { OPEN } else { CLOSED });
-        let seen = self.has_seen_story.then_some(SEEN);
-        let words = self.done.iter().map(|task| task.name()).chain(is_open).chain(seen);
+        let words = self.done.iter().map(|task| task.name());
         words.collect::<Vec<_>>().join(" ")
     }
 }
@@ -75,7 +57,6 @@ mod tests {
         list.tick(&SortedSet::from([Task::Siblings]));
         list.tick(&SortedSet::from([Task::FailedPut]));
         list.tick(&SortedSet::new());
-        list.is_open = Some(false);
         assert_eq!(
             (list.count(), list.has(Task::Siblings), list.has(Task::Repair)),
             (2, true, false)
@@ -87,9 +68,6 @@ mod tests {
             !list.has(Task::Repair) && list.has(Task::ReadBack),
             "the link's author did the repair"
         );
-        assert_eq!(
-            Checklist::read("siblings, <b> \u{0} open"),
-            Checklist { is_open: Some(true), ..Checklist::default() }
-        );
+        assert_eq!(Checklist::read("siblings, <b> \u{0} open"), Checklist::default());
     }
 }

@@ -14,7 +14,7 @@ use crate::state::twins::TwinsFrame;
 /// A way to look at the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Lens {
-    /// The ring, with what moves over it.
+    /// The copies of the selected key, with what moves between them.
     #[default]
     Ring,
     /// Lanes, messages and operations in space and time.
@@ -29,19 +29,28 @@ pub(crate) enum Lens {
     Twins,
     /// The staleness curve, the charts and the objectives.
     Staleness,
+    /// The table of N, R and W.
+    Compare,
+    /// The ring with its tokens, ranges and keys.
+    Ranges,
 }
 
 impl Lens {
     /// All values, in the order in which they are listed.
-    pub(crate) const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Ring,
         Self::Diagram,
         Self::Versions,
+        Self::Staleness,
+        Self::Compare,
+        Self::Ranges,
         Self::Merkle,
         Self::Gossip,
         Self::Twins,
-        Self::Staleness,
     ];
+
+    /// The number of the first ones, which always have a tab. The others are under "More".
+    pub(crate) const IN_ROW: usize = 5;
 
     /// The name in addresses and in storage.
     pub(crate) const fn name(self) -> &'static str {
@@ -53,6 +62,8 @@ impl Lens {
             Self::Gossip => "Gossip",
             Self::Twins => "Twins",
             Self::Staleness => "Staleness",
+            Self::Compare => "Compare",
+            Self::Ranges => "Ranges",
         }
     }
 
@@ -66,6 +77,8 @@ impl Lens {
             Self::Gossip => text!("Gossip"),
             Self::Twins => text!("Twins"),
             Self::Staleness => text!("Staleness"),
+            Self::Compare => text!("Compare"),
+            Self::Ranges => text!("Ranges"),
         }
     }
 
@@ -81,6 +94,10 @@ impl Lens {
             }
             Self::Twins => text!("Two runs side by side that differ in one knob"),
             Self::Staleness => text!("The staleness curve, charts and alerts"),
+            Self::Compare => text!("What each choice of R and W buys, and what it costs"),
+            Self::Ranges => {
+                text!("Every key has a place on the circle, and the next nodes keep its copies")
+            }
         }
     }
 
@@ -94,6 +111,8 @@ impl Lens {
             Self::Gossip => 'G',
             Self::Twins => 'T',
             Self::Staleness => 'S',
+            Self::Compare => 'C',
+            Self::Ranges => 'K',
         }
     }
 
@@ -107,6 +126,8 @@ impl Lens {
             Self::Gossip => "lens-gossip",
             Self::Twins => "lens-twins",
             Self::Staleness => "lens-staleness",
+            Self::Compare => "lens-compare",
+            Self::Ranges => "lens-ranges",
         }
     }
 

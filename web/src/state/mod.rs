@@ -6,7 +6,6 @@
 mod action;
 pub(crate) mod advisor;
 pub(crate) mod checklist;
-pub(crate) mod controls;
 pub(crate) mod diagram;
 pub(crate) mod disclosures;
 pub(crate) mod embedding;
@@ -14,8 +13,8 @@ pub(crate) mod find;
 mod follow;
 pub(crate) mod glossary;
 pub(crate) mod gossip;
-pub(crate) mod invariants;
 pub(crate) mod language;
+pub(crate) mod layout;
 pub(crate) mod lens;
 pub(crate) mod lesson;
 pub(crate) mod merkle;
@@ -50,6 +49,7 @@ pub(crate) use snapshot::{Opened, Origin, Snapshot};
 use std::rc::Rc;
 
 use ringside_lab::instruments::Timescale;
+use ringside_lab::story::opening;
 use ringside_lab::{Command, Duration, Focus, MessageId, NodeId, Person, RequestId, Scenario};
 use yew::Reducible;
 
@@ -57,7 +57,6 @@ use crate::graphics::kinds::FamilySet;
 use crate::graphics::ring::{KEYS, Point};
 use crate::state::advisor::AdvisorPlace;
 use crate::state::checklist::Checklist;
-use crate::state::controls::Controls;
 use crate::state::diagram::DiagramState;
 use crate::state::disclosures::Disclosures;
 use crate::state::embedding::Embedding;
@@ -82,6 +81,8 @@ use crate::state::time::{TimeAction, TimeState};
 use crate::state::twins::{CompareWith, TwinsState};
 use crate::state::versions::VersionsState;
 use crate::state::view_params::ViewParams;
+use disclosures::Disclosure;
+use layout::SidePanel;
 
 /// The two lists that share one panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -111,6 +112,8 @@ pub(crate) struct State {
     pub(crate) hidden: FamilySet,
     /// The nodes that the fault buttons act on, by number.
     pub(crate) chosen: Rc<Vec<NodeId>>,
+    /// The node whose menu is open, which is also the selected one.
+    pub(crate) node_menu: Option<NodeId>,
     /// The text of the key field: the selected key.
     pub(crate) key: String,
     /// The key that the user had selected before an operation with another key was selected.
@@ -157,14 +160,12 @@ pub(crate) struct State {
     pub(crate) ring: RingView,
     /// The state of the diagram lens.
     pub(crate) diagram: DiagramState,
-    /// Whether the list of invariants is open.
-    pub(crate) invariants: bool,
+    /// The panel that is open, if any.
+    pub(crate) panel: Option<SidePanel>,
     /// The search for a run.
     pub(crate) find: FindState,
-    /// Whether the gallery is open.
-    pub(crate) gallery: bool,
-    /// Whether the list of lessons is open.
-    pub(crate) lessons: bool,
+    /// Whether the list of lessons and runs is open.
+    pub(crate) runs: bool,
     /// The place in the lesson that is given, if any.
     pub(crate) lesson: Option<LessonPlace>,
     /// The list that is shown.
@@ -177,8 +178,6 @@ pub(crate) struct State {
     language: Language,
     /// Which keyboard shortcuts are on.
     pub(crate) shortcuts: Shortcuts,
-    /// The controls that the user wants to have on the page.
-    pub(crate) controls: Controls,
     /// Whether the page is in stage mode.
     pub(crate) is_staged: bool,
     /// The way in which another page contains this one, or `None` if none does.
@@ -211,6 +210,7 @@ impl State {
             speed: preferences.speed,
             hidden: FamilySet::default(),
             chosen: Rc::default(),
+            node_menu: None,
             key: FIRST_KEY.to_owned(),
             key_before: None,
             value: ValueField::default(),
@@ -235,17 +235,18 @@ impl State {
             twins: TwinsState::default(),
             ring: RingView::default(),
             diagram: DiagramState::default(),
-            invariants: false,
+            panel: preferences
+                .disclosures
+                .is_open(Disclosure::Mechanisms)
+                .then_some(SidePanel::Mechanisms),
             find: FindState::default(),
-            gallery: false,
-            lessons: false,
+            runs: false,
             lesson: None,
             tab: Tab::Log,
             picked: None,
             theme: preferences.theme,
             language: preferences.language,
             shortcuts: preferences.shortcuts,
-            controls: preferences.controls,
             is_staged: false,
             embedding: None,
             is_presented: false,
@@ -262,7 +263,9 @@ impl State {
 
     /// Returns the value that the user has put last, if the last operation is a put.
     fn last_put(&self) -> Option<String> {
-        self.snapshot.frame.operation.as_ref()?.value.clone()
+        // The clients of a first visit are about to write this one.
+        let coming = self.snapshot.opening.map(|_| opening::VALUES[1].to_owned());
+        coming.or_else(|| self.snapshot.frame.operation.as_ref()?.value.clone())
     }
 
     /// Selects the key of the operation that a link was made with, or else the first key of the scenario's
@@ -314,18 +317,22 @@ impl State {
         chosen.unwrap_or_else(|| Point::polar(turn, KEYS))
     }
 
-    /// Returns the sentence above the ring: that of a lesson, the caption of the story, or what the cluster promises.
+    /// Returns the sentence above the ring: that of a lesson, the caption of the story, or what the picture shows.
     pub(crate) fn shown_slide(&self) -> Slide {
         let caption = || Some(self.story.as_ref()?.step()?.step.caption.clone());
+        let shown = &self.snapshot.copies.sentence;
         match &self.slide {
             Some(slide) => (**slide).clone(),
-            None => Slide::new(caption().unwrap_or_else(|| self.snapshot.frame.promise.words())),
+            None => {
+                Slide::new(caption().unwrap_or_else(|| format!("{} {}", shown.point, shown.detail)))
+            }
         }
     }
 
     /// Returns the readings that the page needs of the instruments.
     fn subscription(&self) -> Subscription {
-        let close = self.lens == Lens::Staleness;
+        let close = matches!(self.lens, Lens::Staleness | Lens::Compare)
+            || self.panel == Some(SidePanel::Objectives);
         Subscription { key: self.focus().key, timescale: self.timescale, close }
     }
 
@@ -389,7 +396,7 @@ impl State {
         self.versions = self.versions.reset();
         self.merkle = self.merkle.reset();
         self.gossip = self.gossip.reset(nodes);
-        self.picked = None;
+        (self.picked, self.node_menu) = (None, None);
         self.notice = None;
         // The user's selection outlives a reset, limited to the nodes of the new cluster.
         let exists = |node: &NodeId| node.index() < nodes;
@@ -431,9 +438,8 @@ impl State {
     }
 
     fn apply_to_time(&mut self, action: TimeAction) {
-        // The explanation replaces the instruments.
-        if matches!(action, TimeAction::Explain(Some(_))) && self.lens == Lens::Staleness {
-            self.lens = Lens::Ring;
+        if matches!(action, TimeAction::Explain(Some(_))) {
+            self.show_panel(Some(SidePanel::Operation));
         }
         if matches!(action, TimeAction::Turn) {
             // Another run has other events under the same numbers.
@@ -452,9 +458,16 @@ impl State {
             Action::SetSpeed(speed) => self.choose_speed(speed),
             Action::ToggleFamily(family) => self.hidden = self.hidden.toggled(family),
             Action::ToggleNode(node) => self.toggle_node(node),
-            Action::ClearNodes => self.chosen = Rc::default(),
+            Action::CloseNodeMenu if self.node_menu.is_none() => {}
+            Action::CloseNodeMenu | Action::ClearNodes => {
+                (self.chosen, self.node_menu) = (Rc::default(), None);
+            }
+            Action::OpenNodeMenu(node) => {
+                (self.chosen, self.node_menu) = (Rc::new(vec![node]), Some(node));
+            }
             Action::SetKey(key) => (self.key, self.key_before) = (key, None),
             Action::SetValue(value) => self.value = ValueField::typed(value),
+            Action::ProposeValue(value) => self.value = ValueField::proposed(value),
             Action::HasPut(value) => self.value.put(&value),
             Action::SetPerson(person) => self.person = person,
             Action::SetThrough(through) => self.through = through,
@@ -474,33 +487,29 @@ impl State {
                 self.operation = Some(request);
                 self.take_key(key);
             }
-            // The steps of what the user does take the place of the list.
-            Action::FollowOwn => (self.operation, self.invariants) = (None, false),
+            Action::FollowOwn => (self.operation, self.time.why) = (None, None),
             Action::Follow(request, key) => self.follow(request, key),
             Action::SetFollowing(follows) => self.set_following(follows),
-            Action::ShowInvariants(open) => self.invariants = open,
+            Action::ShowPanel(panel) => self.show_panel(panel),
             Action::Find(action) => self.find.apply(action),
-            Action::OpenGallery(is_open) => self.gallery = is_open,
-            Action::OpenLessons(is_open) => self.lessons = is_open,
-            Action::Teach(place) => (self.lesson, self.slide) = (place, None),
+            Action::OpenRuns(is_open) => self.runs = is_open,
+            Action::Teach(place) => {
+                (self.lesson, self.slide) = (place, None);
+                self.show_panel(None);
+            }
             Action::ShowTab(tab) => self.tab = tab,
             Action::Pick(message) => {
-                self.picked = Some(message);
-                self.tab = Tab::Flights;
+                (self.picked, self.tab) = (Some(message), Tab::Flights);
+                self.show_panel(Some(SidePanel::Log));
             }
             Action::SetTheme(theme) => self.theme = theme,
             Action::SetShortcuts(shortcuts) => self.shortcuts = shortcuts,
-            Action::SetControls(controls) => (self.controls, self.is_staged) = (controls, false),
             Action::Present(is_presented) => self.is_presented = is_presented,
             Action::Slide(slide) => self.slide = slide.map(Rc::new),
             Action::ToggleStage => self.is_staged = !self.is_staged,
-            Action::OpenChecklist(is_open) => self.checklist.is_open = Some(is_open),
             Action::Versions(action) => self.versions.apply(action),
             Action::Time(action) => self.apply_to_time(action),
-            Action::Story(action) => {
-                self.note_story(&action);
-                self.apply_to_story(action);
-            }
+            Action::Story(action) => self.apply_to_story(action),
             Action::Ring(action) => self.ring.apply(action),
             Action::Diagram(action) => self.diagram.apply(action),
             Action::Twins(action) => self.twins.apply(action),

@@ -1,33 +1,26 @@
-//! The playbook: choices of N, R and W.
+//! The rows of the table of N, R and W.
 
-use ringside_lab::Quorum;
+use ringside_lab::{Level, Quorum};
 
-/// The rows of the playbook as (N, R, W).
-const ROWS: [(u16, u16, u16); 10] = [
-    (3, 1, 1),
-    (3, 1, 2),
-    (3, 2, 1),
-    (3, 2, 2),
-    (3, 1, 3),
-    (3, 3, 1),
-    (3, 3, 3),
-    (5, 3, 1),
-    (5, 3, 3),
-    (5, 4, 4),
-];
-
-/// Lists the rows; the row in force is added if it is none of them.
-pub(crate) fn rows(in_force: Quorum) -> Vec<Quorum> {
-    let mut rows: Vec<Quorum> =
-        ROWS.into_iter().filter_map(|(n, r, w)| Quorum::new(n, r, w).ok()).collect();
-    if !rows.contains(&in_force) {
-        let place = rows.partition_point(|row| row.n() <= in_force.n());
-        rows.insert(place, in_force);
-    }
-    rows
+/// Returns the levels that stores have names for, with their sizes among `n` copies.
+const fn levels(n: u16) -> [(Level, u16); 3] {
+    [(Level::One, 1), (Level::Quorum, n / 2 + 1), (Level::All, n)]
 }
 
-/// Describes how many nodes may fail, such as `2 of 3`.
+/// Lists the rows for the N in force: each pair of levels, and the R and W in force.
+pub(crate) fn rows(in_force: Quorum) -> Vec<Quorum> {
+    let n = in_force.n();
+    let pairs = (1..=n).flat_map(|r| (1..=n).filter_map(move |w| Quorum::new(n, r, w).ok()));
+    pairs.filter(|row| *row == in_force || level_names(*row).is_some()).collect()
+}
+
+/// Names the levels of reads and writes, such as `ONE / QUORUM`, or returns `None` if R or W is no level.
+pub(crate) fn level_names(quorum: Quorum) -> Option<String> {
+    let name = |size| levels(quorum.n()).into_iter().find(|it| it.1 == size).map(|it| it.0.name());
+    Some(format!("{} / {}", name(quorum.r())?, name(quorum.w())?))
+}
+
+/// Returns the number of copies that may be down, as text.
 pub(crate) fn survives(quorum: Quorum, needed: u16) -> String {
     (quorum.n() - needed).to_string()
 }
@@ -36,16 +29,13 @@ pub(crate) fn survives(quorum: Quorum, needed: u16) -> String {
 mod tests {
     use super::*;
 
-    fn quorum(n: u16, r: u16, w: u16) -> Quorum {
-        Quorum::new(n, r, w).expect("possible sizes")
-    }
-
     #[test]
-    fn the_quorum_in_force_has_a_row() {
-        assert_eq!(rows(quorum(3, 2, 2)).len(), ROWS.len());
-        let rows = rows(quorum(4, 2, 3));
-        assert_eq!(rows.len(), ROWS.len() + 1);
-        assert!(rows.windows(2).all(|pair| pair[0].n() <= pair[1].n()));
-        assert_eq!(survives(quorum(5, 3, 1), 3), "2");
+    fn the_rows_follow_n_and_include_the_one_in_force() {
+        for (n, r, w, count) in [(1, 1, 1, 1), (3, 1, 2, 9), (5, 3, 3, 9), (100, 2, 7, 10)] {
+            let in_force = Quorum::new(n, r, w).expect("it is possible");
+            let rows = rows(in_force);
+            assert_eq!(rows.len(), count);
+            assert!(rows.contains(&in_force) && rows.iter().all(|row| row.n() == n));
+        }
     }
 }

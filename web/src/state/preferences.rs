@@ -1,6 +1,5 @@
 //! Preferences: what outlives a visit.
 
-use super::controls::Controls;
 use super::disclosures::Disclosures;
 use super::language::Language;
 use super::lens::Lens;
@@ -22,6 +21,4 @@ pub(crate) struct Preferences {
     pub(crate) language: Language,
     /// Which keyboard shortcuts are on.
     pub(crate) shortcuts: Shortcuts,
-    /// The extent of the controls.
-    pub(crate) controls: Controls,
 }

@@ -20,6 +20,16 @@ impl State {
             self.checklist.open_run(&snapshot.tasks_done);
         }
         self.checklist.tick(&snapshot.tasks_done);
+        let request = |it: &Snapshot| it.frame.operation.as_ref().map(|it| it.request);
+        if snapshot.opening.is_some() && self.playing {
+            self.operation = None;
+        }
+        // A value that somebody has just written would change nothing.
+        if request(&snapshot) != request(&self.snapshot)
+            && let Some(value) = snapshot.frame.operation.as_ref().and_then(|it| it.value.as_ref())
+        {
+            self.value.put(value);
+        }
         self.snapshot = snapshot;
     }
 }

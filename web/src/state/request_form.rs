@@ -59,6 +59,11 @@ impl Default for ValueField {
 }
 
 impl ValueField {
+    /// Takes one of the proposed values.
+    pub(crate) fn proposed(text: &str) -> Self {
+        Self { text: text.to_owned(), is_own: false }
+    }
+
     /// Takes a text that the user has typed.
     pub(crate) fn typed(text: String) -> Self {
         Self { text, is_own: true }
@@ -119,11 +124,11 @@ mod tests {
     fn the_next_value_is_proposed_until_the_user_types_one() {
         let mut value = ValueField::default();
         value.put("blue");
-        assert_eq!(value.text, "red");
+        assert_eq!(value.text, "yellow");
         value.put("something else");
-        assert_eq!(value.text, "red");
+        assert_eq!(value.text, "yellow");
         value.turn(Some("yellow"));
-        assert_eq!(value.text, "orange");
+        assert_eq!(value.text, "green");
         value.turn(None);
         assert_eq!(value.text, "blue");
 

@@ -4,12 +4,14 @@ use ringside_lab::sorted::SortedSet;
 use std::rc::Rc;
 
 use ringside_lab::checklist::Task;
+use ringside_lab::copies::CopiesFrame;
 use ringside_lab::frame::{Frame, LogLine, Reader};
+use ringside_lab::promises::InvariantStatus;
 use ringside_lab::slo::Board;
+use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{InFlight, Refusal, Scenario, Token};
 
 use crate::graphics::ring::Dial;
-use crate::state::invariants::InvariantsFrame;
 use crate::state::lens::LensFrame;
 use crate::state::pace::{Pace, Passed};
 use crate::state::staleness::{InstrumentReadings, KeyVerdict};
@@ -20,6 +22,12 @@ use crate::state::timeline_position::TimelinePosition;
 pub(crate) struct Snapshot {
     /// Everything but the messages in flight.
     pub(crate) frame: Frame,
+    /// The copies of the selected key.
+    pub(crate) copies: Rc<CopiesFrame>,
+    /// The part of the first visit's run that is shown, while its clients ask.
+    pub(crate) opening: Option<OpeningStage>,
+    /// The stale reads and all reads under the present N, R and W, as the table of them counts.
+    pub(crate) reads: (u64, u64),
     /// The tokens of the ring.
     pub(crate) tokens: Rc<Vec<Token>>,
     /// The places of the nodes on the ring.
@@ -41,7 +49,7 @@ pub(crate) struct Snapshot {
     /// The checkers' verdict on the selected key.
     pub(crate) verdict: KeyVerdict,
     /// The invariants of the configuration, and what the run has shown of them.
-    pub(crate) invariants: InvariantsFrame,
+    pub(crate) invariants: Option<Rc<Vec<InvariantStatus>>>,
     pub(crate) readings: Rc<InstrumentReadings>,
     /// The frame of the open lens.
     pub(crate) lens: LensFrame,

@@ -142,7 +142,10 @@ impl State {
             action => {
                 let Some(story) = &mut self.story else { return };
                 match action {
-                    StoryAction::Leave if story.phase == Phase::Followed => {
+                    // The rules make way for what the user does; a lesson goes on from its end.
+                    StoryAction::Leave
+                        if story.phase == Phase::Followed || self.lesson.is_none() =>
+                    {
                         story.phase = Phase::Left;
                     }
                     StoryAction::End => {
@@ -236,6 +239,7 @@ const fn lens_of(view: View) -> Lens {
         View::Merkle => Lens::Merkle,
         View::Gossip => Lens::Gossip,
         View::Twins => Lens::Twins,
+        View::Ranges => Lens::Ranges,
         View::Staleness => Lens::Staleness,
     }
 }

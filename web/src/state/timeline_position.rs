@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Instant;
-use ringside_lab::timeline::{Mark, MarkKind};
+use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_language::text;
 
 use crate::format;
@@ -22,6 +22,10 @@ pub(crate) struct TimelinePosition {
     pub(crate) furthest: Instant,
     /// The marks of the run.
     pub(crate) ticks: Rc<Ticks>,
+    /// Its operations and changes.
+    pub(crate) line: Rc<Vec<Column>>,
+    /// The number of these that lie behind the present moment.
+    pub(crate) behind: usize,
     /// The run and its forks, in the order in which they began.
     pub(crate) runs: Rc<Vec<RunName>>,
     /// The index of the run that is shown.

@@ -85,6 +85,23 @@ impl ViewParams {
         params
     }
 
+    /// Returns the first parameter of a fragment that the page does not know.
+    pub(crate) fn unknown(fragment: &str) -> Option<&str> {
+        const KNOWN: [&str; 9] = [
+            "lens",
+            "key",
+            "operation",
+            "twin",
+            "scenario",
+            "speed",
+            "lesson",
+            Language::PARAMETER,
+            "at",
+        ];
+        let parameters = fragment.split_once('?')?.1.split('&');
+        parameters.filter_map(|it| Some(it.split_once('=')?.0)).find(|name| !KNOWN.contains(name))
+    }
+
     /// Appends the parameters to a run.
     pub(crate) fn behind(&self, run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));

@@ -15,6 +15,7 @@ use super::time::Why;
 use super::twins::CompareWith;
 use crate::graphics::kinds::FamilySet;
 use crate::graphics::ring::View;
+use crate::state::layout::SidePanel;
 
 /// The part of the run that the page wants to see. It is derived from the state; the engine compares each
 /// request with the previous one and uses nothing else of the state.
@@ -38,8 +39,8 @@ pub(crate) struct ViewRequest {
     pub(crate) pair: Option<(NodeId, NodeId)>,
     /// The settings of the diagram.
     pub(crate) diagram: DiagramState,
-    /// Whether the list of invariants is open.
-    pub(crate) invariants: bool,
+    /// The panel that is open.
+    pub(crate) panel: Option<SidePanel>,
     /// The explanation that is open.
     pub(crate) why: Option<Rc<Why>>,
     /// The nodes that the pointed-at sentence names.
@@ -81,7 +82,7 @@ impl State {
             merkle: self.merkle,
             pair: self.gossip.pair,
             diagram: self.diagram,
-            invariants: self.invariants,
+            panel: self.panel,
             why: self.time.why.clone(),
             highlighted: self.time.highlighted.clone(),
             versus: self.twins.versus,

@@ -1,6 +1,7 @@
 //! Lenses: the observers' records, as plain data and plain words for display.
 
 pub mod checklist;
+pub mod copies;
 pub mod diagram;
 pub mod explain;
 pub mod frame;

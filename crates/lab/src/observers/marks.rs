@@ -144,7 +144,7 @@ impl MarkLog {
 }
 
 /// Returns the mark of an entry, or `None` if it does not stand out by itself.
-fn of(entry: &Entry) -> Option<Mark> {
+pub(super) fn of(entry: &Entry) -> Option<Mark> {
     let (kind, request) = match &entry.kind {
         EntryKind::Intervention(
             Intervention::Hold(_)

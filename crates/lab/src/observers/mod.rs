@@ -10,6 +10,7 @@ pub(crate) mod instruments;
 mod interest;
 mod interventions;
 mod judge;
+mod line;
 mod marks;
 mod mechanisms;
 pub(crate) mod merkle;
@@ -23,6 +24,7 @@ pub(crate) use anomalies::{Anomalies, FirstAnomaly, joined_words};
 pub use interest::Interest;
 pub(crate) use interest::is_about_operations;
 pub(crate) use judge::Judge;
+pub use line::Column;
 pub use marks::{Mark, MarkKind};
 pub use mechanisms::{
     AskCounters, DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
@@ -34,6 +36,7 @@ use ringside_sim::{Cluster, Entry, Observation};
 use checklist::Progress;
 use gossip::PhiRecorder;
 use interventions::Interventions;
+use line::Line;
 use merkle::Exchanges;
 use operations::UserOperations;
 use verdict::Histories;
@@ -101,6 +104,7 @@ observers! {
     exchanges: Exchanges,
     histories: Histories,
     interventions: Interventions,
+    line: Line,
     lineages: Lineages,
     phi: Option<PhiRecorder>,
     user_operations: UserOperations,

@@ -8,6 +8,7 @@
 mod check;
 mod moment;
 mod narrator;
+pub mod opening;
 pub mod pace;
 mod remarks;
 mod telling;
@@ -80,7 +81,7 @@ impl Look {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum View {
-    /// The ring, with the messages in flight.
+    /// The copies of the selected key, with the messages in flight.
     Ring,
     /// The space-time diagram.
     Diagram,
@@ -94,4 +95,6 @@ pub enum View {
     Twins,
     /// The staleness of reads.
     Staleness,
+    /// The ring with its tokens, ranges and keys.
+    Ranges,
 }

@@ -8,7 +8,7 @@ mod diff;
 mod judged;
 mod landmarks;
 
-pub use crate::observers::{Mark, MarkKind};
+pub use crate::observers::{Column, Mark, MarkKind};
 pub use diff::FrameDiff;
 pub use landmarks::{Landmark, SearchBack, SearchForward};
 
@@ -60,6 +60,8 @@ pub struct Timeline {
     breaches: SortedMap<RequestId, (Breach, String)>,
     /// The result of the last seek to an entry.
     sought: Option<Sought>,
+    /// The line of operations as it was before the run went back.
+    line_ahead: Vec<Column>,
 }
 
 /// The position of the run after a seek to an entry.
@@ -81,7 +83,8 @@ impl Timeline {
         let furthest = lab.now();
         let checkpoints = Checkpoints::new(lab.at_start());
         let (marks, breaches) = (VecDeque::new(), SortedMap::new());
-        Self { lab, checkpoints, furthest, marks, breaches, sought: None }.noted()
+        Self { lab, checkpoints, furthest, marks, breaches, sought: None, line_ahead: Vec::new() }
+            .noted()
     }
 
     fn noted(mut self) -> Self {
@@ -149,6 +152,7 @@ impl Timeline {
         let now = self.now();
         self.keep_marks(|mark| mark.at <= now && mark.number < written);
         self.furthest = self.lab.now();
+        self.line_ahead.clear();
         self.note();
         Ok(request)
     }
@@ -156,6 +160,12 @@ impl Timeline {
     /// The marks of the run up to its furthest moment, oldest first: the latest 50,000.
     pub fn marks(&self) -> impl DoubleEndedIterator<Item = &Mark> + ExactSizeIterator {
         self.marks.iter()
+    }
+
+    /// The operations and changes of the run up to its furthest moment, in a few dozen columns.
+    pub fn line(&self) -> &[Column] {
+        let is_ahead = self.line_ahead.last().is_some_and(|last| last.entry >= self.lab.written());
+        if is_ahead { &self.line_ahead } else { &self.lab.observers.line.0 }
     }
 
     /// Returns the next mark after the present moment, of one kind or of any.
@@ -333,6 +343,7 @@ impl Timeline {
             self.lab = self.checkpoints.last(fits).clone();
         }
         self.furthest = self.lab.now();
+        self.line_ahead.clear();
         let written = self.lab.written();
         let now = self.now();
         self.keep_marks(|mark| mark.at <= now && mark.number < written);
@@ -385,6 +396,7 @@ impl Timeline {
 
     /// Goes back to the last checkpoint that `fits`. Later commands of the user will be repeated.
     fn go_back(&mut self, fits: impl Fn(&Lab) -> bool) {
+        self.line_ahead = self.line().to_vec();
         let past = self.checkpoints.last(fits).clone();
         self.lab = past.with_commands_of(&self.lab);
     }

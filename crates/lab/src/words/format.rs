@@ -87,6 +87,16 @@ pub fn percent(share: f64) -> String {
     text!("{number}%", number = rounded(number, decimals))
 }
 
+/// Shortens a text to `most` letters by leaving out its middle, since values often begin alike.
+pub fn shortened(text: &str, most: usize) -> String {
+    let letters = text.chars().count();
+    if letters <= most {
+        return text.to_owned();
+    }
+    let (head, tail) = (most / 2, most.saturating_sub(1) / 2);
+    text.chars().take(head).chain(['\u{2026}']).chain(text.chars().skip(letters - tail)).collect()
+}
+
 /// Formats a share of cases: `3 of 41`, and from a hundred cases on `0.75%`. A percentage of a few would claim more than they
 /// show.
 pub fn share_of(part: u64, cases: u64) -> String {

@@ -29,7 +29,7 @@ mod slo;
 
 pub use format::{
     bytes, capital, count, duration, first_few, fixed, joined, length, length_ms, list, moment,
-    moment_ms, percent, rounded, share_of, span, span_ms,
+    moment_ms, percent, rounded, share_of, shortened, span, span_ms,
 };
 pub use interventions::intervention_words;
 pub(crate) use interventions::{coordinator_words, few_links, signed};

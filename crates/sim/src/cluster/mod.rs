@@ -20,8 +20,8 @@ use std::sync::Arc;
 
 use ringside_random::{PopularityError, Seed};
 use ringside_store::{
-    Config as NodeConfig, Disk, Duration, Event, Instant, Node, NodeId, Output, RequestId, Ring,
-    Rings,
+    Config as NodeConfig, Disk, Duration, Event, Instant, Key, Node, NodeId, Output, RequestId,
+    Ring, Rings,
 };
 
 use crate::clients::Clients;
@@ -30,8 +30,8 @@ use crate::load::{Arrivals, InsertedKeys};
 use crate::network::Network;
 use crate::queue::Queue;
 use crate::{
-    Channels, ClientId, ClockSkew, Config, CoordinatorChoice, Endpoint, InFlight, Intervention,
-    Load, MessageId, Service,
+    Channels, ClientId, ClockSkew, Config, Contents, CoordinatorChoice, Endpoint, InFlight,
+    Intervention, Load, MessageId, Service,
 };
 use chaos::Chaos;
 use host::{Host, State};
@@ -256,11 +256,25 @@ impl Cluster {
 
     /// Returns the messages in flight and held, in no particular order.
     pub fn in_flight(&self) -> impl Iterator<Item = InFlight> {
+        self.packets().map(Packet::in_flight)
+    }
+
+    /// Returns the same messages, each with its contents, and with its key if it names one.
+    pub fn in_flight_with_contents(
+        &self,
+    ) -> impl Iterator<Item = (InFlight, Contents, Option<&Key>)> {
+        self.packets().map(|packet| {
+            let (contents, key) = packet.payload.contents();
+            (packet.in_flight(), contents, key)
+        })
+    }
+
+    fn packets(&self) -> impl Iterator<Item = &Packet> {
         let queued = self.queue.iter().filter_map(|due| match due {
             Due::Message(packet) => Some(packet),
             _ => None,
         });
-        queued.chain(self.held.values()).map(Packet::in_flight)
+        queued.chain(self.held.values()).map(|packet| -> &Packet { packet })
     }
 
     /// Returns the next time at which somebody gives up an operation, its coordinator or its client, or `None`

@@ -21,7 +21,7 @@ pub(super) struct Packet {
     lost: bool,
     step: u32,
     copy: bool,
-    payload: Payload,
+    pub(super) payload: Payload,
 }
 
 impl Packet {

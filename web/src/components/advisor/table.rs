@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::column::{Column, groups, sizes};
 use super::view::Shared;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::{Engine, use_run};
 use crate::state::advisor::{AdvisorAction, AdvisorState, quorum};
 
@@ -128,7 +128,7 @@ fn render_row(
         let is_met = *column == Column::Meets && row.meets();
         html! {
             <td title={(*column == Column::Meets).then(|| failures.join("; "))}>
-                if is_met { { draw!(Icon { picture: Picture::Fine }) }{ " " } }
+                if is_met { { icon(Picture::Fine) }{ " " } }
                 { column.cell(row, measured) }
             </td>
         }

@@ -6,7 +6,7 @@ use ringside_lab::checklist::{Act, Task, acts};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, draw, icon};
 use crate::engine::use_run;
 use crate::state::{Action, Snapshot};
 
@@ -33,7 +33,7 @@ pub(super) fn TaskEntry(props: &Props) -> Html {
             <button type="button" class="task-title" aria-expanded={is_opened.to_string()}
                 aria-controls={id.clone()} onclick={on_open.reform(|_| ())}>
                 <span class="task-box" aria-hidden="true">
-                    if *is_done { { draw!(Icon { picture: Picture::Tick }) } }
+                    if *is_done { { icon(Picture::Tick) } }
                 </span>
                 <span>{ task.title() }</span>
                 if *is_done { <span class="visually-hidden">{ text!(" (done)") }</span> }

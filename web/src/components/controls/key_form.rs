@@ -5,7 +5,6 @@ use ringside_lab::{Duration, NodeId, Person};
 use ringside_language::text;
 use yew::prelude::*;
 
-use super::mechanisms::MechanismsButton;
 use super::text_field::TextField;
 use super::writer::Writer;
 use crate::components::widgets::{Choice, Panel, Select, client_text, draw};
@@ -27,13 +26,8 @@ pub(crate) struct Props {
     /// The client that a put is sent by, with what it has read of the key.
     #[prop_or_default]
     pub(crate) reader: Option<Reader>,
-    /// Whether a sloppy quorum has no stand-ins yet for replicas that are out of reach.
-    #[prop_or_default]
-    pub(crate) is_unnoticed: bool,
     /// The default expiry time of the settings; `None` for never.
     pub(crate) default_ttl: Option<Duration>,
-    /// Whether the panel of all mechanisms is open.
-    pub(crate) mechanisms: bool,
 }
 
 /// The value of the choice that leaves the coordinator open.
@@ -51,16 +45,16 @@ const TTLS_S: [u64; 7] = [1, 2, 5, 10, 30, 60, 3_600];
 
 /// The number of characters that a key and a value can have, so that there is room for them on the page.
 const LONGEST_KEY: usize = 64;
-pub(super) const LONGEST_VALUE: usize = 200;
+const LONGEST_VALUE: usize = 200;
 
-/// Key and value, their expiry, the coordinator, and a button per operation. Enter puts.
+/// Key and value, their expiry, the coordinator, and a button that deletes. Enter writes.
 #[component]
 pub(crate) fn KeyForm(props: &Props) -> Html {
     let engine = use_run();
     let RequestForm { key, value, .. } = &props.form;
     let send = |verb: Verb| {
         let (engine, form) = (engine.clone(), props.form.clone());
-        move || form.command(verb).into_iter().for_each(|command| engine.act(command))
+        move || engine.request(form.command(verb))
     };
     let on_click = |verb: Verb| {
         let send = send(verb);
@@ -74,9 +68,8 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
         })
     };
     let no_key = key.is_empty();
-    let aside = draw!(MechanismsButton { open: props.mechanisms });
     html! {
-        <Panel name="key-form" title={text!("Ask the store")} {aside}>
+        <Panel name="key-form" title={text!("Ask the store")}>
             <form onsubmit={on_submit} autocomplete="off">
                 <div class="key-field">
                     { draw!(TextField { label: text!("Key"), term: Term::SelectedKey, text: key.clone(),
@@ -90,14 +83,8 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
                 { expiry(&engine, props) }
                 <div class="verbs">
                     { coordinator(&engine, props) }
-                    <button type="submit" class="primary" disabled={no_key} title={text!("Put (P)")}
-                        aria-keyshortcuts="Alt+P P">
-                        { text!("Put") }
-                    </button>
-                    <button type="button" disabled={no_key} title={text!("Get (E)")} aria-keyshortcuts="Alt+E E"
-                        onclick={on_click(Verb::Get)}>
-                        { text!("Get") }
-                    </button>
+                    // Without it, Enter would not write.
+                    <button type="submit" hidden=true />
                     <button type="button" disabled={no_key} onclick={on_click(Verb::Delete)}>
                         { text!("Delete") }
                     </button>
@@ -106,26 +93,8 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
                     { person(&engine, props) }
                     { draw!(Writer { reader: props.reader.clone() }) }
                 </div>
-                if props.is_unnoticed {
-                    { unnoticed(&engine) }
-                }
             </form>
         </Panel>
-    }
-}
-
-/// Renders the reason why a write may still fail under a sloppy quorum, and the button that waits for its end.
-fn unnoticed(engine: &Engine) -> Html {
-    let engine = engine.clone();
-    let on_click = Callback::from(move |_: MouseEvent| engine.run_until_noticed());
-    html! {
-        <div class="need" role="status">
-            <p>
-                { text!("Nothing stands in yet: nodes still believe that a replica is up which they can\u{2019}t \
-                    reach.") }
-            </p>
-            <button type="button" onclick={on_click}>{ text!("Run on until they notice") }</button>
-        </div>
     }
 }
 

@@ -1,6 +1,7 @@
 //! Controls of the cluster: the request form, N/R/W, load, network, faults and mechanisms.
 
 mod faults;
+mod hands;
 mod key_form;
 mod latency;
 mod load;
@@ -8,16 +9,16 @@ mod mechanisms;
 mod need_note;
 mod network;
 mod quorum;
-mod short_faults;
-mod short_form;
+mod requests;
+mod seats;
 mod text_field;
 mod writer;
 
 pub(crate) use faults::FaultsPanel;
+pub(crate) use hands::hands;
 pub(crate) use key_form::KeyForm;
 pub(crate) use load::LoadPanel;
-pub(crate) use mechanisms::{MechanismsPanel, toggle_mechanisms};
+pub(crate) use mechanisms::MechanismsPanel;
 pub(crate) use network::NetworkPanel;
 pub(crate) use quorum::QuorumPanel;
-pub(crate) use short_faults::ShortFaults;
-pub(crate) use short_form::ShortForm;
+pub(crate) use requests::Requests;

@@ -12,7 +12,7 @@ use super::event_table::EventTable;
 use super::plot::Plot;
 use super::signs::Signs;
 use crate::components::ring::Legend;
-use crate::engine::use_run;
+use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::graphics::diagram::DiagramFrame;
 use crate::graphics::kinds::{Family, FamilySet};
@@ -37,6 +37,7 @@ pub(crate) struct Props {
 pub(crate) fn DiagramLens(props: &Props) -> Html {
     let Props { frame, state, hidden, explains } = props;
     let engine = use_run();
+    use_effect_with(engine.clone(), Engine::open_diagram);
     let on_toggle = use_callback(engine, |family: Family, engine| {
         engine.dispatch(Action::ToggleFamily(family));
     });

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::form::ShortForm;
 use super::located_error::LocatedError;
 use super::text::ScenarioText;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, draw, icon};
 use crate::engine::use_run;
 use crate::state::Origin;
 
@@ -81,7 +81,7 @@ pub(crate) fn ScenarioEditor(props: &Props) -> Html {
         <>
             <button type="button" class="icon-button" aria-label={text!("Edit scenario")}
                 title={text!("Edit scenario")} aria-haspopup="dialog" onclick={on_show}>
-                { draw!(Icon { picture: Picture::Pencil }) }
+                { icon(Picture::Pencil) }
             </button>
             <dialog ref={dialog} class="editor" aria-labelledby="editor-heading">
                 { head(&close) }
@@ -99,7 +99,7 @@ fn head(close: &Callback<()>) -> Html {
             <h2 id="editor-heading" tabindex="-1" autofocus=true>{ text!("Edit scenario") }</h2>
             <button type="button" class="icon-button" aria-label={text!("Close the editor")}
                 onclick={close.reform(|_| ())}>
-                { draw!(Icon { picture: Picture::Close }) }
+                { icon(Picture::Close) }
             </button>
         </div>
     }

@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, icon};
 
 /// The props of `SeedField`.
 #[derive(PartialEq, Properties)]
@@ -72,7 +72,7 @@ pub(crate) fn SeedField(props: &Props) -> Html {
         </label>
         <button type="button" class="icon-button" aria-label={text!("New seed")}
             title={text!("The same scenario with another seed")} onclick={on_draw}>
-            { draw!(Icon { picture: Picture::Redraw }) }
+            { icon(Picture::Redraw) }
         </button>
         </div>
     }

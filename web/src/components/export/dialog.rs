@@ -17,7 +17,7 @@ use super::pictures::Pictures;
 use super::record::Records;
 use super::report;
 use crate::browser::files;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, draw, icon};
 use crate::engine::{Engine, use_run};
 use crate::state::Notice;
 use crate::state::lens::Lens;
@@ -66,7 +66,7 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
         <>
             <button type="button" class="export-button is-known" aria-haspopup="dialog" title={text!("Export")}
                 aria-label={text!("Export")} onclick={Callback::from(move |_: MouseEvent| on_open())}>
-                { draw!(Icon { picture: Picture::Export }) }<span>{ text!("Export") }</span>
+                { icon(Picture::Export) }<span>{ text!("Export") }</span>
             </button>
             <dialog ref={dialog} class="ask export-dialog" aria-labelledby="export-heading" oncancel={on_cancel}>
                 if *open {
@@ -74,7 +74,7 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
                         <h2 id="export-heading">{ text!("Export") }</h2>
                         <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")}
                             onclick={Callback::from(move |_: MouseEvent| on_close())}>
-                            { draw!(Icon { picture: Picture::Close }) }
+                            { icon(Picture::Close) }
                         </button>
                     </div>
                     { body(&engine, props, &close) }

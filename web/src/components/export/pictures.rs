@@ -97,7 +97,8 @@ fn shown(lens: Lens) -> Vec<Subject> {
     let document = gloo::utils::document();
     let find = |selector: &str| document.query_selector(selector).ok().flatten();
     let room = match lens {
-        Lens::Ring => find(&format!("#{LENS_BODY} .stage-room")),
+        Lens::Ring => find(&format!("#{LENS_BODY} .copies-box")),
+        Lens::Ranges => find(&format!("#{LENS_BODY} .stage-room")),
         _ => None,
     };
     let whole = room.or_else(|| find(&format!("#{LENS_BODY}")));

@@ -5,7 +5,7 @@ use ringside_language::{count, text};
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Icon, Picture, Select, Switch, draw};
+use crate::components::widgets::{Choice, Picture, Select, Switch, draw, icon};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::state::Action;
@@ -52,7 +52,7 @@ pub(crate) fn FindDialog(props: &Props) -> Html {
                     <h2 id="find-heading">{ text!("Find a run") }</h2>
                     <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")}
                         onclick={on_close.reform(|_: MouseEvent| ())}>
-                        { draw!(Icon { picture: Picture::Close }) }
+                        { icon(Picture::Close) }
                     </button>
                 </div>
                 <p>

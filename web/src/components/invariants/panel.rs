@@ -4,12 +4,9 @@ use std::rc::Rc;
 
 use ringside_lab::promises::{Finding, Invariant, InvariantStatus, Outcome};
 use ringside_language::text;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::button::BUTTON;
-use crate::components::widgets::{Icon, Panel, Picture, client_text, draw};
+use crate::components::widgets::{Panel, Picture, client_text, icon};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::state::Action;
@@ -29,35 +26,12 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn InvariantsPanel(props: &Props) -> Html {
     let engine = use_run();
-    let body = use_node_ref();
-    // The focus moves to the list for users of a keyboard, and of a phone, where it is out of sight.
-    use_effect_with(body.clone(), |body| {
-        if let Some(body) = body.cast::<HtmlElement>() {
-            let _ = body.focus();
-        }
-    });
-    let on_close = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| {
-            engine.dispatch(Action::ShowInvariants(false));
-            let button = gloo::utils::document().get_element_by_id(BUTTON);
-            if let Some(button) = button.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
-                let _ = button.focus();
-            }
-        })
-    };
-    let aside = html! {
-        <button type="button" class="icon-button why-close" aria-label={text!("Close invariants")}
-            title={text!("Close")} onclick={on_close}>
-            { draw!(Icon { picture: Picture::Close }) }
-        </button>
-    };
     let list = props.list.as_deref().map_or(&[][..], Vec::as_slice);
     let (of_key, of_all): (Vec<_>, Vec<_>) = list.iter().partition(|it| it.invariant.is_of_key());
     let on_find = find(&engine, None);
     html! {
-        <Panel name="invariants" title={text!("Invariants")} {aside}>
-            <div ref={body} class="invariants-body" tabindex="-1">
+        <Panel name="invariants" title={text!("Invariants")}>
+            <div class="invariants-body">
                 <h3>{ text!("All keys, up to now") }</h3>
                 <ul aria-label={text!("Invariants of all keys")}>
                     { for of_all.into_iter().map(|it| row(&engine, it)) }
@@ -106,7 +80,7 @@ fn row(engine: &Engine, status: &InvariantStatus) -> Html {
     html! {
         <li key={invariant.id()} class="invariant">
             <span class={classes!("invariant-sign", class)}>
-                { draw!(Icon { picture }) }<span class="visually-hidden">{ sign }{ ": " }</span>
+                { icon(picture) }<span class="visually-hidden">{ sign }{ ": " }</span>
             </span>
             <div>
                 <p class="invariant-name" title={invariant.meaning()}>{ invariant.name() }</p>

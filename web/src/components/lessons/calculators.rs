@@ -12,7 +12,7 @@ use crate::state::lens::Lens;
 
 /// Compares two version vectors.
 #[component]
-pub(super) fn ClockCalculator() -> Html {
+pub(crate) fn ClockCalculator() -> Html {
     let engine = use_run();
     let typed = use_state(|| ["A:2,B:7".to_owned(), "A:1,B:8".to_owned()]);
     let clocks = Clocks::parse(&typed[0], &typed[1]);
@@ -49,7 +49,7 @@ pub(super) fn ClockCalculator() -> Html {
 
 /// Computes the facts about N, R and W.
 #[component]
-pub(super) fn QuorumCalculator() -> Html {
+pub(crate) fn QuorumCalculator() -> Html {
     let engine = use_run();
     let typed = use_state(|| ["3", "2", "2"].map(str::to_owned));
     let facts = facts(&typed);

@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use ringside_lab::Instant;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Grading, Judged};
 use yew::prelude::*;
 
 use super::panel::{NEXT_ID, Taught};
 use crate::components::export::copy_link;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::use_run;
 use crate::format;
 
@@ -23,6 +24,11 @@ pub(super) struct Props {
 pub(super) fn Challenge(props: &Props) -> Html {
     let engine = use_run();
     let Taught(lesson) = &props.lesson;
+    use_effect_with((engine.clone(), Instant::ZERO + lesson.challenge.lasts), |(engine, end)| {
+        engine.stop_at(Some(*end));
+        let engine = engine.clone();
+        move || engine.stop_at(None)
+    });
     let grade = use_state(|| None::<Rc<Result<Grading, String>>>);
     let judge = |copies: bool| {
         let (engine, lesson, grade) = (engine.clone(), lesson.clone(), grade.setter());
@@ -89,7 +95,7 @@ fn criterion(judged: &Judged) -> Html {
     };
     html! {
         <li {class}>
-            { draw!(Icon { picture }) }
+            { icon(picture) }
             <span><span class="visually-hidden">{ word }</span>{ translated(&judged.words) }</span>
         </li>
     }

@@ -1,11 +1,10 @@
 //! The beginning of a lesson: its goal, and the lessons before it.
 
 use ringside_language::{count, text, translated};
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::panel::{NEXT_ID, Taught};
-use crate::engine::{Engine, SCREEN_FUNCTIONS, find_lesson, use_run};
+use crate::engine::{find_lesson, use_run};
 use crate::state::lesson::LessonPlace;
 
 /// The lesson.
@@ -26,7 +25,7 @@ pub(super) fn Goal(props: &Props) -> Html {
     };
     let on_present = {
         let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| present(&engine))
+        Callback::from(move |_: MouseEvent| engine.present_in_window())
     };
     let before = lesson.after.iter().filter_map(|name| find_lesson(name)).map(|before| {
         let (engine, name) = (engine.clone(), before.name.clone());
@@ -57,17 +56,4 @@ pub(super) fn Goal(props: &Props) -> Html {
             </div>
         </div>
     }
-}
-
-/// Opens the second window, for a projector.
-pub(super) fn present(engine: &Engine) {
-    if let Some(functions) = SCREEN_FUNCTIONS.get() {
-        return (functions.open)(engine);
-    }
-    let engine = engine.clone();
-    spawn_local(async move {
-        if let Ok(functions) = SCREEN_FUNCTIONS.load().await {
-            (functions.open)(&engine);
-        }
-    });
 }

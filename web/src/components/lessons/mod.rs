@@ -1,8 +1,7 @@
-//! Lessons: the list of them, a lesson with its questions and its challenge, and the calculators.
+//! Lessons: a lesson with its questions and its challenge, and the calculators.
 
 mod calculators;
 mod challenge;
-mod dialog;
 mod goal;
 mod outcome;
 mod panel;
@@ -11,5 +10,6 @@ mod question;
 mod rules;
 mod styles;
 
-pub(crate) use dialog::{LessonsButton, LessonsDialog};
+pub(crate) use calculators::{ClockCalculator, QuorumCalculator};
 pub(crate) use panel::{LessonPanel, NEXT_ID};
+pub(crate) use styles::add_styles;

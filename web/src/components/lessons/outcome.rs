@@ -24,8 +24,6 @@ pub(super) struct Outcome<'a> {
     pub(super) picked: Option<usize>,
     /// The answer, once it is known.
     pub(super) solved: Option<Rc<Solved>>,
-    /// The panel of the operation that is shown.
-    pub(super) operation_panel: Html,
     /// Explains the operation that is shown, if any.
     pub(super) on_why: Option<Callback<MouseEvent>>,
     /// Leads on.
@@ -34,8 +32,7 @@ pub(super) struct Outcome<'a> {
 
 /// Renders an outcome.
 pub(super) fn outcome(outcome: Outcome) -> Html {
-    let Outcome { text, question, number, picked, solved, operation_panel, on_why, on_next } =
-        outcome;
+    let Outcome { text, question, number, picked, solved, on_why, on_next } = outcome;
     let right = solved.as_ref().and_then(|solved| solved.answer.right());
     let wrong = question.choices.iter().enumerate().filter(|(index, _)| Some(*index) != right);
     let own = wrong.clone().find(|(index, _)| Some(*index) == picked).map(|(_, choice)| choice);
@@ -62,7 +59,6 @@ pub(super) fn outcome(outcome: Outcome) -> Html {
             if question.is_about_run() {
                 <p class="lesson-evidence">{ solved.map(|solved| evidence(&solved)) }</p>
             }
-            { operation_panel }
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class="primary" onclick={on_next}>{ text!("Go on") }</button>
                 if let Some(on_why) = on_why {

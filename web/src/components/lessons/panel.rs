@@ -15,7 +15,7 @@ use super::progress::{Act, Progress, Stage};
 use super::question::question;
 use super::rules::Rules;
 use super::styles::add_styles;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, draw, icon};
 use crate::engine::{Engine, Solved, find_lesson, use_run};
 use crate::state::Action;
 use crate::state::lesson::{LessonPlace, Section};
@@ -35,8 +35,6 @@ pub(crate) struct Props {
     pub(crate) now: Instant,
     /// The operation that is shown, if any.
     pub(crate) operation: Option<RequestId>,
-    /// The panel that shows it.
-    pub(crate) operation_panel: Html,
     /// Whether a second window shows the run, and this one has the notes.
     pub(crate) is_presented: bool,
 }
@@ -67,21 +65,15 @@ pub(crate) fn LessonPanel(props: &Props) -> Html {
             let (run, story, now, operation) =
                 (*run, props.story.clone(), props.now, props.operation);
             let (place, lesson) = (place.clone(), Taught(lesson.clone()));
-            let operation_panel = props.operation_panel.clone();
             // The questions of one run are not those of another: the key makes a new component.
             html! {
                 <div key={run} class="lesson-run">
-                    { draw!(TaughtRun { place, lesson, run, story, now, operation, operation_panel }) }
+                    { draw!(TaughtRun { place, lesson, run, story, now, operation }) }
                 </div>
             }
         }
         Section::Rules => draw!(Rules { place: place.clone(), lesson: Taught(lesson.clone()) }),
-        Section::Challenge => html! {
-            <>
-                { draw!(Challenge { lesson: Taught(lesson.clone()) }) }
-                { props.operation_panel.clone() }
-            </>
-        },
+        Section::Challenge => draw!(Challenge { lesson: Taught(lesson.clone()) }),
     };
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">
@@ -116,7 +108,7 @@ fn heading(title: &str, place: &str, on_close: Callback<MouseEvent>) -> Html {
             </div>
             <button type="button" class="icon-button" aria-label={text!("End the lesson")}
                 title={text!("End the lesson")} onclick={on_close}>
-                { draw!(Icon { picture: Picture::Close }) }
+                { icon(Picture::Close) }
             </button>
         </header>
     }
@@ -146,22 +138,13 @@ struct RunProps {
     story: Option<StoryState>,
     now: Instant,
     operation: Option<RequestId>,
-    operation_panel: Html,
 }
 
 /// The questions of a run.
 #[component]
 fn TaughtRun(props: &RunProps) -> Html {
     let engine = use_run();
-    let RunProps {
-        place,
-        lesson: Taught(lesson),
-        run: index,
-        story,
-        now,
-        operation,
-        operation_panel,
-    } = props;
+    let RunProps { place, lesson: Taught(lesson), run: index, story, now, operation } = props;
     let run = &lesson.runs[*index];
     let progress =
         use_reducer(|| Progress::new(run.questions.iter().map(Question::index).collect()));
@@ -229,7 +212,6 @@ fn TaughtRun(props: &RunProps) -> Html {
                 let engine = engine.clone();
                 Callback::from(move |_: MouseEvent| engine.why(request))
             }),
-            operation_panel: operation_panel.clone(),
             on_next: {
                 let engine = engine.clone();
                 let is_at_stop = is_over;
@@ -257,7 +239,7 @@ fn TaughtRun(props: &RunProps) -> Html {
         }
         None => html! {
             <div class="lesson-body">
-                { between(&engine, place, lesson, *index, story.as_ref(), is_over, operation_panel.clone()) }
+                { between(&engine, place, lesson, *index, story.as_ref(), is_over) }
             </div>
         },
     }
@@ -280,7 +262,6 @@ fn between(
     run: usize,
     story: Option<&StoryState>,
     is_over: bool,
-    operation_panel: Html,
 ) -> Html {
     let (engine, place, lesson) = (engine.clone(), place.clone(), Arc::clone(lesson));
     let has_more = run + 1 < lesson.runs.len();
@@ -306,7 +287,6 @@ fn between(
     html! {
         <>
             <p class="lesson-hint">{ says }</p>
-            { operation_panel }
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class={classes!(is_over.then_some("primary"))} onclick={on_press}>
                     { word }

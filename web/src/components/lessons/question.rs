@@ -37,7 +37,8 @@ pub(super) fn question(
     html! {
         <form class="lesson-body" onsubmit={on_submit}>
             <p class="lesson-number">{ number }</p>
-            <h3 id="lesson-question" aria-live="polite">{ translated(text.get(&question.id)) }</h3>
+            // Until the run goes on, it stands above the picture.
+            <h3 id="lesson-question" class={(stage != Stage::Await).then_some("visually-hidden")}>{ translated(text.get(&question.id)) }</h3>
             if stage == Stage::Think {
                 <p class="lesson-hint">
                     { text!("Think first. Say what you expect, or write it down, before you see the choices.") }

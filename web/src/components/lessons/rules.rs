@@ -29,7 +29,7 @@ pub(super) fn Rules(props: &Props) -> Html {
         let (engine, place, lesson) = (engine.clone(), props.place.clone(), lesson.clone());
         Callback::from(move |_: MouseEvent| engine.begin_challenge(&place, &lesson))
     };
-    let on_list = Callback::from(move |_: MouseEvent| engine.dispatch(Action::OpenLessons(true)));
+    let on_list = Callback::from(move |_: MouseEvent| engine.dispatch(Action::OpenRuns(true)));
     html! {
         <div class="lesson-body">
             <h3>{ text!("To remember") }</h3>

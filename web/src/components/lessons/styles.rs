@@ -5,6 +5,6 @@ use crate::browser::styles;
 const STYLES: &str = include_str!("../../../../static/styles/lessons.css");
 
 /// Adds the styles to the page, once.
-pub(super) fn add_styles() {
+pub(crate) fn add_styles() {
     styles::add(STYLES);
 }

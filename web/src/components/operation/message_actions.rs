@@ -4,7 +4,7 @@ use ringside_lab::{Command, Endpoint, InFlight, MessageId};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{DetentSlider, Icon, Picture, SLOWNESS, draw, duration};
+use crate::components::widgets::{DetentSlider, Picture, SLOWNESS, draw, duration, icon};
 use crate::engine::use_run;
 use crate::format;
 
@@ -50,7 +50,7 @@ pub(super) fn MessageActions(props: &Props) -> Html {
             <button type="button" class="icon-button" aria-label={text!("More for {name}")}
                 title={text!("Duplicate or delay it")} aria-expanded={open.to_string()}
                 onclick={props.on_toggle.reform(move |_| id)}>
-                { draw!(Icon { picture: Picture::More }) }
+                { icon(Picture::More) }
             </button>
             if *open {
                 <div class="flight-more">

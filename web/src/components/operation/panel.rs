@@ -10,7 +10,7 @@ use super::lamps::Lamps;
 use super::side_effects::SideEffects;
 use super::version_list::VersionList;
 use super::votes::Votes;
-use crate::components::widgets::{Icon, Panel, Picture, client_text, draw, value_text};
+use crate::components::widgets::{Panel, Picture, client_text, draw, icon, value_text};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::format::capital;
@@ -63,7 +63,7 @@ pub(crate) fn OperationPanel(props: &Props) -> Html {
                 { details(operation, props.now, props.playing) }
             } else {
                 <p class="empty">
-                    { text!("You have not sent a request yet. Press Put, and watch each vote light a lamp.") }
+                    { text!("No operation is selected yet.") }
                 </p>
             }
         </Panel>
@@ -137,7 +137,7 @@ fn neighbours(engine: &Engine, operation: &OperationFrame) -> Html {
         html! {
             <button type="button" class="icon-button operation-step" aria-label={name} title={name}
                 disabled={to.is_none()} onclick={on_click}>
-                { draw!(Icon { picture }) }
+                { icon(picture) }
             </button>
         }
     };
@@ -228,7 +228,7 @@ fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
     html! {
         <>
             <p {class}>
-                { draw!(Icon { picture }) }
+                { icon(picture) }
                 <span class="outcome-words">
                     if !operation.anomalies.is_empty() {
                         <b class="anomaly">{ anomalies(operation) }</b>

@@ -4,7 +4,7 @@ use ringside_lab::frame::VersionFrame;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Picture, client_text, draw, value_mark};
+use crate::components::widgets::{Picture, client_text, icon, value_mark};
 use crate::state::glossary::Term;
 
 /// The versions to list.
@@ -35,7 +35,7 @@ pub(crate) fn VersionList(props: &Props) -> Html {
             },
             None => html! {
                 <span class="version-value is-tombstone">
-                    { draw!(Icon { picture: Picture::Tombstone }) }{ text!("deleted") }
+                    { icon(Picture::Tombstone) }{ text!("deleted") }
                 </span>
             },
         };

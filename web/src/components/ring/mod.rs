@@ -11,6 +11,7 @@ mod key_walk;
 mod legend;
 mod node_button;
 mod node_holdings;
+mod node_name;
 mod placement;
 mod ring_band;
 mod stage;
@@ -21,5 +22,6 @@ mod tools;
 mod viewpoint;
 
 pub(crate) use legend::Legend;
+pub(crate) use node_button::{state as node_state, suspected_by};
+pub(crate) use node_name::node_name;
 pub(crate) use stage::Stage;
-pub(crate) use surroundings::SURROUNDINGS;

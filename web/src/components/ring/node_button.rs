@@ -9,10 +9,10 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::node_holdings::{holdings, words};
+use super::node_holdings::holdings;
 use super::placement::centre_mark;
 use super::viewpoint::ViewpointStatus;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, icon};
 use crate::format;
 use crate::graphics::ring::{Point, owner_class};
 use crate::state::glossary::Term;
@@ -22,6 +22,8 @@ use crate::state::glossary::Term;
 #[expect(clippy::struct_excessive_bools, reason = "they are independent of each other")]
 pub(crate) struct Props {
     pub(crate) node: NodeFrame,
+    /// All that is known of it, in words.
+    pub(crate) name: String,
     /// Its place in the visible part of the ring.
     pub(crate) place: Point,
     /// Whether there are data centres, so that it names its own.
@@ -56,9 +58,6 @@ pub(crate) struct Debt {
     pub(crate) part: f64,
 }
 
-/// The number of other nodes that a tooltip names one by one.
-const NAMED: usize = 5;
-
 /// The number of targets of hints that are named one by one.
 const NAMED_TARGETS: usize = 3;
 
@@ -81,7 +80,7 @@ pub(crate) fn NodeButton(props: &Props) -> Html {
             ViewpointStatus::Down => Some("seems-down"),
         },
     );
-    let name = name(props);
+    let name = props.name.clone();
     let on_focus = props.on_focus.clone();
     let on_focus = Callback::from(move |event: FocusEvent| {
         // A node that is clicked is in view already: it must not move away under the mouse.
@@ -142,11 +141,11 @@ fn face(props: &Props, state: String) -> Html {
                     { centre_mark(node.centre, node.rack) }
                 }
                 if let Some(debt) = props.debt {
-                    <span class="debt-count" data-term={Term::Behind.name()}>{ format!("\u{2212}{}", debt.keys) }</span>
+                    <span class="debt-count" data-term={Term::Behind.name()}>{ text!("{keys} behind", keys = debt.keys) }</span>
                 }
                 if let Some(parcels) = parcels(node) {
                     <span class="parcels" data-term={Term::Hints.name()}>
-                        { draw!(Icon { picture: Picture::Parcel }) }<span>{ parcels }</span>
+                        { icon(Picture::Parcel) }<span>{ parcels }</span>
                     </span>
                 }
             </span>
@@ -155,7 +154,7 @@ fn face(props: &Props, state: String) -> Html {
 }
 
 /// Returns the class and the word for the state of a node, or no class and its keys if it is well.
-pub(super) fn state(node: &NodeFrame) -> (Option<&'static str>, String) {
+pub(crate) fn state(node: &NodeFrame) -> (Option<&'static str>, String) {
     let (class, word) = match node.status {
         _ if !node.up => ("is-down", text!("down" in "on the ring")),
         _ if node.paused => ("is-paused", text!("paused")),
@@ -187,67 +186,8 @@ fn parcels(node: &NodeFrame) -> Option<String> {
     }
 }
 
-/// Returns the name of the button: all that it shows, and what it has no room for.
-fn name(props: &Props) -> String {
-    let Props { node, suspected_by, .. } = props;
-    let mut parts = vec![text!("Node {node}", node = node.id)];
-    parts.push(if node.up { text!("up") } else { text!("down") }.to_owned());
-    parts.push(count!(node.keys, "# key", "# keys"));
-    let mut add = |holds: bool, part: &dyn Fn() -> String| parts.extend(holds.then(part));
-    add(props.has_centres, &|| text!("data centre {number}", number = node.centre + 1));
-    if let Some(rack) = node.rack {
-        add(true, &|| text!("rack {number}", number = rack + 1));
-    }
-    add(node.status == Status::Joining, &|| text!("joining").to_owned());
-    add(node.status == Status::Leaving, &|| text!("leaving").to_owned());
-    add(node.fetching > 0, &|| {
-        count!(node.fetching, "# range still to fetch", "# ranges still to fetch")
-    });
-    add(node.paused, &|| text!("paused").to_owned());
-    add(node.slow_by > Duration::ZERO, &|| {
-        text!("slower by {time}", time = format::span(node.slow_by))
-    });
-    add(node.waiting > 0, &|| count!(node.waiting, "# message waiting", "# messages waiting"));
-    add(node.skew_us != 0, &|| skew(node.skew_us));
-    for (target, held) in &node.hints {
-        add(true, &|| count!(*held, "keeps # hint for {target}", "keeps # hints for {target}"));
-    }
-    if let Some(debt) = props.debt {
-        add(true, &|| count!(debt.keys, "behind on # key", "behind on # keys"));
-    }
-    add(props.viewpoint == ViewpointStatus::Observer, &|| {
-        text!("the ring is shown as seen by it").to_owned()
-    });
-    add(node.tombstones > 0, &|| count!(node.tombstones, "# tombstone", "# tombstones"));
-    add(!suspected_by.is_empty(), &|| {
-        text!("believed to be down by {nodes}", nodes = format::first_few(suspected_by, NAMED))
-    });
-    add(!node.suspects.is_empty(), &|| {
-        text!("believes {nodes} to be down", nodes = format::first_few(&node.suspects, NAMED))
-    });
-    let (rank, held) = (props.rank.map(format::ordinal), props.held.as_ref());
-    parts.extend(rank.map(|rank| text!("{rank} replica of the selected key")));
-    parts.extend(held.map(|held| text!("holds {versions} of it", versions = words(held))));
-    if node.coordinating > 0 {
-        parts.push(count!(
-            node.coordinating,
-            "coordinates # operation",
-            "coordinates # operations"
-        ));
-    }
-    if node.wipes > 0 {
-        parts.push(count!(node.wipes, "disk lost # time", "disk lost # times"));
-    }
-    parts.join(", ")
-}
-
 /// Returns the running nodes that believe a node to be down.
-pub(super) fn suspected_by(frame: &Frame, node: NodeId) -> Vec<NodeId> {
+pub(crate) fn suspected_by(frame: &Frame, node: NodeId) -> Vec<NodeId> {
     let suspicious = frame.nodes.iter().filter(|other| other.suspects.contains(&node));
     suspicious.map(|other| other.id).collect()
-}
-
-fn skew(us: i64) -> String {
-    let size = format::span(Duration::from_us(us.unsigned_abs()));
-    if us > 0 { text!("clock {size} ahead") } else { text!("clock {size} behind") }
 }

@@ -4,7 +4,7 @@ use ringside_lab::frame::VersionFrame;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Picture, draw, lettered_mark, value_text};
+use crate::components::widgets::{Picture, icon, lettered_mark, value_text};
 use crate::format;
 use crate::state::glossary::Term;
 
@@ -22,7 +22,7 @@ pub(super) fn holdings(versions: &[VersionFrame]) -> Html {
             Some(value) if in_words => value_text(value),
             Some(value) => lettered_mark(value),
             None => {
-                html! { <>{ draw!(Icon { picture: Picture::Tombstone }) }{ in_words.then_some(text!("deleted")) }</> }
+                html! { <>{ icon(Picture::Tombstone) }{ in_words.then_some(text!("deleted")) }</> }
             }
         };
         html! { <span class="held-version">{ value }</span> }

@@ -14,12 +14,15 @@ use super::departed_nodes::DepartedNodes;
 use super::fetch_lanes::FetchLanes;
 use super::flow_note::FlowNote;
 use super::gestures::use_gestures;
+use super::key_count::KeyCount;
 use super::key_points::KeyPoints;
 use super::key_walk::KeyWalk;
 use super::node_button::{Debt, NodeButton, suspected_by};
+use super::node_name;
 use super::ring_band::RingBand;
 use super::stage_tags::{LISTED_REPLICAS, StageTags};
-use super::surroundings::{self, SURROUNDINGS};
+use super::surroundings::Tools;
+use super::table::RingTable;
 use super::viewpoint::{ViewpointLines, viewpoint_status};
 use crate::components::widgets::{draw, use_canvas_room};
 use crate::engine::{Engine, use_run};
@@ -77,13 +80,9 @@ pub(crate) fn Stage(props: &Props) -> Html {
         }
     });
     let on_click = use_callback(engine.clone(), |event, engine| pick(&event, engine));
-    // The button that asks for the table arrives with it.
-    let around = SURROUNDINGS.get();
-    let table = around.filter(|_| as_table).map(|around| around.table);
-    let around = around.filter(|_| !props.is_bare);
     let picture = props.snapshot.lens.ring().unwrap_or_default();
     let flowing = picture.flow.is_some().then_some("is-flowing");
-    let room_class = classes!("stage-room", table.map(|_| "is-away"), flowing);
+    let room_class = classes!("stage-room", as_table.then_some("is-away"), flowing);
     html! {
         <section class="stage" aria-labelledby="stage-heading">
             <h2 id="stage-heading" class="visually-hidden">{ text!("The ring") }</h2>
@@ -95,8 +94,8 @@ pub(crate) fn Stage(props: &Props) -> Html {
                 { draw!(StageTags { key_name: frame.key.as_ref().map(|key| key.key.clone()),
                     list: list.clone(), cuts: cuts.clone(), clogs: frame.clogs.clone() }) }
             </div>
-            if let Some(table) = table {
-                { table(&props.snapshot, &picture) }
+            if as_table {
+                <RingTable snapshot={props.snapshot.clone()} picture={picture.clone()} />
             } else {
                 <div class="stage-corner">
                     if frame.nodes.len() > dial.members().len() {
@@ -106,14 +105,13 @@ pub(crate) fn Stage(props: &Props) -> Html {
                     if let Some(flow) = picture.flow {
                         { draw!(FlowNote { flow }) }
                     }
-                    if let Some(around) = around {
-                        { (around.count)(&picture) }
+                    if !props.is_bare {
+                        <KeyCount picture={picture.clone()} />
                     }
                 </div>
             }
-            if let Some(around) = around {
-                { (around.tools)(surroundings::Props { snapshot: props.snapshot.clone(), ring: props.ring,
-                    aim: props.aim, hidden: props.hidden }) }
+            if !props.is_bare {
+                <Tools snapshot={props.snapshot.clone()} ring={props.ring} aim={props.aim} hidden={props.hidden} />
             }
         </section>
     }
@@ -133,7 +131,9 @@ fn dial_of(
         let rank = list.iter().position(|other| *other == node.id).map(|place| place + 1);
         let seen = |by: &NodeId| observer.is_none_or(|observer| observer == *by);
         let suspected_by = suspected_by(frame, node.id).into_iter().filter(seen).collect();
-        Some(draw!(NodeButton { node: node.clone(), place: view.project(dial.node(node.id)?),
+        Some(draw!(NodeButton { node: node.clone(),
+            name: node_name(frame, node, debt(picture, node.id).map_or(0, |it| it.keys), observer),
+            place: view.project(dial.node(node.id)?),
                 has_centres: frame.placement.is_some(),
                 suspected_by: Rc::new(suspected_by), rank, viewpoint: viewpoint_status(frame, observer, node.id),
                 debt: debt(picture, node.id), counted: has_counted(frame, node.id), held: held(frame, node.id),

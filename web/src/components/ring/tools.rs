@@ -8,7 +8,7 @@ use ringside_lab::words::rounded;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Icon, Picture, Select, draw};
+use crate::components::widgets::{Choice, Picture, Select, draw, icon};
 use crate::engine::{Engine, use_run};
 use crate::graphics::ring::Point;
 use crate::keys::{KeyScope, Navigation};
@@ -96,8 +96,7 @@ fn window(engine: &Engine, props: &Props) -> Html {
         }
     };
     let arrow = |name, class: &'static str, right: f64, down: f64| {
-        let label =
-            html! { <span class={class}>{ draw!(Icon { picture: Picture::Later }) }</span> };
+        let label = html! { <span class={class}>{ icon(Picture::Later) }</span> };
         button(name, label, false, RingAction::Move(right, down))
     };
     html! {

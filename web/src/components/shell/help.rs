@@ -9,7 +9,7 @@ use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
 use crate::browser::version::version;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::use_run;
 use crate::keys::{Group, Row, rows};
 use crate::parts::file_address;
@@ -30,17 +30,6 @@ const HELP_ID: &str = "help";
 /// The file with the notices of libraries.
 const LICENCES: &str = "licences.txt";
 
-/// The button that opens the help.
-#[component]
-pub(crate) fn HelpButton() -> Html {
-    html! {
-        <button type="button" class="icon-button help-button" aria-label={text!("Keys" in "keyboard")} title={text!("Keys (?)")}
-            aria-haspopup="dialog" onclick={Callback::from(|_: MouseEvent| show_help())}>
-            { "?" }
-        </button>
-    }
-}
-
 /// The dialog: the keys in groups, and the switch that WCAG 2.1.4 requires to turn single keys off.
 #[component]
 pub(crate) fn Help(props: &Props) -> Html {
@@ -56,7 +45,7 @@ pub(crate) fn Help(props: &Props) -> Html {
                     <h2 id="help-heading" tabindex="-1" autofocus=true>{ text!("Keys" in "keyboard") }</h2>
                     <button type="button" class="icon-button" aria-label={text!("Close the keys")}
                         onclick={Callback::from(|_: MouseEvent| hide_help())}>
-                        { draw!(Icon { picture: Picture::Close }) }
+                        { icon(Picture::Close) }
                     </button>
                 </div>
                 <div class="help-groups">

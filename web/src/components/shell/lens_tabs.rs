@@ -6,6 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use super::menus::{MORE_MENU, more};
 use crate::engine::{Engine, use_run};
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
@@ -22,10 +23,11 @@ pub(crate) struct Props {
     pub(crate) lens: Lens,
 }
 
-/// One tab per lens.
+/// A tab for each of the first lenses and for the open one, and the menu of all else.
 #[component]
 pub(crate) fn LensTabs(props: &Props) -> Html {
     let (engine, shown) = (use_run(), props.lens);
+    let has_tab = |(lens, place): &(Lens, usize)| *place < Lens::IN_ROW || *lens == shown;
     let tab = |lens: Lens| {
         let chosen = lens == shown;
         let engine = engine.clone();
@@ -41,9 +43,12 @@ pub(crate) fn LensTabs(props: &Props) -> Html {
         }
     };
     html! {
-        <div class="lens-bar" role="tablist" aria-label={text!("View")}
-            onkeydown={switch_by_key(&engine, shown)}>
-            { for Lens::ALL.into_iter().map(tab) }
+        <div class="lens-bar">
+            <div role="tablist" aria-label={text!("View")} onkeydown={switch_by_key(&engine, shown)}>
+                { for Lens::ALL.into_iter().zip(0..).filter(has_tab).map(|(lens, _)| tab(lens)) }
+            </div>
+            <button type="button" popovertarget={MORE_MENU}>{ text!("More") }</button>
+            { more(&engine) }
         </div>
     }
 }

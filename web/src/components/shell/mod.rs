@@ -1,16 +1,19 @@
-//! The frame of the page: header, lens tabs, notices and help.
+//! The frame of the page: bar, sentence, row of views, panel, menus, notices and help.
 
-mod header;
+mod bar;
 mod help;
-mod language_buttons;
-mod layout_buttons;
 mod lens_tabs;
+mod menus;
 mod notice_bar;
-mod skip_buttons;
+mod run_panel;
+mod sentence;
+mod side_panel;
 
-pub(crate) use header::Header;
+pub(crate) use bar::bar;
 pub(crate) use help::{Help, show_help};
-pub(crate) use layout_buttons::{BackToRing, LayoutButtons};
 pub(crate) use lens_tabs::{LENS_BODY, LensTabs, back_to_ring, toggle_lens};
+pub(crate) use menus::{MAIN_MENU, MainMenu, menu};
 pub(crate) use notice_bar::NoticeBar;
-pub(crate) use skip_buttons::SkipButtons;
+pub(crate) use run_panel::RunPanel;
+pub(crate) use sentence::sentence;
+pub(crate) use side_panel::PanelFrame;

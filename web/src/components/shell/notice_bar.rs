@@ -6,7 +6,7 @@ use gloo::timers::callback::Timeout;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::{Engine, use_run};
 use crate::state::{Notice, Tone};
 
@@ -87,7 +87,7 @@ fn shown(engine: &Engine, notice: &Rc<Notice>, on_dismiss: &Callback<Rc<Notice>>
             }
             <button type="button" class="icon-button" aria-label={text!("Dismiss")}
                 onclick={on_dismiss.reform(move |_| dismissed.clone())}>
-                { draw!(Icon { picture: Picture::Close }) }
+                { icon(Picture::Close) }
             </button>
         </p>
     }

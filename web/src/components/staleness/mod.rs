@@ -1,10 +1,11 @@
-//! The staleness lens with its curve, charts and playbook, the strip of objectives above every lens, and the
+//! The staleness lens with its curve, charts and strip of objectives, the table of N, R and W, and the
 //! panels of the objectives and of the verdict.
 
 mod alerts;
 mod caveats;
 mod chart;
 mod charts;
+mod compare;
 mod curve;
 mod objectives;
 mod playbook;
@@ -14,6 +15,7 @@ mod verdict;
 mod view;
 
 pub(crate) use chart::{Chart, most_rows};
+pub(crate) use compare::CompareLens;
 pub(crate) use objectives::ObjectivesPanel;
 pub(crate) use strip::StalenessStrip;
 pub(crate) use verdict::VerdictPanel;

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::engine::{Engine, use_run};
 use crate::format;
-use crate::state::playbook::{rows, survives};
+use crate::state::playbook::{level_names, rows, survives};
 use crate::state::prediction::Predictions;
 use crate::state::staleness::{Close, InstrumentReadings};
 
@@ -40,7 +40,7 @@ pub(super) fn Playbook(props: &Props) -> Html {
     let promise = close.and_then(|close| close.promise(props.quorum));
     html! {
         <section class="playbook" aria-labelledby="playbook-heading">
-            <h3 id="playbook-heading">{ text!("Playbook") }</h3>
+            <h3 id="playbook-heading" class="visually-hidden">{ text!("Playbook") }</h3>
             <div class="playbook-room" tabindex="0" role="region" aria-label={text!("Playbook, as a table")}>
                 <table>
                     <caption class="visually-hidden">
@@ -135,8 +135,9 @@ fn row(engine: &Engine, props: &Props, quorum: Quorum) -> Html {
                     aria-label={text!("Apply {n}, {r}, {w} as N, R, W")} onclick={on_click}>
                     { format!("{n}, {r}, {w}") }
                 </button>
+                <small class="playbook-levels">{ level_names(quorum) }</small>
                 if runs {
-                    <span class="runs-now">{ text!("runs now") }</span>
+                    <span class="visually-hidden">{ text!("runs now") }</span>
                 }
             </th>
             { cell(strength.map_or(NOTHING, meets).to_owned()) }

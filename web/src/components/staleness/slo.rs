@@ -5,7 +5,7 @@ use ringside_lab::words::{indicator_name, indicator_value, severity_name, standi
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, icon};
 use crate::format::{capital, percent, share_of};
 
 /// Returns the CSS class of a standing.
@@ -39,7 +39,7 @@ pub(super) fn badge(standing: Standing) -> Html {
     };
     html! {
         <span class={classes!("slo-state", class(standing))}>
-            { draw!(Icon { picture }) }<span>{ standing_name(standing) }</span>
+            { icon(picture) }<span>{ standing_name(standing) }</span>
         </span>
     }
 }

@@ -1,4 +1,4 @@
-//! The strip above every lens: the objectives and the verdict on the selected key.
+//! The strip above the staleness lens: the objectives and the verdict on the selected key.
 
 use std::rc::Rc;
 
@@ -8,12 +8,13 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::slo::{badge, budget, budget_bar, budget_part, not_met, value};
-use super::verdict::open_verdict;
-use crate::components::widgets::{Explained, Icon, Picture, client_text, draw};
+use crate::components::widgets::{Explained, Picture, client_text, draw, icon};
 use crate::engine::use_run;
 use crate::format;
 use crate::format::{capital, percent};
+use crate::state::Action;
 use crate::state::glossary::Term;
+use crate::state::layout::SidePanel;
 use crate::state::staleness::KeyVerdict;
 
 /// The props of `StalenessStrip`.
@@ -85,11 +86,11 @@ fn VerdictButton(props: &VerdictProps) -> Html {
         return html! {
             <p class="strip-cell strip-verdict">
                 <span class="strip-name">{ text!("Verdict") }</span>
-                <span class="slo-state">{ draw!(Icon { picture }) }<span>{ words }</span></span>
+                <span class="slo-state">{ icon(picture) }<span>{ words }</span></span>
             </p>
         };
     };
-    let on_click = Callback::from(move |_: MouseEvent| open_verdict(&engine));
+    let on_click = engine.sends(Action::ShowPanel(Some(SidePanel::Promises)));
     let title = if class == "is-page" {
         text!("See the operations that contradict each other")
     } else {
@@ -100,7 +101,7 @@ fn VerdictButton(props: &VerdictProps) -> Html {
             data-term={Term::Verdict.name()} data-note={format!("{title}.")}>
             <span class="strip-name">{ text!("Key “") }{ client_text(key) }{ text!("”") }</span>
             <span class={classes!("slo-state", class)}>
-                { draw!(Icon { picture }) }<span>{ words }</span>
+                { icon(picture) }<span>{ words }</span>
             </span>
         </button>
     }

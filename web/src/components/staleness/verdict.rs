@@ -1,36 +1,15 @@
 //! The panel of the checkers' verdict on the selected key.
 
-use gloo::timers::callback::Timeout;
 use ringside_lab::RequestId;
 use ringside_lab::verdict::{Breach, SessionVerdict, Verdict, WitnessFrame, WitnessOperation};
 use ringside_language::{count, text, translated};
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::components::shell::back_to_ring;
-use crate::components::widgets::{Icon, Panel, Picture, draw};
-use crate::engine::{Engine, use_run};
+use crate::components::widgets::{Panel, Picture, icon};
+use crate::engine::use_run;
 use crate::format;
-use crate::state::Action;
-use crate::state::lens::Lens;
 use crate::state::staleness::KeyVerdict;
-
-/// The id of the contents of the panel.
-const VERDICT_BODY: &str = "verdict-body";
-
-/// Opens the staleness lens and moves the focus to the verdict.
-pub(super) fn open_verdict(engine: &Engine) {
-    engine.dispatch(Action::Look(Lens::Staleness));
-    // The panel is rendered once the current task of the browser is done.
-    Timeout::new(0, || {
-        let body = gloo::utils::document().get_element_by_id(VERDICT_BODY);
-        if let Some(body) = body.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
-            let _ = body.focus();
-        }
-    })
-    .forget();
-}
 
 /// The props of `VerdictPanel`.
 #[derive(PartialEq, Properties)]
@@ -86,7 +65,7 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
     });
     html! {
         <Panel name="verdict-panel" {title}>
-            <div id={VERDICT_BODY} class="verdict-body" tabindex="-1">{ body }</div>
+            <div class="verdict-body" tabindex="-1">{ body }</div>
         </Panel>
     }
 }
@@ -111,7 +90,7 @@ fn linearizable(
     };
     html! {
         <>
-            <p class={classes!("finding", class)}>{ draw!(Icon { picture }) }<span>{ words }</span></p>
+            <p class={classes!("finding", class)}>{ icon(picture) }<span>{ words }</span></p>
             if let Some(frame) = &verdict.witness {
                 { witness(frame, on_select) }
             }
@@ -146,7 +125,7 @@ fn session(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
     html! {
         <li key={session.guarantee}>
             <p class={classes!("session", class)}>
-                { draw!(Icon { picture }) }<span>{ translated(session.guarantee) }</span><b>{ word }</b>
+                { icon(picture) }<span>{ translated(session.guarantee) }</span><b>{ word }</b>
             </p>
             if let Some(frame) = &session.witness {
                 <details class="session-witness">

@@ -2,27 +2,20 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::{Choice, Segments, draw};
+use crate::components::widgets::draw;
 use ringside_lab::Quorum;
 use ringside_language::text;
 use yew::prelude::*;
 
 use super::charts::Charts;
 use super::curve::Curve;
-use super::playbook::Playbook;
 use crate::components::shell::back_to_ring;
 use crate::engine::{use_predictions, use_run};
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
-use crate::state::Action;
-use crate::state::advisor::AdvisorNews;
 use crate::state::prediction::Predictions;
 use crate::state::staleness::InstrumentReadings;
 use crate::state::theme::Theme;
-
-/// The values of the choice between the run and the advisor.
-const RUN: &str = "run";
-const ADVISOR: &str = "advisor";
 
 /// The props of `StalenessLens`.
 #[derive(PartialEq, Properties)]
@@ -32,35 +25,21 @@ pub(crate) struct Props {
     pub(crate) predictions: Rc<Predictions>,
     /// The N, R and W in force.
     pub(crate) quorum: Quorum,
-    pub(crate) nodes: usize,
     /// The time since the write at which the curve is read out, in milliseconds.
     pub(crate) read_out_ms: f64,
     /// The colours.
     pub(crate) theme: Theme,
     /// Whether time runs.
     pub(crate) playing: bool,
-    /// The advisor, if it is shown in the place of the run's staleness.
-    pub(crate) advisor: Option<Html>,
 }
 
 /// The curve, the playbook and the charts.
 #[component]
 pub(crate) fn StalenessLens(props: &Props) -> Html {
-    let Props { readings, predictions, quorum, nodes, read_out_ms, theme, playing, advisor } =
-        props;
+    let Props { readings, predictions, quorum, read_out_ms, theme, playing } = props;
     let engine = use_run();
-    let model_parameters = readings.close.as_ref().filter(|_| advisor.is_none());
-    let model_parameters = model_parameters.map(|close| &close.model_parameters);
+    let model_parameters = readings.close.as_ref().map(|close| &close.model_parameters);
     use_predictions(&engine, model_parameters, *quorum);
-    let on_choose = {
-        let engine = engine.clone();
-        Callback::from(move |choice: String| {
-            engine.dispatch(Action::Advisor(AdvisorNews::Open(choice == ADVISOR)));
-        })
-    };
-    let choices =
-        vec![Choice::new(RUN, text!("This run")), Choice::new(ADVISOR, text!("Your cluster"))];
-    let value = if advisor.is_some() { ADVISOR } else { RUN };
     let on_key = Callback::from(move |event: KeyboardEvent| {
         if keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
             // Elsewhere this key deselects the selected nodes.
@@ -70,21 +49,12 @@ pub(crate) fn StalenessLens(props: &Props) -> Html {
     });
     html! {
         <section class="staleness lens-view" aria-labelledby="staleness-heading" onkeydown={on_key}>
-            <header class="lens-head staleness-head">
-                <h2 id="staleness-heading">{ text!("Staleness, predicted and measured") }</h2>
-                { draw!(Segments { label: text!("Staleness of"), choices, value, on_choose }) }
-            </header>
-            if let Some(advisor) = advisor {
-                { advisor.clone() }
-            } else {
-                <div class="staleness-body">
-                    { draw!(Curve { readings: readings.clone(), predictions: predictions.clone(),
-                        read_out_ms: *read_out_ms, quorum: *quorum, theme: *theme }) }
-                    { draw!(Playbook { readings: readings.clone(), predictions: predictions.clone(), quorum: *quorum,
-                        nodes: *nodes }) }
-                    { draw!(Charts { readings: readings.clone(), theme: *theme, playing: *playing }) }
-                </div>
-            }
+            <h2 id="staleness-heading" class="visually-hidden">{ text!("Staleness, predicted and measured") }</h2>
+            <div class="staleness-body">
+                { draw!(Curve { readings: readings.clone(), predictions: predictions.clone(),
+                    read_out_ms: *read_out_ms, quorum: *quorum, theme: *theme }) }
+                { draw!(Charts { readings: readings.clone(), theme: *theme, playing: *playing }) }
+            </div>
         </section>
     }
 }

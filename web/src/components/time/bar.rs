@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::jump_summary::JumpSummaryCard;
 use super::scrubber::Scrubber;
-use crate::components::widgets::{Icon, Picture, draw};
+use crate::components::widgets::{Picture, draw, icon};
 use crate::engine::use_run;
 use crate::format;
 use crate::state::time::{JumpSummary, Seeking, TimeAction};
@@ -53,7 +53,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
             <h2 id="time-bar-heading" class="visually-hidden">{ text!("The run") }</h2>
             <button type="button" class="time-end" aria-label={text!("To the start")}
                 title={text!("To the start (Home)")} onclick={on_start}>
-                { draw!(Icon { picture: Picture::ToStart }) }
+                { icon(Picture::ToStart) }
                 <span aria-hidden="true">{ text!("Start" in "of the run") }</span>
             </button>
             { draw!(Scrubber { position: position.clone(), now: *now, seeking: *seeking }) }
@@ -66,7 +66,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
                     <span>{ furthest }</span>
                     <span class="time-ahead">{ words }</span>
                 </span>
-                { draw!(Icon { picture: Picture::ToEnd }) }
+                { icon(Picture::ToEnd) }
             </button>
             // A live region must be on the page before it has something to say.
             <div role="status" aria-live="polite">

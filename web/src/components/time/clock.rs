@@ -30,7 +30,7 @@ pub(crate) fn Clock(props: &Props) -> Html {
             <span class="clock-name" aria-hidden="true">
                 { jumped.unwrap_or_else(|| html! { { text!("virtual time") } }) }
             </span>
-            <span class="clock-face" role="timer" aria-label={text!("Virtual time")}>
+            <span class="clock-face">
                 <span>{ whole }</span>{ number(".") }<span class="clock-milli">{ milli }</span>
                 <span class="clock-micro">{ micro }</span><span class="clock-unit">{ "s" }</span>
             </span>

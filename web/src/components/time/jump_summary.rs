@@ -6,7 +6,7 @@ use ringside_lab::RequestId;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Picture, client_text, draw};
+use crate::components::widgets::{Picture, client_text, icon};
 use crate::state::time::JumpSummary;
 
 /// The jump, and what can be done about it.
@@ -38,7 +38,7 @@ pub(super) fn JumpSummaryCard(props: &Props) -> Html {
                 }
                 <button type="button" class="icon-button" aria-label={text!("Hide what changed")}
                     onclick={props.on_dismiss.reform(|_| ())}>
-                    { draw!(Icon { picture: Picture::Close }) }
+                    { icon(Picture::Close) }
                 </button>
             </p>
             if let Some([before, selected]) = keys {

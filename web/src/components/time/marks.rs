@@ -7,7 +7,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::ticks::letter;
-use crate::components::widgets::{Choice, Icon, Picture, Select, draw};
+use crate::components::widgets::{Choice, Picture, Select, draw, icon};
 use crate::engine::use_run;
 use crate::format;
 use crate::state::Action;
@@ -57,12 +57,12 @@ pub(crate) fn MarkJumps(props: &Props) -> Html {
             <h2 id="mark-jumps-heading" class="visually-hidden">{ text!("Marks and runs") }</h2>
             <button type="button" class="icon-button" aria-label={text!("Previous mark")}
                 title={text!("Previous mark (Shift and \u{2190})")} disabled={none} onclick={jump(false)}>
-                { draw!(Icon { picture: Picture::Earlier }) }
+                { icon(Picture::Earlier) }
             </button>
             { draw!(Select { label: text!("Mark"), choices: kinds(ticks), value, on_choose: on_kind }) }
             <button type="button" class="icon-button" aria-label={text!("Next mark")}
                 title={text!("Next mark (Shift and \u{2192})")} disabled={none} onclick={jump(true)}>
-                { draw!(Icon { picture: Picture::Later }) }
+                { icon(Picture::Later) }
             </button>
             if runs.len() > 1 {
                 { draw!(Select { label: text!("Run"), choices: names(runs), value: shown.to_string(),

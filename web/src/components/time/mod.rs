@@ -4,10 +4,10 @@
 mod bar;
 mod clock;
 mod jump_summary;
+mod line;
 mod marks;
 mod past_dialog;
 mod scrubber;
-mod short_transport;
 mod speed_control;
 mod step_announcer;
 mod ticks;
@@ -15,9 +15,9 @@ mod transport;
 mod why;
 
 pub(crate) use bar::TimeBar;
+pub(crate) use line::time_line;
 pub(crate) use marks::MarkJumps;
 pub(crate) use past_dialog::PastDialog;
-pub(crate) use short_transport::ShortTransport;
 pub(crate) use step_announcer::StepAnnouncer;
 pub(crate) use transport::Transport;
 pub(crate) use why::WhyPanel;

@@ -1,4 +1,4 @@
-//! The transport: play, step and reset, the speed, and the clock.
+//! The transport: steps and reset, the speed, and the clock.
 
 use ringside_lab::Instant;
 use ringside_language::text;
@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::clock::Clock;
 use super::speed_control::SpeedControl;
-use crate::components::widgets::{Choice, Icon, Picture, Select, draw};
+use crate::components::widgets::{Choice, Picture, Select, draw, icon};
 use crate::engine::use_run;
 use crate::state::Action;
 use crate::state::pace::{Pace, Passed};
@@ -30,16 +30,12 @@ pub(crate) struct Props {
     pub(crate) now: Instant,
 }
 
-/// The buttons play or pause, back, step and reset, the speed and the clock. None of them ever moves.
+/// The buttons back, forward and reset, the speed and the clock. None of them ever moves.
 #[component]
 pub(crate) fn Transport(props: &Props) -> Html {
     let engine = use_run();
     let Props { playing, speed, pace, stride, now, .. } = props;
     let (playing, stride) = (*playing, *stride);
-    let on_play = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.dispatch(Action::Play(!playing)))
-    };
     let on_step = |forward: bool| {
         let engine = engine.clone();
         Callback::from(move |_: MouseEvent| engine.stride(stride, forward))
@@ -55,26 +51,21 @@ pub(crate) fn Transport(props: &Props) -> Html {
     let on_speed = use_callback(engine.clone(), |speed, engine| {
         engine.choose_speed(speed);
     });
-    let (picture, word) =
-        if playing { (Picture::Pause, text!("Pause")) } else { (Picture::Play, text!("Play")) };
     let [back, on] = ways(stride);
     html! {
         <section class="transport" aria-labelledby="transport-heading">
             <h2 id="transport-heading" class="visually-hidden">{ text!("Time") }</h2>
             <div class="transport-buttons">
-                <button type="button" class="primary play" onclick={on_play}>
-                    { draw!(Icon { picture }) }<span>{ word }</span>
-                </button>
                 <button type="button" title={back} onclick={on_step(false)}>
-                    { draw!(Icon { picture: Picture::Back }) }<span>{ text!("Back") }</span>
+                    { icon(Picture::Back) }<span>{ text!("Back") }</span>
                 </button>
                 <button type="button" title={on} onclick={on_step(true)}>
-                    { draw!(Icon { picture: Picture::Step }) }<span>{ text!("Step") }</span>
+                    { icon(Picture::Step) }<span>{ text!("Forward") }</span>
                 </button>
                 { draw!(Select { label: text!("Step by"), choices: strides(), value: stride.name(),
                     on_choose: on_stride }) }
                 <button type="button" title={text!("Restart the same scenario from zero")} onclick={on_reset}>
-                    { draw!(Icon { picture: Picture::Reset }) }<span>{ text!("Reset") }</span>
+                    { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
                 </button>
             </div>
             { draw!(SpeedControl { speed: *speed, pace: *pace, on_set: on_speed }) }

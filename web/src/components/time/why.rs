@@ -5,11 +5,9 @@ use std::rc::Rc;
 use ringside_lab::explain::{Explanation, Sentence};
 use ringside_lab::timeline::Mark;
 use ringside_language::text;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::components::widgets::{Icon, Panel, Picture, draw};
+use crate::components::widgets::Panel;
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::state::Action;
@@ -28,43 +26,15 @@ pub(crate) struct Props {
 pub(crate) fn WhyPanel(props: &Props) -> Html {
     let engine = use_run();
     let why = &props.why;
-    let on_close = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| {
-            change(&engine, TimeAction::Explain(None));
-            focus_why_button();
-        })
-    };
-    let body = use_node_ref();
-    // The focus moves to the answer for users of a keyboard, and of a phone, where the panel is out of sight.
-    use_effect_with((body.clone(), why.clone()), |(body, _)| {
-        if let Some(body) = body.cast::<HtmlElement>() {
-            let _ = body.focus();
-        }
-    });
-    let aside = html! {
-        <button type="button" class="icon-button why-close" aria-label={text!("Close why")} title={text!("Close")}
-            onclick={on_close}>
-            { draw!(Icon { picture: Picture::Close }) }
-        </button>
-    };
     html! {
-        <Panel name="why" title={text!("Why")} {aside}>
-            <div ref={body} class="why-body" tabindex="-1">
+        <Panel name="why" title={text!("Why")}>
+            <div>
                 { match &why.explanation {
                     Ok(explained) => explanation(&engine, why, explained),
                     Err(mark) => forgotten(&engine, why, *mark),
                 } }
             </div>
         </Panel>
-    }
-}
-
-/// Moves the focus to the "Why?" button of the selected operation when the panel's own button goes.
-fn focus_why_button() {
-    let button = gloo::utils::document().query_selector(".operation .why-button").ok().flatten();
-    if let Some(button) = button.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
-        let _ = button.focus();
     }
 }
 

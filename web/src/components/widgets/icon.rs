@@ -23,20 +23,12 @@ pub(crate) enum Picture {
     Later,
     /// An arrow in a circle.
     Reset,
-    /// Two links of a chain.
-    Link,
-    /// A disc, half of it dark.
-    Theme,
     /// An arrow down into a tray.
     Export,
     /// A cross.
     Close,
     /// A tick.
     Tick,
-    /// Three dials.
-    Dials,
-    /// A projector's screen.
-    Screen,
     /// A parcel.
     Parcel,
     /// A tombstone.
@@ -57,16 +49,13 @@ pub(crate) enum Picture {
     Above,
     /// Three dots in a row.
     More,
-    /// Four pictures in their frames.
-    Frames,
     /// A pencil.
     Pencil,
-    /// A hat of a graduate.
-    Hat,
 }
 
 impl Picture {
-    const fn path(self) -> &'static str {
+    /// Returns the picture as an SVG path.
+    pub(crate) const fn path(self) -> &'static str {
         match self {
             Self::Play => "M4 2.5v11l9.5-5.5z",
             Self::Pause => "M3.5 2.5h3v11h-3zM9.5 2.5h3v11h-3z",
@@ -77,18 +66,9 @@ impl Picture {
             Self::ToStart => "M1.5 2.5h2v11h-2zM9 2.5v11L3.8 8zM14.5 2.5v11L9.3 8z",
             Self::ToEnd => "M14.5 2.5h-2v11h2zM7 2.5v11L12.2 8zM1.5 2.5v11L6.7 8z",
             Self::Reset => "M13.4 9.2A5.6 5.6 0 1 1 12 4.1M12.6 1.5v3.2H9.4",
-            Self::Link => {
-                "M6.9 9.1a2.6 2.6 0 0 0 3.7 0l2.2-2.2a2.6 2.6 0 0 0-3.7-3.7L8 4.3M9.1 6.9a2.6 2.6 0 0 \
-                 0-3.7 0L3.2 9.1a2.6 2.6 0 0 0 3.7 3.7L8 11.7"
-            }
-            Self::Theme => "M8 1.5a6.5 6.5 0 1 0 0 13z",
             Self::Export => "M8 2v8M4.6 6.8L8 10.2l3.4-3.4M2.5 11v2.8h11V11",
             Self::Close => "M3.5 3.5l9 9M12.5 3.5l-9 9",
             Self::Tick => "M3 8.5l3.5 3.5L13 4.5",
-            Self::Dials => {
-                "M2 4h6M12 4h2M10 2.2v3.6M2 8h2M8 8h6M6 6.2v3.6M2 12h7M13 12h1M11 10.2v3.6"
-            }
-            Self::Screen => "M1.5 2.5h13M2.5 2.5v7.5h11V2.5M8 10v3.5M5.5 13.8h5",
             Self::Tombstone => "M4 13.5V6.5a4 4 0 0 1 8 0v7M2 13.5h12M6.3 7h3.4M8 5.5v5",
             Self::Redraw => {
                 "M13 6.5A5.2 5.2 0 0 0 3.4 5.4M3 9.5a5.2 5.2 0 0 0 9.6 1.1M3.2 2.4v3.2h3.2M12.8 13.6v-3.2H9.6"
@@ -103,24 +83,19 @@ impl Picture {
             Self::Unpromised => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5 8h6",
             Self::Above => "M8 14.2V2M4.4 5.6L8 2l3.6 3.6M2 9h12",
             Self::More => "M2 6.8h2.4v2.4H2zM6.8 6.8h2.4v2.4H6.8zM11.6 6.8H14v2.4h-2.4z",
-            Self::Frames => "M2 2.5h5v4.5H2zM9 2.5h5v4.5H9zM2 9h5v4.5H2zM9 9h5v4.5H9z",
             Self::Pencil => "M2.5 13.5l.7-3.2L10.8 2.7l2.5 2.5-7.6 7.6zM9.2 4.3l2.5 2.5",
-            Self::Hat => "M1.5 6L8 3l6.5 3L8 9zM4.5 7.5v4c2 1.6 5 1.6 7 0v-4M14.5 6v4.5",
             Self::Parcel => "M2.5 5h11v8.5h-11zM8 5v8.5M2.5 5L5 2.5h6L13.5 5",
         }
     }
 
     const fn class(self) -> &'static str {
         match self {
-            Self::Link
-            | Self::Reset
+            Self::Reset
             | Self::Earlier
             | Self::Later
             | Self::Export
             | Self::Close
             | Self::Tick
-            | Self::Dials
-            | Self::Screen
             | Self::Parcel
             | Self::Tombstone
             | Self::Redraw
@@ -128,32 +103,19 @@ impl Picture {
             | Self::Warning
             | Self::Page
             | Self::Pencil
-            | Self::Frames
-            | Self::Hat
             | Self::Above
             | Self::Unpromised
             | Self::Unknown => "icon lines",
-            Self::Theme => "icon half",
             _ => "icon",
         }
     }
 }
 
-/// The icon to draw.
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    pub(crate) picture: Picture,
-}
-
-/// An icon beside a text, or in a button with a name, that means the same.
-#[component]
-pub(crate) fn Icon(props: &Props) -> Html {
+/// Renders an icon beside a text, or in a button with a name, that means the same.
+pub(crate) fn icon(picture: Picture) -> Html {
     html! {
-        <svg class={props.picture.class()} viewBox="0 0 16 16" aria-hidden="true" focusable="false">
-            <path d={props.picture.path()} />
-            if props.picture == Picture::Theme {
-                <circle cx="8" cy="8" r="6.5" fill="none" />
-            }
+        <svg class={picture.class()} viewBox="0 0 16 16" aria-hidden="true" focusable="false">
+            <path d={picture.path()} />
         </svg>
     }
 }

@@ -7,6 +7,7 @@ use ringside_lab::timeline::Timeline;
 
 use super::super::instruments::Instruments;
 use super::Clock;
+use super::Player;
 use super::diagram::DiagramRun;
 use super::forks::Forks;
 use super::gossip::GossipRun;
@@ -33,6 +34,8 @@ pub(in crate::engine) struct RunView<'a> {
     pub(super) playing: bool,
     /// Whether a link's run is being repeated.
     pub(super) repeating: bool,
+    /// Whether it goes at the pace of a first visit, whatever speed is chosen.
+    pub(super) is_opening: bool,
 }
 
 /// The replacement of the run that was shown.
@@ -84,6 +87,8 @@ pub(crate) struct LensFunctions {
     of: fn(&mut LensRuns, Lens) -> &mut dyn LensRun,
     /// Paints the canvas of the diagram.
     paint: fn(&DiagramRun, &RunView<'_>),
+    /// Paints the messages over the ring with its ranges.
+    pub(super) paint_ranges: fn(&Player),
     /// Takes the readings of the instruments that the staleness lens shows.
     pub(super) read: fn(&mut Instruments, &Lab, f64, bool) -> Rc<InstrumentReadings>,
     /// Lets the second run of the twins lens follow the shown one.
@@ -95,6 +100,7 @@ table! {
     LENS_RUNS in lenses: LensFunctions = LensFunctions {
         of: LensRuns::of,
         paint: DiagramRun::paint,
+        paint_ranges: Player::paint_ranges,
         read: Instruments::read,
         follow: TwinsRun::follow,
     }
@@ -118,13 +124,13 @@ impl LensRuns {
 
     fn of(&mut self, lens: Lens) -> &mut dyn LensRun {
         match lens {
-            Lens::Ring => &mut self.ring,
+            Lens::Ring | Lens::Ranges => &mut self.ring,
             Lens::Diagram => &mut self.diagram,
             Lens::Versions => &mut self.versions,
             Lens::Merkle => &mut self.merkle,
             Lens::Gossip => &mut self.gossip,
             Lens::Twins => &mut self.twins,
-            Lens::Staleness => &mut self.staleness,
+            Lens::Staleness | Lens::Compare => &mut self.staleness,
         }
     }
 

@@ -5,7 +5,9 @@ mod follow;
 mod forks;
 mod gossip;
 mod lens_run;
+mod measure;
 mod merkle;
+mod opening;
 mod paced;
 mod readings;
 mod ring;
@@ -26,6 +28,7 @@ use std::cmp::Reverse;
 use std::rc::Rc;
 
 use ringside_lab::frame::{Frame, NodeFrame, Reader};
+use ringside_lab::story::opening::{Opening, OpeningStage};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{
     ClientId, Command, CommandError, Duration, InFlight, Instant, Lab, MessageId, NodeId,
@@ -97,7 +100,7 @@ pub(crate) struct Player {
     origin: Origin,
     /// The moment of a link up to which the run is being repeated.
     goal: Option<Instant>,
-    /// The moment at which time stops, once.
+    /// The end of the challenge that is open, at which time stops.
     pub(super) end: Option<Instant>,
     /// The position that the link names, to go to from there.
     position: Option<Position>,
@@ -119,6 +122,11 @@ pub(crate) struct Player {
     instruments: Instruments,
     narration: Narration,
     following: Following,
+    opening: Option<Opening>,
+    measurement: Option<measure::Measurement>,
+    /// Whether time has stopped by itself, and the page's state does not know yet.
+    has_stopped: bool,
+    watcher: Option<ring::Watcher>,
 }
 
 impl Player {
@@ -157,6 +165,10 @@ impl Player {
             instruments: Instruments::default(),
             narration: Narration::default(),
             following: Following::default(),
+            opening: None,
+            measurement: None,
+            has_stopped: false,
+            watcher: None,
         }
     }
 
@@ -174,7 +186,15 @@ impl Player {
         self.leave_off();
         let was_in_the_past = self.timeline.is_in_the_past();
         self.inform_writer(&command);
+        if was_in_the_past || command.request().is_some() || matches!(command, Command::Load(_)) {
+            self.opening = None;
+        }
         let result = self.timeline.command(command);
+        if let Ok(Some(request)) = result {
+            // The next frame must follow it, even if the page's state has not come round yet.
+            (self.request.focus.operation, self.request.motion.follows) = (None, false);
+            self.scene.selected = Some(request);
+        }
         if result.is_ok() {
             self.touch_story();
             if was_in_the_past {
@@ -284,6 +304,8 @@ impl Player {
         self.paced.pause();
         if playing {
             self.go_on_with_story();
+        } else {
+            self.end_measuring();
         }
     }
 
@@ -292,14 +314,23 @@ impl Player {
         self.set_playing(false);
     }
 
-    /// Stops time if its end has come, and returns whether it has.
+    fn stop_by_itself(&mut self) {
+        self.stop();
+        self.has_stopped = true;
+    }
+
+    /// Stops time if its end has come. Returns once that time has stopped by itself.
     pub(super) fn is_at_end(&mut self) -> bool {
         let now = self.timeline.now();
-        let is_it = self.end.take_if(|end| now >= *end).is_some();
-        if is_it {
-            self.stop();
+        if self.playing && self.end.is_some_and(|end| now >= end) {
+            self.stop_by_itself();
         }
-        is_it
+        std::mem::take(&mut self.has_stopped)
+    }
+
+    /// Whether the pace is automatic.
+    pub(super) const fn is_automatic(&self) -> bool {
+        self.request.motion.speed.is_automatic
     }
 
     /// Whether time runs.
@@ -378,6 +409,11 @@ impl Player {
         let began_ms = clock();
         if self.goal.is_some() {
             self.repeat(REPEAT_BUDGET_MS, clock);
+        } else if self.measurement.is_some() {
+            self.measure(clock);
+        } else if self.playing && self.opening_stage().is_some() {
+            let left_ms = self.paced.frame(now_ms) * self.request.motion.speed.tempo.factor();
+            self.run_opening(left_ms, clock);
         } else if self.playing {
             let Motion { speed, is_told, .. } = self.request.motion;
             match (speed.ratio(), functions.filter(|_| is_told)) {
@@ -418,7 +454,10 @@ impl Player {
     /// Runs until a moment within the budget; returns whether it was reached.
     fn run_until(&mut self, until: Instant, budget_ms: f64, clock: Clock<'_>) -> bool {
         let began_ms = clock();
-        let until = self.end.map_or(until, |end| until.min(end));
+        let until = self
+            .end
+            .filter(|_| self.playing)
+            .map_or(until, |end| until.min(end).max(self.timeline.now()));
         loop {
             if self.timeline.advance(until, SLICE_EVENTS) {
                 return true;
@@ -433,7 +472,10 @@ impl Player {
     pub(super) fn snapshot(&mut self, now_ms: f64) -> Rc<Snapshot> {
         // They come first: a verdict can add a mark and an anomaly.
         let readings = CONTROL_READINGS.get().map(|read| read(self, now_ms)).unwrap_or_default();
-        let frame = self.timeline.frame(&self.request.focus);
+        let mut frame = self.timeline.frame(&self.request.focus);
+        let opening = self.opening_stage();
+        // The first value was written before anybody looked.
+        frame.operation.take_if(|_| opening == Some(OpeningStage::AtRest));
         let moving = self.is_moving();
         self.lay_out(&frame);
         self.scene.selected = frame.operation.as_ref().map(|operation| operation.request);
@@ -442,6 +484,9 @@ impl Player {
             (functions.read)(&mut self.instruments, self.timeline.lab(), now_ms, moving)
         });
         Rc::new(Snapshot {
+            copies: Rc::new(self.timeline.lab().copies(&frame)),
+            opening,
+            reads: self.timeline.lab().reads_in_force(),
             frame,
             tokens: self.tokens.clone(),
             dial: self.scene.dial.clone(),
@@ -487,6 +532,7 @@ impl Player {
             scene: &self.scene,
             playing: self.playing,
             repeating: self.goal.is_some(),
+            is_opening: self.opening.is_some(),
         }
     }
 
@@ -500,7 +546,14 @@ impl Player {
         }
         let Self { timeline, request, scene, lenses, .. } = self;
         let (playing, repeating) = (self.playing, self.goal.is_some());
-        let run = RunView { timeline, request, scene, playing, repeating };
+        let run = RunView {
+            timeline,
+            request,
+            scene,
+            playing,
+            repeating,
+            is_opening: self.opening.is_some(),
+        };
         lenses.frame(request.lens, &run, now_ms, moving)
     }
 

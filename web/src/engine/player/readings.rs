@@ -1,13 +1,15 @@
-//! The readings that only the page with all controls shows.
+//! The readings that only panels show.
 
 use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
+use ringside_lab::promises::InvariantStatus;
 use ringside_lab::slo::Board;
 
 use super::Player;
 use crate::parts::table;
-use crate::state::invariants::InvariantsFrame;
+use crate::state::layout::SidePanel;
+use crate::state::lens::Lens;
 use crate::state::staleness::KeyVerdict;
 
 /// Log lines in a snapshot while time runs: those in view, since each is rendered.
@@ -16,7 +18,7 @@ const LOG_LINES_MOVING: usize = 20;
 /// Log lines in a snapshot while time stands still.
 const LOG_LINES_STILL: usize = 240;
 
-/// The readings at one moment. The default ones are shown while the page has few controls.
+/// The readings at one moment. The default ones stand for what nothing shows.
 #[derive(Debug, Default)]
 pub(crate) struct Readings {
     /// The last lines of the event log, oldest first.
@@ -26,7 +28,7 @@ pub(crate) struct Readings {
     /// The checkers' verdict on the selected key.
     pub(super) verdict: KeyVerdict,
     /// The invariants, and what the run has shown of them.
-    pub(super) invariants: InvariantsFrame,
+    pub(super) invariants: Option<Rc<Vec<InvariantStatus>>>,
 }
 
 table! {
@@ -37,21 +39,19 @@ table! {
 impl Player {
     /// Takes the readings at `now_ms` of the browser's clock.
     fn read(&mut self, now_ms: f64) -> Readings {
+        // In a pause all of them count: a screen reader hears the log, and a verdict can mark an answer.
+        if self.playing && self.request.panel.is_none() && self.request.lens != Lens::Staleness {
+            return Readings::default();
+        }
         let verdict = self.instruments.judge(&mut self.timeline, now_ms);
         let lines = if self.playing { LOG_LINES_MOVING } else { LOG_LINES_STILL };
         Readings {
             log: Rc::new(self.timeline.log(lines)),
             board: self.instruments.board(self.timeline.lab()),
-            invariants: self.invariants(&verdict),
+            invariants: (self.request.panel == Some(SidePanel::Promises))
+                .then(|| Rc::new(self.timeline.lab().invariants(verdict.latest()))),
             verdict,
         }
-    }
-
-    /// Returns what the run has shown of its invariants; the list only while it is open.
-    fn invariants(&self, verdict: &KeyVerdict) -> InvariantsFrame {
-        let (lab, verdict) = (self.timeline.lab(), verdict.latest());
-        let list = self.request.invariants.then(|| Rc::new(lab.invariants(verdict)));
-        InvariantsFrame { broken: lab.broken_invariants(verdict), list }
     }
 
     /// Lists the lines of the log up to one of them, as many as are shown while time stands still.

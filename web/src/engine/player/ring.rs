@@ -1,9 +1,13 @@
 //! The ring lens: keys, rates, and the choice between single messages and flow lines.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
+use ringside_lab::copies::ShownMessage;
 use ringside_lab::ring::Flows;
+use yew::Callback;
 
+use super::LENS_RUNS;
 use super::Player;
 use super::lens_run::{Change, LensRun, RunView};
 use crate::graphics::messages::Streams;
@@ -73,7 +77,7 @@ impl LensRun for RingRun {
     fn frame(&mut self, run: &RunView<'_>, _now_ms: f64, _moving: bool) -> LensFrame {
         let lab = run.timeline.lab();
         // The automatic pace shows single messages.
-        let speed = run.request.motion.speed.ratio();
+        let speed = run.request.motion.speed.ratio().filter(|_| !run.is_opening);
         self.too_fast = speed.is_some_and(|speed| {
             is_too_fast(self.too_fast, mean_flight_ms(run).map(|mean| mean / speed.ratio()))
         });
@@ -98,7 +102,36 @@ fn mean_flight_ms(run: &RunView<'_>) -> Option<f64> {
     (count > 0).then(|| sum_ms / f64::from(count))
 }
 
+/// The receiver of the messages between the copies, with those that it has.
+pub(super) struct Watcher {
+    on_messages: Callback<Vec<ShownMessage>>,
+    shown: RefCell<Vec<ShownMessage>>,
+}
+
 impl Player {
+    /// Sets or removes the receiver of the messages between the copies.
+    pub(in crate::engine) fn watch_messages(
+        &mut self,
+        watcher: Option<Callback<Vec<ShownMessage>>>,
+    ) {
+        self.watcher =
+            watcher.map(|on_messages| Watcher { on_messages, shown: RefCell::default() });
+    }
+
+    /// Passes on the messages between the copies if any has moved. Those that are too fast for the eye are left out.
+    fn show_messages(&self) {
+        let Some(Watcher { on_messages, shown }) = &self.watcher else { return };
+        let key = self.request.focus.key.as_deref();
+        let mut messages = self.timeline.lab().shown_messages(key, self.scene.selected);
+        if self.is_flowing() || self.measurement.is_some() {
+            messages.retain(|it| it.flight.held.is_some());
+        }
+        if *shown.borrow() != messages {
+            shown.replace(messages.clone());
+            on_messages.emit(messages);
+        }
+    }
+
     /// Whether flow lines take the place of single messages.
     pub(super) fn is_flowing(&self) -> bool {
         self.lenses.ring.is_flowing(&self.run_view())
@@ -106,18 +139,21 @@ impl Player {
 
     /// Counts what was sent, while flow lines are shown. The journal keeps it only for a short time.
     pub(super) fn count_messages(&mut self) {
-        if self.is_flowing() && self.request.lens == Lens::Ring {
+        if self.is_flowing() && self.request.lens == Lens::Ranges {
             self.lenses.ring.flows.count(self.timeline.lab());
         }
     }
 
     /// Paints what moves, and the canvas of the open lens.
     pub(in crate::engine) fn paint(&self) {
-        self.paint_stage();
+        self.show_messages();
+        if let Some(functions) = LENS_RUNS.get() {
+            (functions.paint_ranges)(self);
+        }
         self.lenses.paint(self.request.lens, &self.run_view());
     }
 
-    fn paint_stage(&self) {
+    pub(super) fn paint_ranges(&self) {
         let Some(screen) = &self.screen else { return };
         let (lab, ring) = (self.timeline.lab(), &self.lenses.ring);
         if self.is_flowing() {

@@ -30,6 +30,8 @@ impl Run {
 impl Player {
     /// Shows another run; returns the present one as it is.
     pub(in crate::engine) fn exchange(&mut self, run: Run) -> Run {
+        self.end_measuring();
+        self.opening = None;
         let left = Run {
             timeline: std::mem::replace(&mut self.timeline, run.timeline),
             forks: std::mem::replace(&mut self.runs, run.forks),
@@ -37,9 +39,6 @@ impl Player {
             goal: std::mem::replace(&mut self.goal, run.goal),
             position: std::mem::replace(&mut self.position, run.position),
         };
-        // The end is that of a challenge, which may be begun again.
-        let is_same = left.timeline.lab().scenario().has_same_run(self.timeline.lab().scenario());
-        self.end = self.end.filter(|_| is_same);
         self.close_story();
         self.restart(Change::Run);
         self.following = Following::default();

@@ -58,6 +58,8 @@ pub(in crate::engine) enum Announcement {
     Mark(Mark),
     /// The changes and the operation that the seek led to.
     Operation(RequestId),
+    /// Nothing, but this operation is selected.
+    Selection(RequestId),
     /// The explanation of the mark's operation.
     Why(Mark),
 }
@@ -107,14 +109,17 @@ impl Player {
         self.leave_off();
         self.abandon_search();
         self.lenses.diagram.forget();
-        if telling != Announcement::Nothing && self.from.is_none() {
+        self.opening = None;
+        if !matches!(telling, Announcement::Nothing | Announcement::Selection(_))
+            && self.from.is_none()
+        {
             self.from = Some(self.timeline.lab().frame(&self.request.focus));
         }
         let began_ms = clock();
         let before = matches!(goal, Goal::Ahead(..)).then(|| self.timeline.clone());
         let request = match telling {
             Announcement::Mark(mark) | Announcement::Why(mark) => mark.request,
-            Announcement::Operation(request) => Some(request),
+            Announcement::Operation(request) | Announcement::Selection(request) => Some(request),
             _ => None,
         };
         let (started, missed) = (None, None);
@@ -169,7 +174,10 @@ impl Player {
             telling @ (Announcement::Changes
             | Announcement::Mark(_)
             | Announcement::Operation(_)) => self.jump(telling),
-            Announcement::Nothing | Announcement::Later | Announcement::Why(_) => None,
+            Announcement::Nothing
+            | Announcement::Later
+            | Announcement::Selection(_)
+            | Announcement::Why(_) => None,
         };
         let is_why = matches!(seek.telling, Announcement::Why(_));
         Some(SeekResult {
@@ -283,7 +291,10 @@ impl Player {
                 self.ticks = Rc::new(ticks);
             }
         }
+        let (line, written) = (self.timeline.line(), self.timeline.lab().written());
         TimelinePosition {
+            behind: line.partition_point(|column| column.entry < written),
+            line: Rc::new(line.to_vec()),
             furthest,
             ticks: self.ticks.clone(),
             runs: self.runs.names(),

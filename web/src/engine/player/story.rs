@@ -68,6 +68,11 @@ impl Player {
         self.request.motion.tells_stories
     }
 
+    /// Whether a story leads the view.
+    pub(in crate::engine) const fn is_led(&self) -> bool {
+        self.request.motion.is_told
+    }
+
     /// Ends the story.
     pub(in crate::engine) fn close_story(&mut self) {
         self.narration = Narration::default();
@@ -249,7 +254,6 @@ mod tests {
     use ringside_lab::{BUILT_IN, BuiltIn, Command, Lab, Scenario};
 
     use super::*;
-    use crate::state::controls::Controls;
     use crate::state::disclosures::Disclosures;
     use crate::state::language::Language;
     use crate::state::lens::Lens;
@@ -271,7 +275,6 @@ mod tests {
             language: Language::English,
             shortcuts: Shortcuts { on: true, remote: true },
             speed: SpeedChoice::default().automatic(false),
-            controls: Controls::All,
         }
     }
 

@@ -58,6 +58,17 @@ impl Lab {
         self.judge.instruments.quorums.figures(self.now())
     }
 
+    /// Returns the stale reads and all reads of the row of [`Lab::by_quorum`] that is in force.
+    pub fn reads_in_force(&self) -> (u64, u64) {
+        self.judge.instruments.quorums.reads()
+    }
+
+    /// Returns the number of reads that have been answered or have failed.
+    pub fn reads_ended(&self) -> u64 {
+        let reads = self.judge.summary.totals(0).reads;
+        reads.ok + reads.failed
+    }
+
     /// Returns the time since which the latencies, the load and the settings of the store are the present ones:
     /// the beginning of the measurements by N, R and W.
     pub fn by_quorum_since(&self) -> Instant {

@@ -35,7 +35,7 @@ impl Lab {
         };
         if let Some(grace) = settings.deletes.grace
             // A delete that has failed is on fewer replicas, however high W is.
-            && (quorum.w() < quorum.n() || self.judge.summary.totals(0).writes.failed > 0)
+&& (quorum.w() < quorum.n() || self.judge.summary.totals(0).writes.failed > 0)
             && has_deleted()
         {
             found.push(Exception::Tombstones(grace));

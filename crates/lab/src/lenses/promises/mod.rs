@@ -146,6 +146,15 @@ impl Promise {
         self.exceptions.first().map(Exception::words).or_else(moves)
     }
 
+    /// Describes the promise without terms.
+    pub fn plain_words(&self) -> &'static str {
+        match self.strength() {
+            Strength::Absent => text!("A read can miss the last write."),
+            Strength::Broken => text!("A read can miss the last write for now."),
+            Strength::Kept => text!("Every read sees the last write."),
+        }
+    }
+
     /// Describes the promise in a sentence, without the exceptions.
     pub fn words(&self) -> String {
         match (self.strength(), self.shared) {

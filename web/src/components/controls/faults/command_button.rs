@@ -9,27 +9,27 @@ use crate::format;
 
 /// The commands of a button and its texts.
 #[derive(PartialEq, Properties)]
-pub(in crate::components::controls) struct Props {
+pub(super) struct Props {
     /// The text on the button.
-    pub(in crate::components::controls) label: AttrValue,
+    pub(super) label: AttrValue,
     /// The commands. The button is disabled if there are none.
-    pub(in crate::components::controls) commands: Vec<Command>,
+    pub(super) commands: Vec<Command>,
     /// The effect of the commands, for the tooltip.
-    pub(in crate::components::controls) effect: AttrValue,
+    pub(super) effect: AttrValue,
     /// The condition that enables the button, for the tooltip while it is disabled.
     #[prop_or_default]
-    pub(in crate::components::controls) requires: AttrValue,
+    pub(super) requires: AttrValue,
     /// The delay of the commands; `None` applies them at once.
     #[prop_or_default]
-    pub(in crate::components::controls) delay: Option<Duration>,
+    pub(super) delay: Option<Duration>,
     /// The keys that do the same, as `aria-keyshortcuts` has them.
     #[prop_or_default]
-    pub(in crate::components::controls) keys: Option<AttrValue>,
+    pub(super) keys: Option<AttrValue>,
 }
 
 /// A button that sends commands to the cluster, at once or after a delay.
 #[component]
-pub(in crate::components::controls) fn CommandButton(props: &Props) -> Html {
+pub(super) fn CommandButton(props: &Props) -> Html {
     let engine = use_run();
     let Props { label, effect, requires, .. } = props;
     let disabled = props.commands.is_empty();

@@ -13,5 +13,4 @@ mod plans;
 mod random;
 mod scope;
 
-pub(super) use command_button::CommandButton;
 pub(crate) use panel::FaultsPanel;

@@ -5,7 +5,6 @@ use yew::prelude::*;
 
 use super::clock::ClockFaults;
 use super::link::LinkFaults;
-use super::members::MemberFaults;
 use super::nodes::NodeFaults;
 use super::random::RandomFaults;
 use super::scope::FaultScope;
@@ -18,14 +17,13 @@ pub(super) fn MoreFaults(props: &FaultScope) -> Html {
         <>
             { section(text!("Slow and silent nodes"), html! { <NodeFaults ..scope() /> }) }
             { section(text!("A link, one way"), html! { <LinkFaults ..scope() /> }) }
-            { section(text!("Membership"), html! { <MemberFaults ..scope() /> }) }
             { section(text!("Wall clocks"), html! { <ClockFaults ..scope() /> }) }
             { section(text!("At random"), html! { <RandomFaults ..scope() /> }) }
         </>
     }
 }
 
-fn section(title: &'static str, children: Html) -> Html {
+pub(super) fn section(title: &'static str, children: Html) -> Html {
     html! {
         <section class="more-part" aria-label={title}>
             <h3>{ title }</h3>

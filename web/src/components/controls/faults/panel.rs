@@ -9,7 +9,8 @@ use yew::prelude::*;
 use super::command_button::{CommandButton, each};
 use super::delay_select::DelaySelect;
 use super::impaired_links::ImpairedLinks;
-use super::more::MoreFaults;
+use super::members::MemberFaults;
+use super::more::{MoreFaults, section};
 use super::plans::Plans;
 use super::scope::FaultScope;
 use crate::components::widgets::{Panel, draw};
@@ -69,6 +70,7 @@ pub(crate) fn FaultsPanel(props: &Props) -> Html {
                     { text!("More faults") }
                 </button>
             </div>
+            { section(text!("Membership"), html! { <MemberFaults ..scope.clone() /> }) }
             { draw!(DelaySelect { delay: *delay, on_set: on_delay }) }
             { draw!(ImpairedLinks { impairments: frame.impairments.clone() }) }
             { draw!(Plans { plans: frame.plans.clone(), planned: frame.planned, now: frame.now }) }

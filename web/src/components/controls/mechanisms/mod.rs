@@ -13,7 +13,6 @@ mod group;
 mod handle;
 mod hints;
 mod network;
-mod open_button;
 mod panel;
 mod quorums;
 mod read_repair;
@@ -22,5 +21,4 @@ mod spec;
 mod streaming;
 mod versions;
 
-pub(crate) use open_button::MechanismsButton;
-pub(crate) use panel::{MechanismsPanel, toggle_mechanisms};
+pub(crate) use panel::MechanismsPanel;

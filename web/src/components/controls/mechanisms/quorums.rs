@@ -10,6 +10,7 @@ use super::controls::{DescribedChoice, described_slider, segments, slider, switc
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
 use crate::components::widgets::{CAP, QUANTILE, whole};
+use crate::state::glossary::Term;
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Quorum rules"),
@@ -80,8 +81,10 @@ fn controls(handle: &SettingsHandle) -> Html {
     let cap = rules.most_in_progress.map_or(f64::INFINITY, f64::from);
     html! {
         <>
-            { segments(label!("Quorum"), SLOPPY, rules.sloppy,
-                &handle.change(|settings, sloppy| settings.quorum.sloppy = sloppy)) }
+            <div data-term={Term::Sloppy.name()}>
+                { segments(label!("Quorum"), SLOPPY, rules.sloppy,
+                    &handle.change(|settings, sloppy| settings.quorum.sloppy = sloppy)) }
+            </div>
             { handle.need(Dependent::Sloppy) }
             { segments(label!("Reads ask"), ASK, rules.ask,
                 &handle.change(|settings, ask| settings.quorum.ask = ask)) }

@@ -1,0 +1,50 @@
+//! The messages between the copies, with what they carry.
+
+use ringside_sim::{ClientId, Contents, InFlight};
+use ringside_sorted::sort_by;
+use ringside_store::RequestId;
+
+use crate::lab::Lab;
+
+/// The most messages that are shown with their contents, and the most that are shown without.
+const SHOWN_MAX: usize = 24;
+
+/// A message on its way.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ShownMessage {
+    /// The message.
+    pub flight: InFlight,
+    /// Its contents, or `None` if it is a node's background work on other keys.
+    pub contents: Option<Contents>,
+    /// The part of its way that lies behind it, from 0 to 1.
+    pub part: f64,
+}
+
+impl Lab {
+    /// Lists by number the messages about a key or of an operation, those that are held, and some of the background.
+    pub fn shown_messages(
+        &self,
+        key: Option<&str>,
+        operation: Option<RequestId>,
+    ) -> Vec<ShownMessage> {
+        let (mut near, mut far) = (Vec::new(), Vec::new());
+        for (flight, contents, about) in self.run.cluster.in_flight_with_contents() {
+            let is_near = Some(flight.request) == operation
+                || flight.held.is_some()
+                || about.is_some_and(|about| Some(about.name()) == key);
+            if is_near || ClientId::of(flight.request).is_background() {
+                let gone = flight.held.unwrap_or(self.now()).since(flight.sent).as_us();
+                let whole = flight.arrives.since(flight.sent).as_us().max(1);
+                let part = (gone as f64 / whole as f64).min(1.0);
+                let list = if is_near { &mut near } else { &mut far };
+                list.push(ShownMessage { flight, contents: is_near.then_some(contents), part });
+            }
+        }
+        for list in [&mut near, &mut far] {
+            sort_by(list, |one, other| one.flight.id.cmp(&other.flight.id));
+            list.truncate(SHOWN_MAX);
+        }
+        near.append(&mut far);
+        near
+    }
+}

@@ -1,0 +1,102 @@
+//! The line of operations: a whole run in a bounded number of columns.
+//!
+//! It counts operations and not seconds, because a write and the read that misses it are milliseconds apart.
+
+use ringside_sim::{Cluster, Entry, EntryKind, Intervention, Outcome};
+use ringside_store::{Instant, Quorum, RequestId, Response, Value};
+
+use super::{Anomalies, Anomaly, MarkKind, Observer, marks};
+
+/// The most columns.
+const COLUMNS_MAX: usize = 72;
+/// The number of the latest columns that are never merged.
+const SINGLE: usize = 8;
+
+/// One operation or change of the cluster, or several in a row.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Column {
+    /// The time of the event that stands for the column: its last stale read, or else its last event.
+    pub at: Instant,
+    /// The number of that event's journal entry.
+    pub entry: u64,
+    /// The operation of that event, if it is one.
+    pub request: Option<RequestId>,
+    /// The number of operations and changes.
+    pub events: u64,
+    /// The number of reads that were answered.
+    pub reads: u64,
+    /// The number of these that were stale.
+    pub stale: u64,
+    /// The number of operations that failed.
+    pub failed: u64,
+    /// The number of acknowledged writes.
+    pub writes: u64,
+    /// The value of the last of them, or `None` for a delete.
+    pub value: Option<Value>,
+    /// The N, R and W that were set last, if any.
+    pub quorum: Option<Quorum>,
+    /// Whether the cluster was changed in another way.
+    pub has_fault: bool,
+}
+
+impl Column {
+    fn append(&mut self, later: Self) {
+        if later.stale > 0 || self.stale == 0 {
+            (self.at, self.entry, self.request) = (later.at, later.entry, later.request);
+        }
+        if later.writes > 0 {
+            self.value = later.value;
+        }
+        self.events += later.events;
+        self.reads += later.reads;
+        self.stale += later.stale;
+        self.failed += later.failed;
+        self.writes += later.writes;
+        self.quorum = later.quorum.or(self.quorum);
+        self.has_fault |= later.has_fault;
+    }
+}
+
+/// The columns of a run, oldest first.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Line(pub(crate) Vec<Column>);
+
+impl Observer for Line {
+    fn begin(_: &Cluster) -> Self {
+        Self::default()
+    }
+
+    fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
+        let mut column =
+            Column { at: entry.at, entry: entry.number, events: 1, ..Column::default() };
+        match &entry.kind {
+            EntryKind::Returned { request, outcome } => {
+                column.request = Some(*request);
+                match outcome {
+                    Outcome::Answered(Response::Found { .. }) => {
+                        column.reads = 1;
+                        column.stale = anomalies.of(*request).iter().any(Anomaly::is_stale).into();
+                    }
+                    Outcome::Answered(Response::Stored { version }) => {
+                        column.writes = 1;
+                        column.value.clone_from(&version.value);
+                    }
+                    _ => column.failed = 1,
+                }
+            }
+            EntryKind::Intervention(Intervention::Quorum(quorum)) => column.quorum = Some(*quorum),
+            _ if marks::of(entry).is_some_and(|it| it.kind == MarkKind::Fault) => {
+                column.has_fault = true
+            }
+            _ => return,
+        }
+        let columns = &mut self.0;
+        if columns.len() == COLUMNS_MAX {
+            let weight = |index: &usize| columns[index - 1].events + columns[*index].events;
+            let lightest = (1..COLUMNS_MAX - SINGLE).min_by_key(weight).unwrap_or(1);
+            let later = columns.remove(lightest);
+            columns[lightest - 1].append(later);
+        }
+        columns.push(column);
+    }
+}

@@ -1,0 +1,130 @@
+//! The main view: the opening, W and R as places, and the line of operations.
+
+use ringside_lab::copies::{CopiesFrame, CopyFrame};
+use ringside_lab::pace::Stride;
+use ringside_lab::story::opening::{self, Opening, OpeningCue};
+use ringside_lab::timeline::Timeline;
+use ringside_lab::{BuiltIn, Command, EntryKind, Focus, Instant, Lab, Operation};
+
+fn opened() -> Lab {
+    let mut lab = Lab::open(opening::scenario()).expect("it can be opened");
+    lab.advance_to(opening::SHOWN_FROM);
+    lab
+}
+
+fn built_in(name: &str) -> Lab {
+    let scenario = BuiltIn::find(name).expect("it is built in").scenario().expect("it can be read");
+    Lab::open(scenario).expect("it can be opened")
+}
+
+fn copies(lab: &Lab) -> CopiesFrame {
+    lab.copies(&lab.frame(&Focus { key: Some(opening::KEY.to_owned()), operation: None }))
+}
+
+fn marked(frame: &CopiesFrame, is_marked: fn(&CopyFrame) -> bool) -> String {
+    frame.copies.iter().filter(|it| is_marked(it)).map(|it| it.node.to_string()).collect()
+}
+
+/// Plays the opening until this many reads are answered or it ends, and returns the real time in milliseconds.
+fn play(lab: &mut Lab, opening: &mut Opening, reads: u64) -> f64 {
+    let (mut stride, mut real_ms) = (Stride::default(), 0.0);
+    while lab.reads_ended() < reads {
+        match opening.cue(lab) {
+            OpeningCue::Run(stretch) => {
+                let mut left_ms = 100.0;
+                lab.advance_to(stride.take(lab.now(), stretch, &mut left_ms));
+                opening.pass(100.0 - left_ms);
+                real_ms += 100.0 - left_ms;
+            }
+            OpeningCue::Act(command) => _ = lab.command(command).expect("it is possible"),
+            OpeningCue::Stop => {}
+            OpeningCue::End => break,
+        }
+    }
+    real_ms
+}
+
+#[test]
+fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_it() {
+    let (mut lab, mut opening) = (opened(), Opening::default());
+    assert!(play(&mut lab, &mut opening, 1) < 10_000.0);
+    assert_eq!(opening.cue(&lab), OpeningCue::Stop);
+    let stale = copies(&lab);
+    assert_eq!(stale.sentence.point, "The read gets blue, the old value.");
+    assert_eq!(stale.sentence.detail, "Nothing is lost: yellow is still on its way to E.");
+    assert_eq!([marked(&stale, |it| it.is_written), marked(&stale, |it| it.is_read)], ["AC", "E"]);
+
+    lab.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
+    play(&mut lab, &mut opening, 2);
+    let cured = copies(&lab);
+    assert_eq!(cured.sentence.point, "The read gets green.");
+    assert_eq!(marked(&cured, CopyFrame::is_shared).len(), 1, "E was late again");
+    play(&mut lab, &mut opening, u64::MAX);
+    assert_eq!((lab.summary().report().reads.ok, lab.measured().staleness.stale), (30, 1));
+    assert!(lab.tasks_done().is_empty(), "the user has not read");
+}
+
+#[test]
+fn before_an_operation_the_marks_share_as_few_copies_as_they_can() {
+    let mut lab = opened();
+    for (r, w) in (1..=3).flat_map(|r| (1..=3).map(move |w| (r, w))) {
+        lab.command(Command::Quorum { n: 3, r, w }).expect("it is possible");
+        let frame = copies(&lab);
+        assert!(frame.is_forecast);
+        assert_eq!(
+            marked(&frame, CopyFrame::is_shared).len(),
+            usize::from(r + w).saturating_sub(3)
+        );
+    }
+}
+
+#[test]
+fn a_higher_w_leaves_the_marks_where_the_write_is() {
+    let mut lab = opened();
+    play(&mut lab, &mut Opening::default(), 1);
+    lab.command(Command::Quorum { n: 3, r: 1, w: 3 }).expect("it is possible");
+    let frame = copies(&lab);
+    assert_eq!([marked(&frame, |it| it.is_written), marked(&frame, |it| it.is_read)], ["AC", "E"]);
+}
+
+#[test]
+fn the_reads_of_a_value_without_a_shared_copy_are_the_stale_ones() {
+    let mut lab = built_in("latency-alone");
+    lab.advance_to(Instant::from_us(10_000_000));
+    let mut unshared = 0;
+    for entry in lab.journal(0..u64::MAX) {
+        let EntryKind::Invoked { request, operation: Operation::Get, key, .. } = &entry.kind else {
+            continue;
+        };
+        let frame = lab.copies(
+            &lab.frame(&Focus { key: Some(key.name().to_owned()), operation: Some(*request) }),
+        );
+        let answer = frame.answer.as_ref().expect("it is selected");
+        if answer.values.as_ref().is_some_and(|values| !values.is_empty()) {
+            assert_eq!(marked(&frame, CopyFrame::is_shared).is_empty(), answer.is_warning);
+            unshared += u64::from(answer.is_warning);
+        }
+    }
+    assert!(unshared > 0);
+}
+
+#[test]
+fn the_line_counts_every_read_and_keeps_the_future_until_it_is_replaced() {
+    let mut timeline = Timeline::new(built_in("latency-alone"));
+    timeline.advance_to(Instant::from_us(30_000_000));
+    let line = timeline.line().to_vec();
+    assert_eq!(line.len(), 72);
+    assert_eq!(
+        line.iter().map(|it| it.reads).sum::<u64>(),
+        timeline.lab().summary().report().reads.ok
+    );
+    assert_eq!(
+        line.iter().map(|it| it.stale).sum::<u64>(),
+        timeline.lab().measured().staleness.stale
+    );
+    timeline.seek(Instant::from_us(1_000_000));
+    assert_eq!(timeline.line(), line);
+    timeline.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
+    let last = timeline.line().last().expect("a column");
+    assert_eq!((last.at, last.quorum.is_some()), (timeline.now(), true));
+}

@@ -1,0 +1,104 @@
+//! The card with Write, Read and the answer.
+
+use ringside_lab::Person;
+use ringside_lab::copies::Answer;
+use ringside_lab::story::opening::VALUES;
+use ringside_language::text;
+use yew::prelude::*;
+
+use crate::components::widgets::{value_mark, value_text};
+use crate::engine::{Engine, use_run};
+use crate::format;
+use crate::state::Action;
+use crate::state::layout::SidePanel;
+use crate::state::lens::Lens;
+use crate::state::request_form::{RequestForm, Verb};
+
+/// The next request, and the last answer.
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) form: RequestForm,
+    pub(crate) answer: Option<Answer>,
+}
+
+/// Three values, a way to others, Write and Read; below them the answer, in a room of fixed height.
+#[component]
+pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
+    let engine = use_run();
+    let pick = |value: &'static str| {
+        html! {
+            <button type="button" aria-label={value} title={value} aria-pressed={(form.value == value).to_string()}
+                onclick={engine.sends(Action::ProposeValue(value))}>{ value_mark(value) }</button>
+        }
+    };
+    let send = |verb, words: &'static str, key: char| {
+        let command = form.command(verb);
+        let disabled = command.is_none();
+        html! {
+            <button type="button" class="primary" {disabled} title={format!("{words} ({key})")}
+                aria-keyshortcuts={format!("Alt+{key} {key}")}
+                onclick={engine.on(move |engine| engine.request(command.clone()))}>{ words }</button>
+        }
+    };
+    let unusual = [
+        (!VALUES.contains(&form.value.as_str())).then(|| format::client_text(&form.value)),
+        (form.person == Person::Other).then(|| text!("the other person").to_owned()),
+        form.through.map(|node| text!("through {node}")),
+    ];
+    let unusual: Vec<String> = unusual.into_iter().flatten().collect();
+    let more = SidePanel::Request;
+    html! {
+        <section class="card requests" aria-label={text!("Your requests")}>
+            <div class="requests-row">
+                <span class="picks">
+                    { for VALUES.map(pick) }
+                    <button type="button" aria-label={more.title()} title={more.title()}
+                        onclick={engine.sends(Action::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
+                </span>
+                <span class="sends">
+                    { send(Verb::Put, text!("Write" in "button"), 'P') }
+                    { send(Verb::Get, text!("Read" in "button"), 'E') }
+                </span>
+            </div>
+            if !unusual.is_empty() {
+                <small class="requests-next">{ unusual.join(" \u{b7} ") }</small>
+            }
+            <div class="answer">
+                if let Some(answer) = answer {
+                    { answered(&engine, answer) }
+                } else {
+                    <strong>{ text!("Try it yourself.") }</strong>
+                    <small>{ text!("Write a value, or read the one that is there.") }</small>
+                }
+            </div>
+        </section>
+    }
+}
+
+fn answered(engine: &Engine, answer: &Answer) -> Html {
+    let request = answer.request;
+    let value = |value: &Option<String>| {
+        html! {
+            <>{ " " }{ value.as_deref().map_or_else(|| text!("the delete").into(), value_text) }</>
+        }
+    };
+    let count = answer.values.as_ref().map(Vec::len);
+    html! {
+        <>
+            <strong>
+                { format::capital(answer.verb.unwrap_or(text!("On its way \u{2026}"))) }
+                { for answer.values.iter().flatten().map(value) }
+                if count == Some(0) { { " " }{ text!("nothing") } }
+            </strong>
+            <small>{ &answer.detail }</small>
+            <button type="button" class="link" onclick={engine.on(move |engine| engine.why(request))}>
+                { text!("Why?") }
+            </button>
+            if count > Some(1) {
+                <button type="button" class="link" onclick={engine.sends(Action::Look(Lens::Versions))}>
+                    { text!("Keep one, or merge them") }
+                </button>
+            }
+        </>
+    }
+}

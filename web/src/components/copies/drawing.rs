@@ -1,0 +1,224 @@
+//! The part of the main picture that stands still: ring, nodes, values and marks.
+
+use std::rc::Rc;
+
+use ringside_lab::copies::{Answer, CopiesFrame, CopyFrame};
+use ringside_lab::words::shortened;
+use ringside_lab::{Endpoint, NodeId};
+use ringside_language::text;
+use yew::prelude::*;
+
+use super::node_look::NodeLook;
+use crate::components::widgets::Picture;
+use crate::format;
+use crate::graphics::copies::{Arrangement, CLIENT, COPY, HEIGHT, Spot, WIDTH, pair};
+use crate::graphics::ring::Point;
+use crate::graphics::values::ValueMark;
+
+/// The most letters of a value within a copy.
+const LETTERS_MAX: usize = 7;
+/// The most copies that have words beside their marks, and the most nodes that have names.
+const WORDED_MAX: usize = 5;
+const NAMED_MAX: usize = 30;
+
+/// The contents of the drawing.
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) ring: Rc<Arrangement>,
+    pub(super) copies: Rc<CopiesFrame>,
+    pub(super) nodes: Vec<NodeLook>,
+    /// The sides of a cut in words, if the pieces of the ring are such.
+    pub(super) cut: Option<String>,
+    /// The single links that are cut or clogged.
+    pub(super) links: Vec<(NodeId, NodeId)>,
+    /// The key, if the run has others.
+    pub(super) key_name: Option<String>,
+}
+
+pub(super) fn view_box() -> String {
+    format!("{} {} {WIDTH} {HEIGHT}", -WIDTH / 2.0, -HEIGHT / 2.0)
+}
+
+/// The ring with its nodes, and the client.
+#[component]
+pub(super) fn Drawing(props: &Props) -> Html {
+    let Props { ring, copies, nodes, cut, links, key_name } = props;
+    let asked =
+        copies.answer.as_ref().and_then(|it| it.coordinator).filter(|_| !copies.is_forecast);
+    let way = |(from, to): &(NodeId, NodeId)| {
+        Some(ring.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
+    };
+    let inside = ring.spots.iter().filter(|it| it.anchor != it.centre);
+    let tethers: Vec<String> =
+        inside.map(|it| format!("M{}L{}", pair(it.anchor), pair(it.centre))).collect();
+    let node =
+        |look: &NodeLook| Some(node(props, ring.spot(look.id)?, look, asked == Some(look.id)));
+    let name = text!(
+        "A ring of {nodes} nodes. {cut}",
+        nodes = ring.spots.len(),
+        cut = cut.as_deref().unwrap_or_default()
+    );
+    html! {
+        <svg class={classes!("copies-drawing", copies.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
+            role="img" aria-label={name}>
+            { path("wire", ring.track.clone() + &tethers.concat()) }
+            if cut.is_some() {
+                { path("severed", ring.gaps.clone()) }
+            }
+            { path("severed is-link", links.iter().filter_map(way).collect()) }
+            if let Some(spot) = asked.and_then(|it| ring.spot(it)) {
+                { path("wire is-used", format!("M0 0L{}", pair(spot.centre))) }
+            }
+            <g>{ for nodes.iter().filter_map(node) }</g>
+            { client(copies.answer.as_ref(), ring.spots.iter().all(|it| it.anchor == it.centre)) }
+            if let Some(key) = key_name {
+                <g class="is-right">
+                    { label("soft", -320.0, -240.0, text!("key {key}", key = shortened(&format::client_text(key), 16))) }
+                </g>
+            }
+        </svg>
+    }
+}
+
+pub(super) fn path(class: &'static str, d: String) -> Html {
+    html! { <path {class} {d} /> }
+}
+
+fn label(class: &'static str, x: f64, y: f64, words: String) -> Html {
+    html! { <text {class} x={x.round().to_string()} y={y.round().to_string()}>{ words }</text> }
+}
+
+fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
+    let copy = props.copies.copies.iter().find(|it| it.node == look.id).filter(|_| spot.is_large);
+    let class = classes!(
+        "spot",
+        look.is_silent.then_some("is-silent"),
+        look.is_marked.then_some("is-marked"),
+        is_asked.then_some("is-asked"),
+        copy.and_then(|it| it.stands_in_for).map(|_| "is-stand-in"),
+    );
+    html! {
+        <g key={look.id.0} {class} transform={format!("translate({})", pair(spot.centre))}>
+            if let Some(copy) = copy {
+                <g transform={format!("scale({:.2})", spot.radius / COPY)}>
+                    if copy.is_written {
+                        { path("half", "M0-53A53 53 0 0 0 0 53".to_owned()) }
+                    }
+                    if copy.is_read {
+                        <path class="half is-read" pathLength="18.02" d="M0-53A53 53 0 0 1 0 53" />
+                    }
+                    <circle class="disc is-large" r={COPY.to_string()} />
+                    { values(&copy.versions.iter().map(|it| it.value.clone()).collect::<Vec<_>>(), -10.0, LETTERS_MAX) }
+                </g>
+            } else {
+                <circle class="disc" r={format!("{:.1}", spot.radius)} />
+            }
+            if copy.is_some() || props.nodes.len() <= NAMED_MAX {
+                { beside(spot, notes(props, look, copy, is_asked)) }
+            }
+        </g>
+    }
+}
+
+/// Lists the words below a node's name.
+fn notes(props: &Props, look: &NodeLook, copy: Option<&CopyFrame>, is_asked: bool) -> Vec<String> {
+    let mut notes = Vec::from_iter(look.word.clone());
+    let Some(copy) = copy else {
+        notes.extend(is_asked.then(|| text!("passes it on").to_owned()));
+        return notes;
+    };
+    if let [only] = copy.versions.as_slice() {
+        let long = only.value.as_deref().filter(|it| it.chars().count() > LETTERS_MAX);
+        notes.extend(long.map(|it| shortened(&format::client_text(it), 14)));
+    }
+    if props.copies.copies.len() <= WORDED_MAX && !props.copies.is_forecast {
+        notes.extend(copy.is_written.then(|| text!("written").to_owned()));
+        notes.extend(copy.is_read.then(|| text!("read" in "a copy").to_owned()));
+    }
+    notes
+}
+
+/// Renders a node's name and notes outside the ring.
+fn beside(spot: &Spot, notes: Vec<String>) -> Html {
+    const LINE: f64 = 21.0;
+    let (anchor, name) = (spot.anchor, spot.node.to_string());
+    if spot.is_crowded {
+        let outside = Point::default().towards(anchor, 1.17);
+        return label("name", outside.x - spot.centre.x, outside.y - spot.centre.y, name);
+    }
+    let (class, side) = if anchor.x < -1.0 { ("is-left", -1.0) } else { ("is-right", 1.0) };
+    let x = side * (spot.radius + if spot.is_large { 20.0 } else { 9.0 });
+    // The further up or down a node is, the further its words keep out of the ring's way.
+    let block = LINE * notes.len() as f64;
+    let first = (anchor.y * 0.14 - block / 2.0)
+        .min(HEIGHT / 2.0 - 10.0 - anchor.y - block)
+        .max(12.0 - HEIGHT / 2.0 - anchor.y);
+    html! {
+        <g {class}>
+            { label("name", x, first, name) }
+            { for notes.into_iter().zip(1..).map(|(note, line)| label("soft", x, first + LINE * f64::from(line), note)) }
+        </g>
+    }
+}
+
+/// Renders up to three marks side by side at a height, and their word below them. `None` is a delete.
+fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
+    let word = match values {
+        [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
+        [None] => text!("deleted").to_owned(),
+        [Some(value)] => shortened(&format::client_text(value), letters),
+        several => text!("{number} values", number = several.len()),
+    };
+    let shown = values.len().min(3) as f64;
+    let size = if values.len() > 1 { 22.0 } else { 30.0 };
+    let placed = |(value, index): (&Option<String>, u8)| {
+        mark(value.as_deref(), (f64::from(index) - (shown - 1.0) / 2.0) * size, y, size)
+    };
+    html! {
+        // A new element for a new value, so that its arrival is animated.
+        <g><g key={word.clone()} class="held">
+            { for values.iter().zip(0..3).map(placed) }
+            { label("word", 0.0, y + 29.0, word) }
+        </g></g>
+    }
+}
+
+fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
+    let corner = pair(Point { x: x - size / 2.0, y: y - size / 2.0 });
+    let (class, d) =
+        value.map(ValueMark::of).map_or(("is-deleted", Picture::Tombstone.path()), |it| {
+            (it.hue.class(), it.outline.path())
+        });
+    html! { <path class={classes!("shape", class)} {d} transform={format!("translate({corner}) scale({})", size / 16.0)} /> }
+}
+
+/// Renders the client with its answer, and if there is room the value that it has missed.
+fn client(answer: Option<&Answer>, has_room: bool) -> Html {
+    let missed = answer.and_then(|it| it.missed.as_ref()).filter(|_| has_room).map(|missed| {
+        let word = missed
+            .value
+            .as_deref()
+            .map_or_else(|| text!("deleted").to_owned(), format::client_text);
+        let word = shortened(&word, 10);
+        let left = -4.4 * word.chars().count() as f64;
+        html! {
+            <>
+                { label("soft", 0.0, 76.0, text!("newest" in "value").to_owned()) }
+                { mark(missed.value.as_deref(), left - 4.0, 99.0, 21.0) }
+                <g class="is-right">{ label("word", left + 11.0, 99.0, word) }</g>
+            </>
+        }
+    });
+    html! {
+        <g class={classes!("client", answer.is_some_and(|it| it.is_warning).then_some("is-warning"))}>
+            <circle class="disc is-large" r={CLIENT.to_string()} />
+            if let Some(Answer { verb: Some(verb), values: Some(found), .. }) = answer {
+                { label("soft", 0.0, -27.0, (*verb).to_owned()) }
+                { values(found, 0.0, LETTERS_MAX) }
+            } else {
+                { label("word", 0.0, 0.0, answer.map_or(text!("you"), |it| it.verb.unwrap_or(it.who)).to_owned()) }
+            }
+            { missed }
+        </g>
+    }
+}

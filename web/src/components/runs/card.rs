@@ -1,0 +1,108 @@
+//! The cards of lessons and runs.
+
+use ringside_lab::{BUILT_IN, BuiltIn};
+use ringside_language::{count, text, translated};
+use ringside_teaching::gallery::themes;
+use ringside_teaching::lesson::LESSONS;
+use yew::prelude::*;
+
+use crate::browser::address::with_fragment;
+use crate::browser::media::wants_little_motion;
+use crate::engine::{Engine, find_lesson};
+use crate::parts::file_address;
+use crate::state::Action;
+use crate::state::lesson::LessonPlace;
+
+/// A lesson or a built-in scenario.
+pub(super) struct Card {
+    name: &'static str,
+    title: String,
+    note: String,
+    /// All words by which it is found, in lower case.
+    words: String,
+    /// The scenario, or `None` for a lesson.
+    built_in: Option<BuiltIn>,
+    has_picture: bool,
+}
+
+/// Lists all cards under their headings: the lessons, the runs worth knowing, and the other scenarios.
+pub(super) fn sections() -> [(&'static str, Vec<Card>); 3] {
+    let shown: Vec<_> =
+        themes().unwrap_or_default().into_iter().flat_map(|theme| theme.cards).collect();
+    let pictured = shown.iter().filter_map(|it| Card::of_run(it.built_in()?, Some(&it.shows)));
+    let others =
+        BUILT_IN.into_iter().filter(|built_in| shown.iter().all(|it| it.scenario != built_in.name));
+    [
+        (
+            text!("Learn: guess first, then see"),
+            LESSONS.iter().copied().filter_map(Card::of_lesson).collect(),
+        ),
+        (text!("See: runs worth knowing"), pictured.collect()),
+        (text!("More runs"), others.filter_map(|it| Card::of_run(it, None)).collect()),
+    ]
+}
+
+impl Card {
+    fn of_lesson(name: &'static str) -> Option<Self> {
+        let lesson = find_lesson(name)?;
+        let title = translated(lesson.text.get("title")).to_owned();
+        let questions = count!(lesson.questions() as u64, "# question", "# questions");
+        let words =
+            format!("{name} {title} {}", translated(lesson.text.get("goal"))).to_lowercase();
+        let note = format!("{questions}, {} min", lesson.minutes);
+        Some(Self { name, title, note, words, built_in: None, has_picture: false })
+    }
+
+    /// Returns the card of a scenario; `shows` is what its picture shows, if it has one.
+    fn of_run(built_in: BuiltIn, shows: Option<&str>) -> Option<Self> {
+        let (name, scenario) = (built_in.name, built_in.scenario().ok()?);
+        let (title, about) =
+            (translated(&scenario.title).to_owned(), translated(&scenario.description));
+        let note = shows.map(translated).or_else(|| about.split_inclusive(". ").next())?.to_owned();
+        let words = format!("{name} {title} {note} {about}").to_lowercase();
+        Some(Self {
+            name,
+            title,
+            note,
+            words,
+            built_in: Some(built_in),
+            has_picture: shows.is_some(),
+        })
+    }
+
+    /// Whether it has all words of a search in lower case.
+    pub(super) fn has(&self, search: &str) -> bool {
+        search.split_whitespace().all(|word| self.words.contains(word))
+    }
+
+    /// Renders the card as a link, which another tab can open as well.
+    pub(super) fn render(&self, engine: &Engine) -> Html {
+        let (engine, name, built_in) = (engine.clone(), self.name, self.built_in);
+        let onclick = move |event: MouseEvent| {
+            if event.ctrl_key() || event.meta_key() || event.shift_key() {
+                return;
+            }
+            event.prevent_default();
+            engine.dispatch(Action::OpenRuns(false));
+            match built_in {
+                Some(built_in) => engine.open_built_in(built_in, !wants_little_motion()),
+                None => engine.go_in_lesson(Some(LessonPlace::goal(name))),
+            }
+        };
+        let href = with_fragment(&format!(
+            "?{}={name}",
+            if built_in.is_some() { "scenario" } else { "lesson" }
+        ));
+        let picture = format!("gallery/{name}.svg");
+        html! {
+            <li key={name} class="gallery-card">
+                if self.has_picture {
+                    // The sentence says what the picture shows.
+                    <img loading="lazy" src={file_address(&picture).unwrap_or(picture)} width="320" height="216" alt="" />
+                }
+                <h4><a {href} {onclick}>{ &self.title }</a></h4>
+                <p>{ &self.note }</p>
+            </li>
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! The dialog "Runs": one field that finds lessons and runs.
+
+use ringside_language::{text, translated};
+use ringside_teaching::lesson::{Simplified, simplified};
+use web_sys::{HtmlDialogElement, HtmlInputElement};
+use yew::prelude::*;
+
+use super::card::{Card, sections};
+use crate::components::lessons::{ClockCalculator, QuorumCalculator, add_styles};
+use crate::components::widgets::{Picture, icon};
+use crate::engine::use_run;
+use crate::state::Action;
+use crate::state::find::{FindAction, FindState};
+
+/// The dialog. It is on the page only while it is open.
+#[component]
+pub(crate) fn RunsDialog() -> Html {
+    add_styles();
+    let (engine, dialog) = (use_run(), use_node_ref());
+    let sections = use_memo((), |()| sections());
+    let search = use_state(String::new);
+    use_effect_with(dialog.clone(), |dialog| {
+        // This fails only for a dialog that is not on the page.
+        let _ = dialog.cast::<HtmlDialogElement>().map(|it| it.show_modal());
+    });
+    let oninput = search.setter().to_callback().reform(|event: InputEvent| {
+        event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase()
+    });
+    let on_find = engine.on(|engine| {
+        engine.dispatch(Action::OpenRuns(false));
+        engine.dispatch(Action::Find(FindAction::Open(FindState::with(None))));
+    });
+    let section = |(heading, cards): &(&'static str, Vec<Card>)| {
+        let found: Vec<Html> =
+            cards.iter().filter(|it| it.has(&search)).map(|it| it.render(&engine)).collect();
+        html! {
+            <section aria-label={*heading} hidden={found.is_empty()}><h3>{ heading }</h3><ul>{ found }</ul></section>
+        }
+    };
+    let is_empty = !sections.iter().flat_map(|it| &it.1).any(|it| it.has(&search));
+    let shown = dialog.clone();
+    html! {
+        <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={engine.sends(Action::OpenRuns(false))}>
+            <div class="dialog-header">
+                <h2 id="runs-heading" class="visually-hidden">{ text!("Runs") }</h2>
+                <input type="text" role="searchbox" autofocus=true aria-label={text!("Search lessons and runs")} {oninput}
+                    placeholder={text!("Search: cart, repair, clock \u{2026}")} />
+                <button type="button" class="icon-button" aria-label={text!("Close")}
+                    onclick={move |_| shown.cast::<HtmlDialogElement>().iter().for_each(HtmlDialogElement::close)}>
+                    { icon(Picture::Close) }
+                </button>
+            </div>
+            <p class="gallery-about">
+                <span role="status">if is_empty { { text!("No lesson and no run has these words.") }{ " " } }</span>
+                <button type="button" class="link" onclick={on_find}>{ text!("Find a run in which \u{2026}") }</button>
+            </p>
+            { for sections.iter().map(section) }
+            <Appendix />
+        </dialog>
+    }
+}
+
+/// The calculators, and what is simplified.
+#[component]
+fn Appendix() -> Html {
+    let rows = simplified().unwrap_or_default();
+    html! {
+        <>
+            <details class="lessons-simplified">
+                <summary>{ text!("Small tools") }</summary>
+                <div class="lessons-tools"><ClockCalculator /><QuorumCalculator /></div>
+            </details>
+            <details class="lessons-simplified">
+                <summary>{ text!("What is simplified here") }</summary>
+                <table>
+                    <thead>
+                        <tr><td /><th>{ text!("In Ringside") }</th><th>{ text!("In production") }</th></tr>
+                    </thead>
+                    <tbody>{ for rows.iter().map(difference) }</tbody>
+                </table>
+            </details>
+        </>
+    }
+}
+
+fn difference(row: &Simplified) -> Html {
+    let [about, here, there] = [&row.about, &row.here, &row.there].map(|it| translated(it));
+    html! { <tr><th scope="row">{ about }</th><td>{ here }</td><td>{ there }</td></tr> }
+}

@@ -1,0 +1,119 @@
+//! The sentence above the picture: a question, a caption, or what the picture shows.
+
+use ringside_lab::story::opening::OpeningStage;
+use ringside_language::{text, translated};
+use yew::prelude::*;
+
+use crate::engine::Engine;
+use crate::state::State;
+use crate::state::embedding::Embedding;
+use crate::state::lens::Lens;
+use crate::state::partition::is_unnoticed;
+use crate::state::slide::Slide;
+use crate::state::story::Phase;
+
+/// Renders the sentence, with the act that it offers. `story_bar` is the way through a story, if one is told.
+pub(crate) fn sentence(engine: &Engine, state: &State, story_bar: Html) -> Html {
+    // A load would talk over everything else.
+    let is_busy =
+        state.playing && state.story.is_none() && state.follows() && state.snapshot.frame.load.on;
+    // The longest caption keeps the room for all of them, so that the picture does not jump.
+    let steps = state.story.iter().filter_map(|it| it.told.as_ref()).flat_map(|it| &it.story.steps);
+    let longest = steps.map(|it| translated(&it.caption)).max_by_key(|it| it.len());
+    html! {
+        <div class="caption">
+            <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
+            <div class="caption-text" role="status" aria-label={text!("What happens")}
+                aria-live={if is_busy { "off" } else { "polite" }}>{ words(state) }</div>
+            <div class="caption-acts">
+                { story_bar }
+                if matches!(state.embedding, None | Some(Embedding::Acting)) && !state.is_taught() {
+                    { offer(engine, state) }
+                }
+            </div>
+        </div>
+    }
+}
+
+fn words(state: &State) -> Html {
+    if let Some(slide) = &state.slide {
+        return question(slide, state.embedding == Some(Embedding::Screen));
+    }
+    if let Some(story) = &state.story {
+        // The rules of a lesson come at its end, and not with each run.
+        let is_over = story.phase == Phase::Over && state.lesson.is_none();
+        match (&story.told, story.step()) {
+            _ if story.phase == Phase::Left => {}
+            (Some(told), _) if is_over => {
+                let rules: Vec<&str> = told.story.rules.iter().map(|it| translated(it)).collect();
+                return html! {
+                    <p class="caption-rules">
+                        <span class="visually-hidden">{ format!("{}. {}: ", text!("The end"), text!("To remember")) }</span>
+                        <b>{ rules.join(" ") }</b>{ " " }
+                        <small>{ format!("{}: {}", text!("To try"), translated(&told.story.suggestion)) }</small>
+                    </p>
+                };
+            }
+            (_, Some(step)) => {
+                let place = text!(
+                    "Step {step} of {steps}",
+                    step = story.shown.unwrap_or_default() + 1,
+                    steps = story.steps()
+                );
+                return html! { <p><span class="visually-hidden">{ place }{ ": " }</span>{ translated(&step.step.caption) }</p> };
+            }
+            _ => return html! { <p>{ translated(&state.scenario.title) }</p> },
+        }
+    }
+    if !matches!(state.lens, Lens::Ring | Lens::Diagram | Lens::Versions) {
+        return html! { <p>{ state.lens.words() }</p> };
+    }
+    let sentence = &state.snapshot.copies.sentence;
+    html! { <p><b>{ &sentence.point }</b>{ " " }{ &sentence.detail }</p> }
+}
+
+/// Renders a question with its last sentence large, and for a room its choices with the hands for each.
+fn question(slide: &Slide, has_choices: bool) -> Html {
+    let whole = translated(&slide.sentence);
+    let last = whole.rfind(". ").filter(|_| whole.ends_with('?')).map_or(0, |end| end + 2);
+    let most = slide.choices.iter().map(|(_, hands)| *hands).max().unwrap_or_default();
+    let choice = |(said, hands): &(String, u32)| {
+        html! {
+            <li>
+                { translated(said) }
+                if most > 0 {
+                    <meter min="0" max={most.to_string()} value={hands.to_string()} aria-label={translated(said).to_owned()} />
+                    <b>{ hands }</b>
+                }
+            </li>
+        }
+    };
+    html! {
+        <>
+            <p><small>{ &whole[..last] }</small><b>{ &whole[last..] }</b></p>
+            if has_choices {
+                <ol>{ for slide.choices.iter().map(choice) }</ol>
+            }
+        </>
+    }
+}
+
+/// Renders the act that answers the sentence, if there is one.
+fn offer(engine: &Engine, state: &State) -> Html {
+    let snapshot = &state.snapshot;
+    let is_stale = snapshot.copies.answer.as_ref().is_some_and(|it| it.missed.is_some());
+    let r = snapshot.frame.quorum.r();
+    html! {
+        if snapshot.opening == Some(OpeningStage::Answered) && is_stale {
+            <span>{ text!("What if one more copy had to answer?") }</span>
+            <button type="button" class="primary" onclick={engine.on(Engine::go_on_in_opening)}>
+                { format!("R {r} \u{2192} {}", r + 1) }
+            </button>
+        } else if is_unnoticed(&snapshot.frame) && state.following().is_some() {
+            <span>{ text!("Nothing stands in yet.") }</span>
+            <button type="button" class="link" onclick={engine.on(Engine::run_until_noticed)}>
+                { text!("Run on until they notice") }
+            </button>
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! The frame of the panel beside the picture.
+
+use ringside_language::text;
+use yew::prelude::*;
+
+use crate::components::widgets::{Picture, icon, use_focus_inside};
+use crate::engine::use_run;
+use crate::state::Action;
+use crate::state::layout::SidePanel;
+
+/// The panel that is open, and its contents.
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) panel: SidePanel,
+    pub(crate) children: Html,
+}
+
+/// A card that scrolls. It takes the focus when it opens, and its cross or Escape closes it.
+#[component]
+pub(crate) fn PanelFrame(Props { panel, children }: &Props) -> Html {
+    let close = use_run().sends(Action::ShowPanel(None));
+    let (frame, onkeydown) = use_focus_inside(*panel as u64, close.clone());
+    html! {
+        <div ref={frame} class="card side-panel" role="group" aria-label={panel.title()} tabindex="-1" {onkeydown}>
+            <button type="button" class="icon-button panel-close" aria-label={text!("Close the panel")}
+                title={text!("Close")} onclick={close.reform(|_| ())}>{ icon(Picture::Close) }</button>
+            { children.clone() }
+        </div>
+    }
+}

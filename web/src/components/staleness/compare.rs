@@ -1,0 +1,58 @@
+//! The lens "Compare": choices of N, R and W, under the delays of the run or those of a file.
+
+use std::rc::Rc;
+
+use ringside_lab::Quorum;
+use ringside_language::text;
+use yew::prelude::*;
+
+use super::playbook::Playbook;
+use crate::components::widgets::{Choice, Segments, draw};
+use crate::engine::{use_predictions, use_run};
+use crate::state::Action;
+use crate::state::advisor::AdvisorNews;
+use crate::state::prediction::Predictions;
+use crate::state::staleness::InstrumentReadings;
+
+const RUN: &str = "run";
+const OWN: &str = "own";
+
+/// The figures of the table.
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) readings: Rc<InstrumentReadings>,
+    pub(crate) predictions: Rc<Predictions>,
+    /// The N, R and W in force.
+    pub(crate) quorum: Quorum,
+    /// The number of nodes.
+    pub(crate) nodes: usize,
+    /// The advisor, if the user has chosen their own delays.
+    pub(crate) advisor: Option<Html>,
+}
+
+/// The choice of the delays, and the table for them.
+#[component]
+pub(crate) fn CompareLens(Props { readings, predictions, quorum, nodes, advisor }: &Props) -> Html {
+    let engine = use_run();
+    let close = readings.close.as_ref().filter(|_| advisor.is_none());
+    use_predictions(&engine, close.map(|close| &close.model_parameters), *quorum);
+    let on_choose = Callback::from(move |choice: String| {
+        engine.dispatch(Action::Advisor(AdvisorNews::Open(choice == OWN)));
+    });
+    let choices = vec![
+        Choice::new(RUN, text!("Delays of this run")),
+        Choice::new(OWN, text!("My own delays")),
+    ];
+    html! {
+        <section class="compare lens-view" aria-labelledby="compare-heading">
+            <h2 id="compare-heading" class="visually-hidden">{ text!("Compare") }</h2>
+            { draw!(Segments { label: text!("Delays"), choices, on_choose,
+                value: if advisor.is_some() { OWN } else { RUN } }) }
+            if let Some(advisor) = advisor {
+                { advisor.clone() }
+            } else {
+                <Playbook readings={readings.clone()} predictions={predictions.clone()} quorum={*quorum} nodes={*nodes} />
+            }
+        </section>
+    }
+}

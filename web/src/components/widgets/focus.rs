@@ -1,0 +1,61 @@
+//! The focus of a panel or a menu that comes and goes.
+
+use gloo::timers::callback::Timeout;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use crate::keys::{self, KeyScope, Navigation};
+
+/// Leads the focus to an element whenever it shows another `subject`, and back when the element goes. Returns the reference
+/// for the element, and its handler of Escape.
+#[hook]
+pub(crate) fn use_focus_inside(
+    subject: u64,
+    on_leave: Callback<()>,
+) -> (NodeRef, Callback<KeyboardEvent>) {
+    let element = use_node_ref();
+    use_effect_with((), |()| {
+        let before = opener();
+        move || {
+            // The element is removed once the current task of the browser is done.
+            Timeout::new(0, move || {
+                let is_lost = gloo::utils::document()
+                    .active_element()
+                    .is_none_or(|it| it.tag_name() == "BODY");
+                focus(before.filter(|_| is_lost));
+            })
+            .forget();
+        }
+    });
+    use_effect_with((element.clone(), subject), |(element, _)| {
+        element.cast::<Element>().inspect(|it| it.set_scroll_top(0));
+        focus(element.cast());
+    });
+    let on_key = Callback::from(move |event: KeyboardEvent| {
+        let dialog =
+            event.target_dyn_into::<Element>().and_then(|it| it.closest("dialog").ok().flatten());
+        if dialog.is_none()
+            && keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave)
+        {
+            event.stop_propagation();
+            on_leave.emit(());
+        }
+    });
+    (element, on_key)
+}
+
+/// Returns the focused element, or the button before its menu, which is about to close.
+fn opener() -> Option<Element> {
+    let focused = gloo::utils::document().active_element()?;
+    let menu = focused.closest("[popover]").ok().flatten();
+    menu.map_or(Some(focused), |menu| menu.previous_element_sibling())
+}
+
+/// Moves the focus to an element, if there is one.
+pub(crate) fn focus(element: Option<Element>) {
+    if let Some(element) = element.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+        // This fails only for an element that is no longer on the page.
+        let _ = element.focus();
+    }
+}
