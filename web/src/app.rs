@@ -8,7 +8,6 @@ mod view;
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_language::{text, translated};
 use yew::prelude::*;
 
@@ -53,12 +52,10 @@ table! {
 
 table! {
     /// The advisor, in the lens "Compare".
-    ADVISOR_VIEW in advisor: fn(&State) -> Html = |state| draw!(AdvisorView {
-        place: state.advisor,
-        scenario: state.scenario.clone(),
-        quorum: state.snapshot.frame.quorum,
-        readings: state.snapshot.readings.clone()
-    })
+    ADVISOR_VIEW in advisor: fn(&State) -> Html = |state| html! {
+        <AdvisorView place={state.advisor} scenario={state.scenario.clone()} quorum={state.snapshot.frame.quorum}
+            readings={state.snapshot.readings.clone()} />
+    }
 }
 
 table! {
@@ -131,11 +128,9 @@ fn Page(props: &Props) -> Html {
     let on_dismiss = use_callback(engine.clone(), |notice: Rc<Notice>, engine| {
         engine.dispatch(Action::Dismiss(notice));
     });
-    let notices = draw!(NoticeBar {
-        notice: state.notice.clone(),
-        repeated: state.snapshot.repeated,
-        on_dismiss
-    });
+    let notices = html! {
+        <NoticeBar notice={state.notice.clone()} repeated={state.snapshot.repeated} {on_dismiss} />
+    };
     html! {
         <>
             { view::view(&engine, &state, notices) }
@@ -151,5 +146,5 @@ fn Page(props: &Props) -> Html {
 
 /// Renders the place of a part that is not loaded yet, which loads it.
 fn awaited(state: &State, part: Part) -> Html {
-    draw!(Awaited { part, is_missing: state.parts.is_missing(part) })
+    html! { <Awaited {part} is_missing={state.parts.is_missing(part)} /> }
 }

@@ -6,18 +6,18 @@ use crate::components::export::DropTarget;
 use crate::components::invariants::FindDialog;
 use crate::components::shell::Help;
 use crate::components::time::{PastDialog, StepAnnouncer};
-use crate::components::widgets::{Explainer, draw};
+use crate::components::widgets::Explainer;
 use crate::state::State;
 
 /// Renders the dialogs, of which most are closed.
 pub(super) fn dialogs(state: &State) -> Html {
     html! {
         <>
-            { draw!(Explainer { snapshot: state.snapshot.clone() }) }
-            { draw!(PastDialog { asking: state.time.asking.clone() }) }
-            { draw!(FindDialog { state: state.find.clone(), selected: state.key.clone() }) }
-            { draw!(Help { shortcuts: state.shortcuts }) }
-            { draw!(DropTarget) }
+            <Explainer snapshot={state.snapshot.clone()} />
+            <PastDialog asking={state.time.asking.clone()} />
+            <FindDialog state={state.find.clone()} selected={state.key.clone()} />
+            <Help shortcuts={state.shortcuts} />
+            <DropTarget />
             <StepAnnouncer lines={state.snapshot.log.clone()} now={state.snapshot.frame.now} playing={state.playing}
                 jumped={state.time.jump.is_some()} />
         </>

@@ -1,6 +1,5 @@
 //! The lenses, except the ring.
 
-use crate::components::widgets::draw;
 use yew::prelude::*;
 
 use super::{ADVISOR_VIEW, CONTROL_VIEWS, awaited};
@@ -24,28 +23,24 @@ pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {
     let snapshot = &state.snapshot;
     match state.lens {
         Lens::Ring => Html::default(),
-        Lens::Diagram => draw!(DiagramLens {
-            frame: snapshot.lens.diagram().unwrap_or_default(),
-            state: state.diagram,
-            hidden: state.hidden,
-            explains: state.time.why.is_some()
-        }),
+        Lens::Diagram => html! {
+            <DiagramLens frame={snapshot.lens.diagram().unwrap_or_default()} state={state.diagram}
+                hidden={state.hidden} explains={state.time.why.is_some()} />
+        },
         Lens::Versions => {
             let lineage = snapshot.lens.lineage();
-            draw!(VersionsLens {
-                lineage,
-                state: state.versions.clone(),
-                through: state.through,
-                playing: state.playing
-            })
+            html! {
+                <VersionsLens {lineage} state={state.versions.clone()} through={state.through}
+                    playing={state.playing} />
+            }
         }
-        Lens::Merkle => draw!(MerkleLens { frame: snapshot.lens.merkle(), state: state.merkle }),
-        Lens::Gossip => draw!(GossipLens {
-            frame: snapshot.lens.gossip(),
-            state: state.gossip,
-            theme: state.theme,
-            playing: state.playing
-        }),
+        Lens::Merkle => html! {
+            <MerkleLens frame={snapshot.lens.merkle()} state={state.merkle} />
+        },
+        Lens::Gossip => html! {
+            <GossipLens frame={snapshot.lens.gossip()} state={state.gossip} theme={state.theme}
+                playing={state.playing} />
+        },
         Lens::Twins => twins(state),
         Lens::Staleness => staleness(engine, state),
         Lens::Compare => html! {
@@ -92,13 +87,8 @@ fn advisor(state: &State) -> Html {
 fn twins(state: &State) -> Html {
     let snapshot = &state.snapshot;
     let LensFrame::Twins(twins) = &snapshot.lens else { return Html::default() };
-    draw!(TwinsLens {
-        twins: twins.clone(),
-        runs: snapshot.position.runs.clone(),
-        shown: snapshot.position.shown,
-        sli: state.twins.sli,
-        dial: snapshot.dial.clone(),
-        theme: state.theme,
-        playing: state.playing
-    })
+    html! {
+        <TwinsLens twins={twins.clone()} runs={snapshot.position.runs.clone()} shown={snapshot.position.shown}
+            sli={state.twins.sli} dial={snapshot.dial.clone()} theme={state.theme} playing={state.playing} />
+    }
 }

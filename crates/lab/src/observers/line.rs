@@ -86,7 +86,7 @@ impl Observer for Line {
             }
             EntryKind::Intervention(Intervention::Quorum(quorum)) => column.quorum = Some(*quorum),
             _ if marks::of(entry).is_some_and(|it| it.kind == MarkKind::Fault) => {
-                column.has_fault = true
+                column.has_fault = true;
             }
             _ => return,
         }

@@ -152,7 +152,7 @@ impl Opening {
                 return OpeningCue::Stop;
             }
             (OpeningStage::Answered, _) => {
-                (self.stage, self.since_ms) = (OpeningStage::GoingOn, BEFORE_WRITE_MS)
+                (self.stage, self.since_ms) = (OpeningStage::GoingOn, BEFORE_WRITE_MS);
             }
             _ => {}
         }

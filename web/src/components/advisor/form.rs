@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::field::TextField;
 use super::view::Shared;
-use crate::components::widgets::{Choice, Select, draw};
+use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
 use crate::state::advisor::{AdvisorAction, AdvisorState, Field};
 
@@ -28,13 +28,9 @@ pub(super) fn text_field(
     label: &'static str,
     hint: &'static str,
 ) -> Html {
-    draw!(TextField {
-        field,
-        label,
-        text: state.text(field).to_owned(),
-        hint,
-        problem: state.problem(field)
-    })
+    html! {
+        <TextField {field} {label} text={state.text(field).to_owned()} {hint} problem={state.problem(field)} />
+    }
 }
 
 /// Renders a list to choose the text of a field from.
@@ -48,7 +44,7 @@ pub(super) fn select_field(
     let engine = engine.clone();
     let on_choose =
         Callback::from(move |text: String| engine.advise(AdvisorAction::Set(field, text)));
-    draw!(Select { label, choices, value: state.text(field).to_owned(), on_choose })
+    html! { <Select {label} {choices} value={state.text(field).to_owned()} {on_choose} /> }
 }
 
 /// The fields of the objective, of the range of N, and of what a prediction needs to know of the cluster.

@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::form::{select_field, text_field};
 use super::view::Shared;
 use crate::browser::files;
-use crate::components::widgets::{Choice, Select, draw};
+use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
 use crate::state::Notice;
 use crate::state::advisor::{AdvisorAction, AdvisorState, Field, LatencyFile, Source};
@@ -76,7 +76,7 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
     html! {
         <section class="advisor-latencies" aria-label={text!("Latencies")}>
             <div class="advisor-source">
-                { draw!(Select { label: text!("Latencies"), choices, value, on_choose }) }
+                <Select label={text!("Latencies")} {choices} {value} {on_choose} />
                 <button type="button" onclick={on_open}>{ text!("Open a file") }</button>
                 <input ref={input} type="file" hidden={true} aria-label={text!("Latency file")} onchange={on_file} />
                 if state.latencies.is_none() && state.file.is_none() {

@@ -14,7 +14,6 @@ use super::latencies::LatencyChoice;
 use super::table::Choices;
 use crate::browser::{files, styles};
 use crate::components::export::report;
-use crate::components::widgets::draw;
 use crate::engine::{AdviceFormat, Engine, use_run};
 use crate::format::thousands;
 use crate::state::advisor::{AdvisorPlace, AdvisorState, quorum};
@@ -67,11 +66,11 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
 }
 
 fn latencies(state: &Rc<AdvisorState>, readings: &Rc<InstrumentReadings>) -> Html {
-    draw!(LatencyChoice { state: Shared(state.clone()), readings: readings.clone() })
+    html! { <LatencyChoice state={Shared(state.clone())} readings={readings.clone()} /> }
 }
 
 fn form(state: &Rc<AdvisorState>) -> Html {
-    draw!(Form { state: Shared(state.clone()) })
+    html! { <Form state={Shared(state.clone())} /> }
 }
 
 /// The advisor's state as a prop, equal only to itself.
@@ -107,8 +106,8 @@ fn found(
     html! {
         <>
             <p role="status">{ summary(advice) }</p>
-            { draw!(Choices { state: Shared(state.clone()), advice: advice.clone(), running,
-                selected: selected.and_then(quorum) }) }
+            <Choices state={Shared(state.clone())} advice={advice.clone()} {running}
+                selected={selected.and_then(quorum)} />
             <div class="advisor-save" role="group" aria-label={text!("Save the table")}>
                 { for AdviceFormat::ALL.into_iter().map(save) }
                 <span class="empty">
@@ -116,9 +115,9 @@ fn found(
                 </span>
             </div>
             if let Some(row) = selected {
-                { draw!(Details { state: Shared(state.clone()), advice: advice.clone(), row: row.clone() }) }
+                <Details state={Shared(state.clone())} advice={advice.clone()} row={row.clone()} />
             }
-            { draw!(Front { advice: advice.clone(), selected: selected.and_then(quorum) }) }
+            <Front advice={advice.clone()} selected={selected.and_then(quorum)} />
         </>
     }
 }

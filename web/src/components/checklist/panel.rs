@@ -8,7 +8,6 @@ use yew::prelude::*;
 
 use super::task_entry::TaskEntry;
 use crate::components::widgets::Panel;
-use crate::components::widgets::draw;
 use crate::state::Snapshot;
 use crate::state::checklist::Checklist;
 
@@ -30,8 +29,10 @@ pub(crate) fn ChecklistPanel(props: &Props) -> Html {
         let is_opened = *opened == Some(task);
         let opened = opened.clone();
         let on_open = Callback::from(move |()| opened.set((!is_opened).then_some(task)));
-        draw!(TaskEntry { task, is_done: checklist.has(task), is_opened, on_open,
-                snapshot: snapshot.clone() }, key: task.name())
+        html! {
+            <TaskEntry key={task.name()} {task} is_done={checklist.has(task)} {is_opened} {on_open}
+                snapshot={snapshot.clone()} />
+        }
     };
     let (done, all) = (checklist.count(), Task::ALL.len());
     html! {

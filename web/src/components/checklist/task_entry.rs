@@ -6,7 +6,7 @@ use ringside_lab::checklist::{Act, Task, acts};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Picture, draw, icon};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::use_run;
 use crate::state::{Action, Snapshot};
 
@@ -39,7 +39,7 @@ pub(super) fn TaskEntry(props: &Props) -> Html {
                 if *is_done { <span class="visually-hidden">{ text!(" (done)") }</span> }
             </button>
             <div {id} hidden={!is_opened}>
-                if *is_opened { { draw!(Acts { task: *task, snapshot: snapshot.clone() }) } }
+                if *is_opened { <Acts task={*task} snapshot={snapshot.clone()} /> }
             </div>
         </li>
     }

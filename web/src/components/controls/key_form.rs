@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::text_field::TextField;
 use super::writer::Writer;
-use crate::components::widgets::{Choice, Panel, Select, client_text, draw};
+use crate::components::widgets::{Choice, Panel, Select, client_text};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::state::Action;
@@ -72,14 +72,14 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
         <Panel name="key-form" title={text!("Ask the store")}>
             <form onsubmit={on_submit} autocomplete="off">
                 <div class="key-field">
-                    { draw!(TextField { label: text!("Key"), term: Term::SelectedKey, text: key.clone(),
-                        most: LONGEST_KEY, placeholder: text!("a key"), on_text: typed(&engine, Action::SetKey) }) }
+                    <TextField label={text!("Key")} term={Term::SelectedKey} text={key.clone()}
+                        most={LONGEST_KEY} placeholder={text!("a key")} on_text={typed(&engine, Action::SetKey)} />
                     if let Some(before) = &props.key_before {
                         { back_to(&engine, before) }
                     }
                 </div>
-                { draw!(TextField { label: text!("Value"), mark: true, text: value.clone(), most: LONGEST_VALUE,
-                    placeholder: text!("empty"), on_text: typed(&engine, Action::SetValue) }) }
+                <TextField label={text!("Value")} mark=true text={value.clone()} most={LONGEST_VALUE}
+                    placeholder={text!("empty")} on_text={typed(&engine, Action::SetValue)} />
                 { expiry(&engine, props) }
                 <div class="verbs">
                     { coordinator(&engine, props) }
@@ -91,7 +91,7 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
                 </div>
                 <div class="asker">
                     { person(&engine, props) }
-                    { draw!(Writer { reader: props.reader.clone() }) }
+                    <Writer reader={props.reader.clone()} />
                 </div>
             </form>
         </Panel>
@@ -121,12 +121,11 @@ fn person(engine: &Engine, props: &Props) -> Html {
         let person = if text == OTHER { Person::Other } else { Person::You };
         engine.dispatch(Action::SetPerson(person));
     });
-    draw!(Select {
-        label: text!("As"),
-        choices: vec![Choice::new(YOU, text!("You")), Choice::new(OTHER, text!("Other"))],
-        value: if props.form.person == Person::Other { OTHER } else { YOU },
-        on_choose
-    })
+    html! {
+        <Select label={text!("As")}
+            choices={vec![Choice::new(YOU, text!("You")), Choice::new(OTHER, text!("Other"))]}
+            value={if props.form.person == Person::Other { OTHER } else { YOU }} {on_choose} />
+    }
 }
 
 /// Renders the choice of the coordinator.
@@ -140,13 +139,9 @@ fn coordinator(engine: &Engine, props: &Props) -> Html {
         Choice::new(name.clone(), name)
     }));
     let chosen = props.form.through.map_or(AUTOMATIC.to_owned(), |node| node.to_string());
-    draw!(Select {
-        label: text!("Through"),
-        term: Term::Through,
-        choices,
-        value: chosen,
-        on_choose
-    })
+    html! {
+        <Select label={text!("Through")} term={Term::Through} {choices} value={chosen} {on_choose} />
+    }
 }
 
 /// Renders the choice of the expiry time.
@@ -163,13 +158,9 @@ fn expiry(engine: &Engine, props: &Props) -> Html {
     }));
     let chosen =
         props.form.ttl.map_or(DEFAULT.to_owned(), |ttl| (ttl.as_us() / 1_000_000).to_string());
-    draw!(Select {
-        label: text!("Expires after"),
-        term: Term::Expiry,
-        choices,
-        value: chosen,
-        on_choose
-    })
+    html! {
+        <Select label={text!("Expires after")} term={Term::Expiry} {choices} value={chosen} {on_choose} />
+    }
 }
 
 /// Returns the callback that dispatches the text of a field.

@@ -8,7 +8,7 @@ use ringside_planning::workload::{PRESETS, Preset};
 use yew::prelude::*;
 
 use crate::components::widgets::{
-    Choice, DetentSlider, Panel, RATE, SHARE, Select, Switch, WORKING_SET, draw,
+    Choice, DetentSlider, Panel, RATE, SHARE, Select, Switch, WORKING_SET,
 };
 use crate::engine::{Engine, use_run};
 use crate::state::glossary::Term;
@@ -64,23 +64,22 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
             _ => Distribution::Uniform,
         };
     }));
-    let switch = draw!(Switch {
-        label: text!("Load"),
-        on: load.on,
-        on_switch: Callback::from(change(&engine, load, |load, on: bool| load.on = on))
-    });
+    let switch = html! {
+        <Switch label={text!("Load")} on={load.on}
+            on_switch={Callback::from(change(&engine, load, |load, on: bool| load.on = on))} />
+    };
     html! {
         <Panel name="load" title={text!("Load")} term={Term::Load} aside={switch}>
             { workloads(&engine, load) }
-            { draw!(DetentSlider { label: text!("Rate"), scale: &RATE, value: load.rate,
-                on_set: Callback::from(change(&engine, load, |load, rate: f64| load.rate = rate)) }) }
-            { draw!(DetentSlider { label: text!("Reads"), scale: &SHARE, value: load.read_share,
-                on_set: Callback::from(change(&engine, load, |load, share: f64| load.read_share = share)) }) }
-            { draw!(DetentSlider { label: text!("Working set"), term: Term::WorkingSet, scale: &WORKING_SET,
-                value: f64::from(load.keys),
-                on_set: Callback::from(change(&engine, load, |load, keys: f64| load.keys = keys as u32)) }) }
-            { draw!(Select { label: text!("Popularity"), term: Term::Popularity, choices, value: distribution,
-                on_choose }) }
+            <DetentSlider label={text!("Rate")} scale={&RATE} value={load.rate}
+                on_set={Callback::from(change(&engine, load, |load, rate: f64| load.rate = rate))} />
+            <DetentSlider label={text!("Reads")} scale={&SHARE} value={load.read_share}
+                on_set={Callback::from(change(&engine, load, |load, share: f64| load.read_share = share))} />
+            <DetentSlider label={text!("Working set")} term={Term::WorkingSet} scale={&WORKING_SET}
+                value={f64::from(load.keys)}
+                on_set={Callback::from(change(&engine, load, |load, keys: f64| load.keys = keys as u32))} />
+            <Select label={text!("Popularity")} term={Term::Popularity} {choices} value={distribution}
+                {on_choose} />
         </Panel>
     }
 }
@@ -96,12 +95,9 @@ fn workloads(engine: &Engine, load: &Load) -> Html {
             *load = workload.over(load);
         }
     }));
-    draw!(Select {
-        label: text!("Workload"),
-        choices,
-        value: present.map_or(OWN, |it| it.name),
-        on_choose
-    })
+    html! {
+        <Select label={text!("Workload")} {choices} value={present.map_or(OWN, |it| it.name)} {on_choose} />
+    }
 }
 
 /// Returns the built-in workload that a load is, with any rate and any number of clients and keys, or `None`.

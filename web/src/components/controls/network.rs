@@ -7,7 +7,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::latency::{LatencyForm, mean_ms, scaled_to};
-use crate::components::widgets::{Choice, DetentSlider, LOSS, MEAN, Panel, Select, draw};
+use crate::components::widgets::{Choice, DetentSlider, LOSS, MEAN, Panel, Select};
 use crate::engine::use_run;
 use crate::state::glossary::Term;
 
@@ -76,13 +76,12 @@ pub(crate) fn NetworkPanel(props: &Props) -> Html {
     };
     html! {
         <Panel name="network" title={text!("Network")}>
-            { draw!(Select { label: text!("Latency"), term: Term::Latency, choices, value, on_choose }) }
+            <Select label={text!("Latency")} term={Term::Latency} {choices} {value} {on_choose} />
             if !of_legs.is_empty() {
                 <p class="sentence">{ of_legs }</p>
             }
-            { draw!(DetentSlider { label: mean_of, scale: &MEAN, value: mean, on_set: on_mean }) }
-            { draw!(DetentSlider { label: text!("Loss"), term: Term::Loss, scale: &LOSS, value: *loss,
-                on_set: on_loss }) }
+            <DetentSlider label={mean_of} scale={&MEAN} value={mean} on_set={on_mean} />
+            <DetentSlider label={text!("Loss")} term={Term::Loss} scale={&LOSS} value={*loss} on_set={on_loss} />
         </Panel>
     }
 }

@@ -9,7 +9,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::seats::seats;
-use crate::components::widgets::{Choice, Select, Stepper, draw};
+use crate::components::widgets::{Choice, Select, Stepper};
 use crate::engine::{Engine, use_run};
 use crate::state::Action;
 use crate::state::glossary::Term;
@@ -50,13 +50,13 @@ pub(crate) fn QuorumPanel(props: &Props) -> Html {
     html! {
         <section class="card quorum" aria-label={text!("Copies")}>
             <div class="steppers">
-                { draw!(Stepper { name: "N", term: Term::N, meaning: text!("copies of each value"), value: n,
-                    most: props.nodes as u16, fixed,
-                    on_set: set(|quorum, n| (n, quorum.r().min(n), quorum.w().min(n))) }) }
-                { draw!(Stepper { name: "R", term: Term::R, meaning: text!("must answer a read"), value: r, most: n,
-                    on_set: set(|quorum, r| (quorum.n(), r, quorum.w())) }) }
-                { draw!(Stepper { name: "W", term: Term::W, meaning: text!("must store a write"), value: w, most: n,
-                    on_set: set(|quorum, w| (quorum.n(), quorum.r(), w)) }) }
+                <Stepper name="N" term={Term::N} meaning={text!("copies of each value")} value={n}
+                    most={props.nodes as u16} {fixed}
+                    on_set={set(|quorum, n| (n, quorum.r().min(n), quorum.w().min(n)))} />
+                <Stepper name="R" term={Term::R} meaning={text!("must answer a read")} value={r} most={n}
+                    on_set={set(|quorum, r| (quorum.n(), r, quorum.w()))} />
+                <Stepper name="W" term={Term::W} meaning={text!("must store a write")} value={w} most={n}
+                    on_set={set(|quorum, w| (quorum.n(), quorum.r(), w))} />
             </div>
             if centres.is_some() {
                 { level_choices(&engine, props.levels) }
@@ -80,7 +80,7 @@ fn level_choices(engine: &Engine, levels: Levels) -> Html {
         let on_choose = Callback::from(move |name: String| {
             engine.act(command(Level::ALL.into_iter().find(|it| it.name() == name)));
         });
-        draw!(Select { label, choices, value: level.map_or(size, Level::name), on_choose })
+        html! { <Select {label} {choices} value={level.map_or(size, Level::name)} {on_choose} /> }
     };
     html! {
         <div class="level-choices">

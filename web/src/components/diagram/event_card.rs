@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::components::widgets::{KindMark, draw};
+use crate::components::widgets::KindMark;
 use crate::engine::{Engine, Step, use_run};
 use crate::format;
 use crate::graphics::diagram::Description;
@@ -65,7 +65,7 @@ fn description(
             </p>
             <p>
                 if let Some(message) = &event.message {
-                    { draw!(KindMark { kind: message.kind }) }
+                    <KindMark kind={message.kind} />
                     { " " }
                     { text!("{kind} from {sender} to {receiver}, sent {sent}", kind = format::kind_name(message.kind),
                         sender = message.from, receiver = message.to, sent = message.sent) }

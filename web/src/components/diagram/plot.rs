@@ -6,7 +6,7 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::components::shell::back_to_ring;
-use crate::components::widgets::{KindMark, draw, use_canvas_room};
+use crate::components::widgets::{KindMark, use_canvas_room};
 use crate::engine::{Engine, Step, use_run};
 use crate::format;
 use crate::graphics::diagram::Description;
@@ -114,7 +114,7 @@ fn tip(pointed: &Pointed) -> Html {
     html! {
         <div {class} {style} aria-hidden="true">
             if let Some(message) = &event.message {
-                <b>{ draw!(KindMark { kind: message.kind }) }{ format!(" {}", format::kind_name(message.kind)) }</b>
+                <b><KindMark kind={message.kind} />{ format!(" {}", format::kind_name(message.kind)) }</b>
                 <span>{ text!("{sender} to {receiver}", sender = message.from, receiver = message.to) }</span>
                 <span>{ text!("sent {sent}", sent = message.sent) }</span>
                 <span class={classes!(message.lost.then_some("is-bad"))}>{ &message.fate }</span>

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_language::text;
 use yew::prelude::*;
 
@@ -44,20 +43,20 @@ pub(crate) fn DiagramLens(props: &Props) -> Html {
     html! {
         <section class="diagram" aria-labelledby="diagram-heading">
             <h2 id="diagram-heading" class="visually-hidden">{ text!("Space-time diagram") }</h2>
-            { draw!(Controls { state: *state, follows: frame.follows, window: frame.window }) }
+            <Controls state={*state} follows={frame.follows} window={frame.window} />
             <div class="diagram-body">
                 if state.table {
-                    { draw!(EventTable { rows: frame.rows.clone(), chosen: state.chosen }) }
+                    <EventTable rows={frame.rows.clone()} chosen={state.chosen} />
                 } else {
-                    { draw!(Plot { title: description(frame), full_height: frame.full_height,
-                        ample_height: frame.ample_height }) }
+                    <Plot title={description(frame)} full_height={frame.full_height}
+                        ample_height={frame.ample_height} />
                 }
             </div>
             <p class="diagram-note">{ note(frame) }</p>
-            { draw!(EventCard { event: frame.chosen.clone(), parts: frame.parts,
-                clocks: frame.clocks.clone(), gone: frame.chosen_is_gone, explains: *explains }) }
-            { draw!(Signs) }
-            { draw!(Legend { hidden: *hidden, on_toggle }) }
+            <EventCard event={frame.chosen.clone()} parts={frame.parts} clocks={frame.clocks.clone()}
+                gone={frame.chosen_is_gone} explains={*explains} />
+            <Signs />
+            <Legend hidden={*hidden} {on_toggle} />
         </section>
     }
 }

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::form::ShortForm;
 use super::located_error::LocatedError;
 use super::text::ScenarioText;
-use crate::components::widgets::{Picture, draw, icon};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::use_run;
 use crate::state::Origin;
 
@@ -85,8 +85,8 @@ pub(crate) fn ScenarioEditor(props: &Props) -> Html {
             </button>
             <dialog ref={dialog} class="editor" aria-labelledby="editor-heading">
                 { head(&close) }
-                { draw!(ShortForm { text: text.clone(), on_edit: on_edit.clone() }) }
-                { draw!(ScenarioText { text, error: (*error).clone(), on_edit }) }
+                <ShortForm text={text.clone()} on_edit={on_edit.clone()} />
+                <ScenarioText {text} error={(*error).clone()} {on_edit} />
                 { foot(draft.is_some(), on_open, on_discard) }
             </dialog>
         </>

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::documents::save_document;
 use crate::browser::files;
-use crate::components::widgets::{Choice, Select, draw};
+use crate::components::widgets::{Choice, Select};
 use crate::engine::use_run;
 
 /// The props of `AlertRules`.
@@ -64,10 +64,10 @@ pub(super) fn AlertRules(props: &Props) -> Html {
     html! {
         <>
             <div class="export-row">
-                { draw!(Select { label: text!("Format"), choices: formats, value: format.name(),
-                    described_by: "rules-words", on_choose: on_format }) }
-                { draw!(Select { label: text!("Store"), choices: stores, value: store.name(),
-                    described_by: "rules-words", on_choose: on_store }) }
+                <Select label={text!("Format")} choices={formats} value={format.name()}
+                    described_by="rules-words" on_choose={on_format} />
+                <Select label={text!("Store")} choices={stores} value={store.name()} described_by="rules-words"
+                    on_choose={on_store} />
                 <button type="button" disabled={has_none} onclick={on_save}>{ text!("Save rules") }</button>
             </div>
             <p id="rules-words">{ words }</p>

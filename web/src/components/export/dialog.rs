@@ -17,7 +17,7 @@ use super::pictures::Pictures;
 use super::record::Records;
 use super::report;
 use crate::browser::files;
-use crate::components::widgets::{Picture, draw, icon};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::{Engine, use_run};
 use crate::state::Notice;
 use crate::state::lens::Lens;
@@ -100,20 +100,20 @@ fn body(engine: &Engine, props: &Props, close: &Callback<()>) -> Html {
                     </div>
                 }) }
             { part(label!("Embed"), text!("The stage with this run, as a part of your own page or slides."),
-                draw!(Embed { title: scenario.title.clone() })) }
+                html! { <Embed title={scenario.title.clone()} /> }) }
             { part(label!("Scenario"), text!("The run as a file, with your commands in its schedule. A scenario file \
                 can also be dropped anywhere on the page."), scenarios(engine, scenario, close)) }
             { part(label!("Picture"), text!("The open lens, or one of its charts, as shown now."),
-                draw!(Pictures { scenario: scenario.clone(), lens: *lens })) }
+                html! { <Pictures scenario={scenario.clone()} lens={*lens} /> }) }
             { part(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, \
                 in English. While the twins lens is open, it compares both runs."), reports(engine, scenario)) }
             { part(label!("Series"), text!("The measurements over virtual time, one line per window."),
                 series(engine, scenario)) }
             { part(label!("History"), text!("The operations of the clients, for “ringside check”, or the events of \
                 each host, for ShiViz. The run is repeated from its start to write the file."),
-                draw!(Records { scenario: scenario.clone() })) }
+                html! { <Records scenario={scenario.clone()} /> }) }
             { part(label!("Alert rules"), text!("The service level objectives of this scenario, for the monitoring of \
-                a store that you run."), draw!(AlertRules { scenario: scenario.clone() })) }
+                a store that you run."), html! { <AlertRules scenario={scenario.clone()} /> }) }
         </div>
     }
 }

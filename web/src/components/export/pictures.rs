@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::browser::files;
 use crate::components::shell::LENS_BODY;
-use crate::components::widgets::{Choice, Select, draw};
+use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
 use crate::graphics::svg;
 use crate::state::Notice;
@@ -59,7 +59,7 @@ pub(super) fn Pictures(props: &Props) -> Html {
     };
     html! {
         <div class="export-row">
-            { draw!(Select { label: text!("Picture of"), choices, value: name.clone(), on_choose }) }
+            <Select label={text!("Picture of")} {choices} value={name.clone()} {on_choose} />
             <button type="button" onclick={save(true)}>{ text!("Save as PNG") }</button>
             <button type="button" onclick={save(false)}>{ text!("Save as SVG") }</button>
         </div>

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use gloo::render::request_animation_frame;
 use gloo::utils::document;
 use ringside_lab::NodeId;
@@ -109,8 +108,10 @@ pub(super) fn Matrix(props: &Props) -> Html {
         let node = beliefs.truths[place].node;
         let chosen = pair.filter(|(observer, _)| *observer == node);
         let chosen = chosen.and_then(|(_, subject)| names.iter().position(|it| *it == subject));
-        draw!(Row { index, observer: node, cells: cells(beliefs, listed, place, roomy),
-                focus: (row == index).then_some(column), chosen }, key: node.0)
+        html! {
+            <Row key={node.0} {index} observer={node} cells={cells(beliefs, listed, place, roomy)}
+                focus={(row == index).then_some(column)} {chosen} />
+        }
     });
     html! {
         <div class={classes!("beliefs-room", room)}>

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::belief::{BeliefKind, age, error_words, heartbeat, truth_word};
 use crate::components::staleness::{Chart, most_rows};
-use crate::components::widgets::{Choice, Select, draw};
+use crate::components::widgets::{Choice, Select};
 use crate::format;
 use crate::graphics::charts::{Table, phi_plot, phi_summary, phi_table};
 use crate::state::glossary::Term;
@@ -62,21 +62,13 @@ pub(super) fn Pair(props: &Props) -> Html {
         let contents = Rc::new(if *table { phi_table(phi_trace, rows) } else { Table::default() });
         let title = title(phi_trace.detection, observer, subject);
         let is_phi = matches!(phi_trace.detection, Detection::PhiAccrual { .. });
-        draw!(Chart {
-            id: "phi",
-            title,
-            term: is_phi.then_some(Term::Phi),
-            summary: phi_summary(phi_trace),
-            caption: caption(phi_trace),
-            empty: text!(
+        html! {
+            <Chart id="phi" {title} term={is_phi.then_some(Term::Phi)} summary={phi_summary(phi_trace)}
+                caption={caption(phi_trace)} empty={text!(
                 "There is nothing to judge by: the observer is stopped, or gossip is off."
-            ),
-            theme: props.theme,
-            table: *table,
-            plot,
-            contents,
-            on_table
-        })
+            )}
+                theme={props.theme} table={*table} {plot} {contents} {on_table} />
+        }
     });
     html! {
         <section class="belief-pair" aria-labelledby="belief-pair-heading">
@@ -122,10 +114,9 @@ fn lists(
     let value = |node: Option<NodeId>| node.map_or(String::new(), |node| node.0.to_string());
     html! {
         <div class="belief-lists">
-            { draw!(Select { label: text!("Observer"), choices: choices.clone(), value: value(pair.map(|it| it.0)),
-                on_choose: on_observer }) }
-            { draw!(Select { label: text!("Subject"), choices, value: value(pair.map(|it| it.1)),
-                on_choose: on_subject }) }
+            <Select label={text!("Observer")} choices={choices.clone()} value={value(pair.map(|it| it.0))}
+                on_choose={on_observer} />
+            <Select label={text!("Subject")} {choices} value={value(pair.map(|it| it.1))} on_choose={on_subject} />
         </div>
     }
 }

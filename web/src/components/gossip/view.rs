@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_lab::NodeId;
 use ringside_lab::gossip::Beliefs;
 use ringside_language::{count, text};
@@ -48,11 +47,10 @@ pub(crate) fn GossipLens(props: &Props) -> Html {
                 if listed.is_empty() {
                     <p class="empty">{ text!("No belief is wrong: there is nothing to list.") }</p>
                 } else {
-                    { draw!(Matrix { beliefs: beliefs.clone(), listed, pair: state.pair,
-                        on_choose: on_choose.clone() }) }
+                    <Matrix beliefs={beliefs.clone()} {listed} pair={state.pair} on_choose={on_choose.clone()} />
                 }
-                { draw!(Pair { beliefs, pair: state.pair, phi_trace: frame.phi_trace.clone(),
-                    theme: *theme, playing: *playing, on_choose }) }
+                <Pair {beliefs} pair={state.pair} phi_trace={frame.phi_trace.clone()} theme={*theme}
+                    playing={*playing} {on_choose} />
                 { legend(listed_nodes) }
             </>
         }

@@ -5,7 +5,7 @@ use ringside_language::{count, text};
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Picture, Select, Switch, draw, icon};
+use crate::components::widgets::{Choice, Picture, Select, Switch, icon};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::state::Action;
@@ -88,13 +88,13 @@ fn form(engine: &Engine, state: &FindState, selected: &str) -> Html {
     html! {
         <>
             <fieldset class="find-choices" disabled={is_searching}>
-                { draw!(Select { label: text!("A run in which"), choices, value: state.chosen.to_string(),
-                    on_choose: change(|text| FindAction::Choose(text.parse().unwrap_or_default())) }) }
+                <Select label={text!("A run in which")} {choices} value={state.chosen.to_string()}
+                    on_choose={change(|text| FindAction::Choose(text.parse().unwrap_or_default()))} />
                 if can_be_limited {
                     <div class="find-key">
                         <span aria-hidden="true">{ text!("Only key {key}", key = format::client_text(selected)) }</span>
-                        { draw!(Switch { label: text!("Only key {key}", key = selected), on: state.only_key,
-                            on_switch: on_limit }) }
+                        <Switch label={text!("Only key {key}", key = selected)} on={state.only_key}
+                            on_switch={on_limit} />
                     </div>
                 }
             </fieldset>

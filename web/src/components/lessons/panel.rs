@@ -15,7 +15,7 @@ use super::progress::{Act, Progress, Stage};
 use super::question::question;
 use super::rules::Rules;
 use super::styles::add_styles;
-use crate::components::widgets::{Picture, draw, icon};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::{Engine, Solved, find_lesson, use_run};
 use crate::state::Action;
 use crate::state::lesson::{LessonPlace, Section};
@@ -60,7 +60,7 @@ pub(crate) fn LessonPanel(props: &Props) -> Html {
         };
     };
     let content = match &place.section {
-        Section::Goal => draw!(Goal { place: place.clone(), lesson: Taught(lesson.clone()) }),
+        Section::Goal => html! { <Goal place={place.clone()} lesson={Taught(lesson.clone())} /> },
         Section::Run(run) => {
             let (run, story, now, operation) =
                 (*run, props.story.clone(), props.now, props.operation);
@@ -68,12 +68,12 @@ pub(crate) fn LessonPanel(props: &Props) -> Html {
             // The questions of one run are not those of another: the key makes a new component.
             html! {
                 <div key={run} class="lesson-run">
-                    { draw!(TaughtRun { place, lesson, run, story, now, operation }) }
+                    <TaughtRun {place} {lesson} {run} {story} {now} {operation} />
                 </div>
             }
         }
-        Section::Rules => draw!(Rules { place: place.clone(), lesson: Taught(lesson.clone()) }),
-        Section::Challenge => draw!(Challenge { lesson: Taught(lesson.clone()) }),
+        Section::Rules => html! { <Rules place={place.clone()} lesson={Taught(lesson.clone())} /> },
+        Section::Challenge => html! { <Challenge lesson={Taught(lesson.clone())} /> },
     };
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">

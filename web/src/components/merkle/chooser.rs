@@ -8,7 +8,7 @@ use ringside_lab::{NodeId, RequestId};
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Select, draw};
+use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::state::Action;
@@ -57,7 +57,7 @@ pub(super) fn Chooser(props: &Props) -> Html {
     html! {
         <div class="tree-chooser">
             <div class="tree-fields">
-                { draw!(Select { label: text!("Exchange"), choices, value: value(state.watched), on_choose }) }
+                <Select label={text!("Exchange")} {choices} value={value(state.watched)} {on_choose} />
                 if let Watched::Standing(pair) = state.watched {
                     { replicas(&engine, &frame.running, pair) }
                 }
@@ -130,7 +130,9 @@ fn ranges(engine: &Engine, shown: &ExchangeFrame, wanted: Option<usize>) -> Html
             engine.dispatch(Action::Merkle(MerkleAction::SetRange(value.parse().ok())));
         })
     };
-    draw!(Select { label: text!("Range"), choices: choices.collect::<Vec<_>>(), value, on_choose })
+    html! {
+        <Select label={text!("Range")} choices={choices.collect::<Vec<_>>()} {value} {on_choose} />
+    }
 }
 
 fn range_name(index: usize, range: &RangeLine, all: usize) -> String {
@@ -163,9 +165,9 @@ fn replicas(engine: &Engine, running: &[NodeId], [a, b]: [NodeId; 2]) -> Html {
     };
     html! {
         <>
-            { draw!(Select { label: text!("First replica"), choices: choices.clone(), value: a.0.to_string(),
-                on_choose: set(0) }) }
-            { draw!(Select { label: text!("Second replica"), choices, value: b.0.to_string(), on_choose: set(1) }) }
+            <Select label={text!("First replica")} choices={choices.clone()} value={a.0.to_string()}
+                on_choose={set(0)} />
+            <Select label={text!("Second replica")} {choices} value={b.0.to_string()} on_choose={set(1)} />
         </>
     }
 }

@@ -5,7 +5,7 @@ use ringside_language::{count, text};
 use yew::prelude::*;
 
 use crate::components::operation::VersionList;
-use crate::components::widgets::{TableSection, client_text, draw};
+use crate::components::widgets::{TableSection, client_text};
 use crate::format;
 
 /// Renders the keys that were found to differ, those of the shown range first.
@@ -85,8 +85,8 @@ fn row(key: &DifferingFrame, here: bool, is_exchange: bool) -> Html {
     html! {
         <tr key={key.key.clone()} class={here.then_some("is-lit")}>
             <th scope="row">{ client_text(&key.key) }</th>
-            <td>{ draw!(VersionList { versions: key.held[0].clone() }) }</td>
-            <td>{ draw!(VersionList { versions: key.held[1].clone() }) }</td>
+            <td><VersionList versions={key.held[0].clone()} /></td>
+            <td><VersionList versions={key.held[1].clone()} /></td>
             if is_exchange { <td>{ afterwards }</td> }
         </tr>
     }

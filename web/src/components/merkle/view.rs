@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_lab::NodeId;
 use ringside_lab::merkle::{Ending, ExchangeFrame, ExchangeLine};
 use ringside_language::{count, text};
@@ -40,7 +39,7 @@ pub(crate) fn MerkleLens(props: &Props) -> Html {
         html! {
             <>
                 { lead(&engine, frame) }
-                { draw!(Chooser { frame: frame.clone(), state: *state }) }
+                <Chooser frame={frame.clone()} state={*state} />
                 { shown }
             </>
         }

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_lab::RequestId;
 use ringside_lab::frame::LogLine;
 use ringside_language::{count, text};
@@ -67,8 +66,10 @@ pub(crate) fn EventLog(props: &Props) -> Html {
     let keys = use_keys(&lines);
     let row = |(place, line): (usize, &LogLine)| {
         let selected = line.request.is_some() && line.request == props.selected;
-        draw!(LogRow { line: line.clone(), selected, stop: last_stop == Some(place),
-                on_why: props.on_why.clone(), on_select: props.on_select.clone() }, key: keys[place])
+        html! {
+            <LogRow key={keys[place]} line={line.clone()} {selected} stop={last_stop == Some(place)}
+                on_why={props.on_why.clone()} on_select={props.on_select.clone()} />
+        }
     };
     html! {
         <div class="event-log">

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_lab::{MessageId, RequestId};
 use ringside_language::text;
 use yew::prelude::*;
@@ -39,16 +38,14 @@ pub(crate) fn Lists(props: &Props) -> Html {
     let selected = snapshot.frame.operation.as_ref().map(|operation| operation.request);
     let body = match tab {
         Tab::Log => {
-            draw!(EventLog { lines: snapshot.log.clone(), selected, on_why, on_select, on_more })
+            html! {
+                <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} {on_more} />
+            }
         }
-        Tab::Flights => draw!(Messages {
-            flights: snapshot.flights.clone(),
-            flying: snapshot.flying,
-            picked: *picked,
-            clogs: snapshot.frame.clogs.clone(),
-            now: snapshot.frame.now,
-            playing: *playing
-        }),
+        Tab::Flights => html! {
+            <Messages flights={snapshot.flights.clone()} flying={snapshot.flying} picked={*picked}
+                clogs={snapshot.frame.clogs.clone()} now={snapshot.frame.now} playing={*playing} />
+        },
     };
     let flying = text!("In flight {number}", number = snapshot.flying);
     html! {

@@ -4,7 +4,7 @@ use ringside_lab::{Command, Endpoint, InFlight, MessageId};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{DetentSlider, Picture, SLOWNESS, draw, duration, icon};
+use crate::components::widgets::{DetentSlider, Picture, SLOWNESS, duration, icon};
 use crate::engine::use_run;
 use crate::format;
 
@@ -63,8 +63,8 @@ pub(super) fn MessageActions(props: &Props) -> Html {
                         onclick={act(Command::Delay { message: id, by })}>
                         { text!("Delay" in "button") }
                     </button>
-                    { draw!(DetentSlider { label: text!("by"), scale: &SLOWNESS, value: props.delay_ms,
-                        on_set: props.on_delay.clone() }) }
+                    <DetentSlider label={text!("by")} scale={&SLOWNESS} value={props.delay_ms}
+                        on_set={props.on_delay.clone()} />
                 </div>
             }
         </>

@@ -5,7 +5,7 @@ use ringside_language::{count, text};
 use yew::prelude::*;
 
 use super::message_actions::{DEFAULT_DELAY_MS, MessageActions};
-use crate::components::widgets::{KindMark, draw};
+use crate::components::widgets::KindMark;
 use crate::engine::{Engine, use_run};
 use crate::format;
 
@@ -48,14 +48,10 @@ pub(crate) fn Messages(props: &Props) -> Html {
         Callback::from(move |ms: f64| delay_ms.set(ms))
     };
     let actions = |flight: &InFlight, name: String| {
-        draw!(MessageActions {
-            flight: *flight,
-            name,
-            delay_ms: *delay_ms,
-            open: *opened == Some(flight.id),
-            on_toggle: on_toggle.clone(),
-            on_delay: on_delay.clone()
-        })
+        html! {
+            <MessageActions flight={*flight} {name} delay_ms={*delay_ms} open={*opened == Some(flight.id)}
+                on_toggle={on_toggle.clone()} on_delay={on_delay.clone()} />
+        }
     };
     let more = flying.saturating_sub(flights.len());
     html! {
@@ -118,7 +114,7 @@ fn row(
     let picked = (props.picked == Some(id)).then_some("is-picked");
     html! {
         <li key={id.0} class={classes!("flight", picked)}>
-            { draw!(KindMark { kind: flight.kind }) }
+            <KindMark kind={flight.kind} />
             <span class="flight-kind">{ what }</span>
             <span class="flight-way">{ &way }</span>
             <span class="flight-when">{ when }</span>

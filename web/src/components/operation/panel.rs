@@ -10,7 +10,7 @@ use super::lamps::Lamps;
 use super::side_effects::SideEffects;
 use super::version_list::VersionList;
 use super::votes::Votes;
-use crate::components::widgets::{Panel, Picture, client_text, draw, icon, value_text};
+use crate::components::widgets::{Panel, Picture, client_text, icon, value_text};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::format::capital;
@@ -99,16 +99,16 @@ fn details(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
                 <span class="asked-who">{ path(operation) }</span>
             </p>
             if operation.coordinator.is_some() {
-                { draw!(Lamps { letter, needed: operation.needed, lit: operation.lamps.clone(),
-                    invoked: operation.invoked }) }
+                <Lamps {letter} needed={operation.needed} lit={operation.lamps.clone()}
+                    invoked={operation.invoked} />
                 { counts(operation) }
-                { draw!(Votes { operation: operation.clone(), now }) }
+                <Votes operation={operation.clone()} {now} />
             } else {
                 <p class="empty">{ without_coordinator(operation) }</p>
             }
             { outcome(operation, now, playing) }
             if operation.coordinator.is_some() {
-                { draw!(SideEffects { operation: operation.clone() }) }
+                <SideEffects operation={operation.clone()} />
             }
         </>
     }
@@ -217,7 +217,7 @@ fn anomalies(operation: &OperationFrame) -> String {
 /// Renders the outcome. It takes its room from the start, so that nothing moves when the operation ends.
 fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
     let Some(outcome) = &operation.outcome else {
-        return draw!(InProgress { time_limit: operation.time_limit, now, playing });
+        return html! { <InProgress time_limit={operation.time_limit} {now} {playing} /> };
     };
     let (class, picture) = match (outcome.ok, operation.anomalies.is_empty()) {
         (true, true) => ("outcome is-ok", Picture::Tick),
@@ -240,7 +240,7 @@ fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
             if siblings > 0 {
                 <div class="returned">
                     <h3>{ if siblings == 1 { text!("Returned") } else { text!("Returned, as siblings") } }</h3>
-                    { draw!(VersionList { versions: outcome.versions.clone(), detailed: true }) }
+                    <VersionList versions={outcome.versions.clone()} detailed=true />
                 </div>
             }
         </>

@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::version_list::VersionList;
-use crate::components::widgets::{Explained, Panel, draw};
+use crate::components::widgets::{Explained, Panel};
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::state::glossary::Term;
@@ -48,7 +48,7 @@ pub(crate) fn ReplicasPanel(props: &Props) -> Html {
                     <Explained of={Term::Rank}>{ format::ordinal(place + 1) }</Explained>
                 </td>
                 <th scope="row">{ replica.node.to_string() }</th>
-                <td>{ draw!(VersionList { versions: replica.versions.clone(), detailed: true }) }</td>
+                <td><VersionList versions={replica.versions.clone()} detailed=true /></td>
                 <td class="replica-asks">
                     if place < ASKED_HERE { { asks(&engine, &props.form, replica.node) } }
                 </td>

@@ -1,6 +1,5 @@
 //! The answers of the replicas to the selected operation.
 
-use crate::components::widgets::draw;
 use ringside_lab::frame::{Ask, OperationFrame, ReplicaProgress, Vote};
 use ringside_lab::{Instant, Loss, Operation};
 use ringside_language::text;
@@ -63,7 +62,7 @@ pub(crate) fn Votes(props: &Props) -> Html {
                         if replica.ask == Ask::Digest && replica.digest.is_some() {
                             <span class="no-version" data-term={Term::DigestRead.name()}>{ text!("its hash") }</span>
                         } else if at.is_some() && !matches!(replica.vote, Vote::Lost { .. }) {
-                            { draw!(VersionList { versions: replica.versions.clone() }) }
+                            <VersionList versions={replica.versions.clone()} />
                         }
                         if let Some(repaired) = replica.repaired {
                             <span class="is-repaired">{ text!("repaired {time}", time = after(repaired)) }</span>

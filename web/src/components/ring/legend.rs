@@ -5,7 +5,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::placement::{PATTERNS, centre_mark};
-use crate::components::widgets::{KindMark, draw};
+use crate::components::widgets::KindMark;
 use crate::format::kind_name;
 use crate::graphics::kinds::{Family, FamilySet, MessageStyle};
 
@@ -34,7 +34,7 @@ pub(crate) fn Legend(props: &Props) -> Html {
                 <button type="button" class="legend-entry" aria-pressed={shown.to_string()}
                     title={meaning(family)} onclick={props.on_toggle.reform(move |_| family)}>
                     <span class="legend-marks">
-                        { for requests.map(|kind| draw!(KindMark { kind }, key: kind.name())) }
+                        { for requests.map(|kind| html! { <KindMark key={kind.name()} {kind} /> }) }
                     </span>
                     <span>{ family.name() }</span>
                 </button>
@@ -45,7 +45,7 @@ pub(crate) fn Legend(props: &Props) -> Html {
         <ul class="legend" aria-label={text!("Messages: press to show or hide a family")}>
             { for Family::ALL.into_iter().map(entry) }
             <li class="legend-note">
-                { draw!(KindMark { kind: MessageKind::WriteAck }) }{ text!("answers") }
+                <KindMark kind={MessageKind::WriteAck} />{ text!("answers") }
             </li>
             if props.centres > 0 {
                 <li class="legend-note">

@@ -24,7 +24,7 @@ use super::stage_tags::{LISTED_REPLICAS, StageTags};
 use super::surroundings::Tools;
 use super::table::RingTable;
 use super::viewpoint::{ViewpointLines, viewpoint_status};
-use crate::components::widgets::{draw, use_canvas_room};
+use crate::components::widgets::use_canvas_room;
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::graphics::kinds::FamilySet;
@@ -91,19 +91,19 @@ pub(crate) fn Stage(props: &Props) -> Html {
                     { dial_of(props, &picture, &list, &cuts, [&on_toggle_node, &on_focus_node]) }
                     <canvas ref={canvas} class="dial-moving" aria-hidden="true" />
                 </div>
-                { draw!(StageTags { key_name: frame.key.as_ref().map(|key| key.key.clone()),
-                    list: list.clone(), cuts: cuts.clone(), clogs: frame.clogs.clone() }) }
+                <StageTags key_name={frame.key.as_ref().map(|key| key.key.clone())} list={list.clone()}
+                    cuts={cuts.clone()} clogs={frame.clogs.clone()} />
             </div>
             if as_table {
                 <RingTable snapshot={props.snapshot.clone()} picture={picture.clone()} />
             } else {
                 <div class="stage-corner">
                     if frame.nodes.len() > dial.members().len() {
-                        { draw!(DepartedNodes { nodes: frame.nodes.clone(), dial: dial.clone(),
-                            chosen: props.chosen.clone(), on_toggle: on_toggle_node }) }
+                        <DepartedNodes nodes={frame.nodes.clone()} dial={dial.clone()}
+                            chosen={props.chosen.clone()} on_toggle={on_toggle_node} />
                     }
                     if let Some(flow) = picture.flow {
-                        { draw!(FlowNote { flow }) }
+                        <FlowNote {flow} />
                     }
                     if !props.is_bare {
                         <KeyCount picture={picture.clone()} />
@@ -131,14 +131,16 @@ fn dial_of(
         let rank = list.iter().position(|other| *other == node.id).map(|place| place + 1);
         let seen = |by: &NodeId| observer.is_none_or(|observer| observer == *by);
         let suspected_by = suspected_by(frame, node.id).into_iter().filter(seen).collect();
-        Some(draw!(NodeButton { node: node.clone(),
-            name: node_name(frame, node, debt(picture, node.id).map_or(0, |it| it.keys), observer),
-            place: view.project(dial.node(node.id)?),
-                has_centres: frame.placement.is_some(),
-                suspected_by: Rc::new(suspected_by), rank, viewpoint: viewpoint_status(frame, observer, node.id),
-                debt: debt(picture, node.id), counted: has_counted(frame, node.id), held: held(frame, node.id),
-                highlighted: props.highlighted.contains(&node.id), chosen: props.chosen.contains(&node.id),
-                on_toggle: (!props.is_still).then(|| on_toggle.clone()), on_focus: on_focus.clone() }, key: node.id.0))
+        Some(html! {
+            <NodeButton key={node.id.0} node={node.clone()}
+                name={node_name(frame, node, debt(picture, node.id).map_or(0, |it| it.keys), observer)}
+                place={view.project(dial.node(node.id)?)} has_centres={frame.placement.is_some()}
+                suspected_by={Rc::new(suspected_by)} {rank}
+                viewpoint={viewpoint_status(frame, observer, node.id)} debt={debt(picture, node.id)}
+                counted={has_counted(frame, node.id)} held={held(frame, node.id)}
+                highlighted={props.highlighted.contains(&node.id)} chosen={props.chosen.contains(&node.id)}
+                on_toggle={(!props.is_still).then(|| on_toggle.clone())} on_focus={on_focus.clone()} />
+        })
     };
     let radius = dial.node_radius() * view.zoom();
     let size =
@@ -149,19 +151,19 @@ fn dial_of(
         <div class={classes!("dial", crowd)} style={size}>
             <svg class="dial-still" viewBox={view.view_box()} role="img"
                 aria-label={described(&props.snapshot, picture, list)}>
-                { draw!(RingBand { tokens: tokens.clone(), view, letters: props.letters }) }
-                { draw!(FetchLanes { picture: picture.clone(), dial: dial.clone(), view }) }
+                <RingBand tokens={tokens.clone()} {view} letters={props.letters} />
+                <FetchLanes picture={picture.clone()} dial={dial.clone()} {view} />
                 if broken {
-                    { draw!(CutLines { cuts: cuts.clone(), clogs: frame.clogs.clone(), dial: dial.clone() }) }
+                    <CutLines cuts={cuts.clone()} clogs={frame.clogs.clone()} dial={dial.clone()} />
                 }
-                { draw!(KeyPoints { picture: picture.clone(), view }) }
+                <KeyPoints picture={picture.clone()} {view} />
                 <circle class="hub" r="110" />
                 if let Some(observer) = observer {
-                    { draw!(ViewpointLines { observer, suspects: believed_down(frame, observer), dial: dial.clone() }) }
+                    <ViewpointLines {observer} suspects={believed_down(frame, observer)} dial={dial.clone()} />
                 }
                 if let Some(key) = &frame.key {
-                    { draw!(KeyWalk { tokens: tokens.clone(), place: key.place, list: list.clone(),
-                        thin: view.thin(), letters: props.letters }) }
+                    <KeyWalk tokens={tokens.clone()} place={key.place} list={list.clone()} thin={view.thin()}
+                        letters={props.letters} />
                 }
             </svg>
             { hub_name(frame, view.project(Point::default())) }

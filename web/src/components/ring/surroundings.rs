@@ -7,7 +7,6 @@ use yew::prelude::*;
 use super::legend::Legend;
 use super::stage::believed_down;
 use super::tools::{RingTools, observers};
-use crate::components::widgets::draw;
 use crate::engine::use_run;
 use crate::graphics::kinds::{Family, FamilySet};
 use crate::graphics::ring::Point;
@@ -40,9 +39,9 @@ pub(super) fn Tools(props: &Props) -> Html {
     let believed_down = ring.observer.map(|by| believed_down(frame, by));
     html! {
         <>
-            { draw!(RingTools { ring: *ring, nodes, believed_down, aim: *aim }) }
-            { draw!(Legend { hidden: *hidden, on_toggle,
-                centres: frame.placement.as_ref().map_or(0, |it| it.replicas.len() as u16) }) }
+            <RingTools ring={*ring} {nodes} {believed_down} aim={*aim} />
+            <Legend hidden={*hidden} {on_toggle}
+                centres={frame.placement.as_ref().map_or(0, |it| it.replicas.len() as u16)} />
         </>
     }
 }

@@ -8,7 +8,7 @@ use ringside_lab::words::rounded;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Picture, Select, draw, icon};
+use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::engine::{Engine, use_run};
 use crate::graphics::ring::Point;
 use crate::keys::{KeyScope, Navigation};
@@ -75,7 +75,7 @@ fn observer(engine: &Engine, props: &Props) -> Html {
     });
     html! {
         <div class="ring-observer">
-            { draw!(Select { label: text!("As seen by"), choices, value, on_choose }) }
+            <Select label={text!("As seen by")} {choices} {value} {on_choose} />
             if let Some(belief) = belief {
                 <p class="ring-belief">{ belief }</p>
             }

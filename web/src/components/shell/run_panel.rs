@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::components::editor::{ScenarioEditor, SeedField};
 use crate::components::export::ExportDialog;
 use crate::components::story::TellButton;
-use crate::components::widgets::{Panel, draw};
+use crate::components::widgets::Panel;
 use crate::engine::use_run;
 use crate::state::lens::Lens;
 use crate::state::{Notice, Origin};
@@ -50,7 +50,7 @@ pub(crate) fn RunPanel(props: &Props) -> Html {
                 <ExportDialog scenario={scenario.clone()} {lens} />
             </div>
             <p class="description">{ translated(&scenario.description) }</p>
-            { draw!(SeedField { seed: scenario.seed, on_set, on_refuse }) }
+            <SeedField seed={scenario.seed} {on_set} {on_refuse} />
         </Panel>
     }
 }

@@ -10,7 +10,7 @@ use web_sys::{Element, HtmlCanvasElement, IntersectionObserver, IntersectionObse
 use yew::prelude::*;
 
 use crate::browser::resize_observer::Resizing;
-use crate::components::widgets::{draw, label_text};
+use crate::components::widgets::label_text;
 use crate::graphics::charts::{Plot, Table, paint};
 use crate::state::glossary::Term;
 use crate::state::theme::Theme;
@@ -69,12 +69,10 @@ pub(crate) fn Chart(props: &Props) -> Html {
     } else if *table {
         table_of(title, contents)
     } else {
-        draw!(ChartCanvas {
-            plot: plot.clone(),
-            theme: props.theme,
-            place: props.place,
-            summary: format!("{title}: {}", props.summary)
-        })
+        html! {
+            <ChartCanvas plot={plot.clone()} theme={props.theme} place={props.place}
+                summary={format!("{title}: {}", props.summary)} />
+        }
     };
     html! {
         <figure class="chart" aria-labelledby={heading.clone()}>

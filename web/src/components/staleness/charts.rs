@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use yew::prelude::*;
 
 use super::chart::{Chart, most_rows};
@@ -38,9 +37,11 @@ pub(super) fn Charts(props: &Props) -> Html {
             let tables = tables.clone();
             Callback::from(move |()| tables.set(*tables ^ bit))
         };
-        draw!(Chart { id: chart.id, title: chart.title.text(), summary: plot.summary(), plot,
-                contents: Rc::new(contents), caption: (chart.sentence)(&source), empty: chart.empty.text(),
-                theme: props.theme, place: place as u32 + 1, table: shown, on_table }, key: chart.id)
+        html! {
+            <Chart key={chart.id} id={chart.id} title={chart.title.text()} summary={plot.summary()} {plot}
+                contents={Rc::new(contents)} caption={(chart.sentence)(&source)} empty={chart.empty.text()}
+                theme={props.theme} place={place as u32 + 1} table={shown} {on_table} />
+        }
     };
     html! { <div class="charts">{ for CHARTS.iter().enumerate().map(chart) }</div> }
 }

@@ -7,7 +7,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::playbook::Playbook;
-use crate::components::widgets::{Choice, Segments, draw};
+use crate::components::widgets::{Choice, Segments};
 use crate::engine::{use_predictions, use_run};
 use crate::state::Action;
 use crate::state::advisor::AdvisorNews;
@@ -46,8 +46,8 @@ pub(crate) fn CompareLens(Props { readings, predictions, quorum, nodes, advisor 
     html! {
         <section class="compare lens-view" aria-labelledby="compare-heading">
             <h2 id="compare-heading" class="visually-hidden">{ text!("Compare") }</h2>
-            { draw!(Segments { label: text!("Delays"), choices, on_choose,
-                value: if advisor.is_some() { OWN } else { RUN } }) }
+            <Segments label={text!("Delays")} {choices} {on_choose}
+                value={if advisor.is_some() { OWN } else { RUN }} />
             if let Some(advisor) = advisor {
                 { advisor.clone() }
             } else {

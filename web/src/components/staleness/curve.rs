@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::caveats::Caveats;
 use super::chart::Chart;
-use crate::components::widgets::{DetentSlider, READ_OUT, draw};
+use crate::components::widgets::{DetentSlider, READ_OUT};
 use crate::engine::use_run;
 use crate::format;
 use crate::graphics::charts::{Freshness, Table};
@@ -71,15 +71,15 @@ pub(super) fn Curve(props: &Props) -> Html {
                 summary={freshness.sentence(*read_out_ms)} {empty} theme={*theme} table={*table} {on_table}>
                 if !freshness.is_empty() {
                     <div class="curve-tools">
-                        { draw!(DetentSlider { label: text!("Read out at"), scale: &READ_OUT, value: *read_out_ms,
-                            on_set }) }
+                        <DetentSlider label={text!("Read out at")} scale={&READ_OUT} value={*read_out_ms}
+                            {on_set} />
                         { legend() }
                     </div>
                 }
             </Chart>
             { facts(&freshness) }
-            { draw!(Caveats { model_parameters: close.model_parameters.as_ref().ok().map(|it| Rc::new(it.clone())),
-                broken: !exceptions.is_empty() }) }
+            <Caveats model_parameters={close.model_parameters.as_ref().ok().map(|it| Rc::new(it.clone()))}
+                broken={!exceptions.is_empty()} />
         </div>
     }
 }

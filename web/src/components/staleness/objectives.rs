@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::alerts::Alerts;
 use super::slo::{badge, budget, budget_bar, class, value};
-use crate::components::widgets::{Panel, Switch, draw};
+use crate::components::widgets::{Panel, Switch};
 use crate::engine::use_run;
 use crate::format::{capital, moment_ms, span_ms};
 use crate::state::speed::Speed;
@@ -41,8 +41,7 @@ pub(crate) fn ObjectivesPanel(props: &Props) -> Html {
     let aside = html! {
         <span class="window-switch">
             <span aria-hidden="true">{ text!("Compressed window") }</span>
-            { draw!(Switch { label: text!("Compressed window"), on: compressed, described_by: "window-words",
-                on_switch }) }
+            <Switch label={text!("Compressed window")} on={compressed} described_by="window-words" {on_switch} />
         </span>
     };
     let row =
@@ -53,7 +52,7 @@ pub(crate) fn ObjectivesPanel(props: &Props) -> Html {
                 { window_words(board.window_ms, board.compression, *speed) }
             </p>
             <ul class="objective-list">{ for board.objectives.iter().enumerate().map(row) }</ul>
-            { draw!(Alerts { snapshot: snapshot.clone() }) }
+            <Alerts snapshot={snapshot.clone()} />
         </Panel>
     }
 }

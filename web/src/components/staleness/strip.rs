@@ -8,7 +8,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::slo::{badge, budget, budget_bar, budget_part, not_met, value};
-use crate::components::widgets::{Explained, Picture, client_text, draw, icon};
+use crate::components::widgets::{Explained, Picture, client_text, icon};
 use crate::engine::use_run;
 use crate::format;
 use crate::format::{capital, percent};
@@ -40,7 +40,7 @@ pub(crate) fn StalenessStrip(props: &Props) -> Html {
                 { for board.objectives.iter().enumerate().map(objective) }
             </ul>
             <div class="strip-judged">
-                { draw!(VerdictButton { verdict: verdict.clone() }) }
+                <VerdictButton verdict={verdict.clone()} />
                 { children.clone() }
             </div>
             <p class="visually-hidden" role="status">{ not_met(board) }</p>

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_lab::Quorum;
 use ringside_language::text;
 use yew::prelude::*;
@@ -51,9 +50,9 @@ pub(crate) fn StalenessLens(props: &Props) -> Html {
         <section class="staleness lens-view" aria-labelledby="staleness-heading" onkeydown={on_key}>
             <h2 id="staleness-heading" class="visually-hidden">{ text!("Staleness, predicted and measured") }</h2>
             <div class="staleness-body">
-                { draw!(Curve { readings: readings.clone(), predictions: predictions.clone(),
-                    read_out_ms: *read_out_ms, quorum: *quorum, theme: *theme }) }
-                { draw!(Charts { readings: readings.clone(), theme: *theme, playing: *playing }) }
+                <Curve readings={readings.clone()} predictions={predictions.clone()} read_out_ms={*read_out_ms}
+                    quorum={*quorum} theme={*theme} />
+                <Charts readings={readings.clone()} theme={*theme} playing={*playing} />
             </div>
         </section>
     }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::jump_summary::JumpSummaryCard;
 use super::scrubber::Scrubber;
-use crate::components::widgets::{Picture, draw, icon};
+use crate::components::widgets::{Picture, icon};
 use crate::engine::use_run;
 use crate::format;
 use crate::state::time::{JumpSummary, Seeking, TimeAction};
@@ -56,7 +56,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
                 { icon(Picture::ToStart) }
                 <span aria-hidden="true">{ text!("Start" in "of the run") }</span>
             </button>
-            { draw!(Scrubber { position: position.clone(), now: *now, seeking: *seeking }) }
+            <Scrubber position={position.clone()} now={*now} seeking={*seeking} />
             <button type="button" class="time-end is-furthest" title={text!("To the furthest moment (End)")}
                 onclick={on_end}>
                 <span class="visually-hidden">
@@ -77,7 +77,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
                     }
                 </p>
                 if let Some(jump) = jump {
-                    { draw!(JumpSummaryCard { jump: jump.clone(), on_dismiss: on_dismiss.clone(), on_why }) }
+                    <JumpSummaryCard jump={jump.clone()} on_dismiss={on_dismiss.clone()} {on_why} />
                 }
             </div>
         </section>

@@ -7,7 +7,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::ticks::letter;
-use crate::components::widgets::{Choice, Picture, Select, draw, icon};
+use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::engine::use_run;
 use crate::format;
 use crate::state::Action;
@@ -59,14 +59,13 @@ pub(crate) fn MarkJumps(props: &Props) -> Html {
                 title={text!("Previous mark (Shift and \u{2190})")} disabled={none} onclick={jump(false)}>
                 { icon(Picture::Earlier) }
             </button>
-            { draw!(Select { label: text!("Mark"), choices: kinds(ticks), value, on_choose: on_kind }) }
+            <Select label={text!("Mark")} choices={kinds(ticks)} {value} on_choose={on_kind} />
             <button type="button" class="icon-button" aria-label={text!("Next mark")}
                 title={text!("Next mark (Shift and \u{2192})")} disabled={none} onclick={jump(true)}>
                 { icon(Picture::Later) }
             </button>
             if runs.len() > 1 {
-                { draw!(Select { label: text!("Run"), choices: names(runs), value: shown.to_string(),
-                    on_choose: on_run }) }
+                <Select label={text!("Run")} choices={names(runs)} value={shown.to_string()} on_choose={on_run} />
             }
         </section>
     }

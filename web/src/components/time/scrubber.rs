@@ -1,6 +1,5 @@
 //! The scrubber, with the marks of the run over it.
 
-use crate::components::widgets::draw;
 use ringside_lab::Instant;
 use ringside_language::text;
 use wasm_bindgen::JsCast;
@@ -43,7 +42,7 @@ pub(crate) fn Scrubber(props: &Props) -> Html {
     let progress = seeking.and_then(|seeking| seeking.part);
     html! {
         <div class="scrubber" style={format!("--part:{part:.5}")}>
-            { draw!(TickRows { ticks: position.ticks.clone(), part }) }
+            <TickRows ticks={position.ticks.clone()} {part} />
             <input type="range" aria-label={text!("Moment")} min="0" max={most.to_string()} step="any"
                 value={value.to_string()} aria-valuetext={spoken(shown, position.furthest)}
                 oninput={on_input} onchange={on_change} />

@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Segments, draw};
+use crate::components::widgets::{Choice, Segments};
 use crate::format;
 use crate::state::pace::Pace;
 use crate::state::speed::{Speed, SpeedChoice, Tempo};
@@ -51,7 +51,7 @@ pub(crate) fn SpeedControl(props: &Props) -> Html {
     let [slower, faster] = [false, true].map(|faster| speed.beside(faster));
     html! {
         <div class="speed">
-            { draw!(Segments { label: text!("Pace"), choices: kinds, value: kind.english(), on_choose: on_kind }) }
+            <Segments label={text!("Pace")} choices={kinds} value={kind.english()} on_choose={on_kind} />
             <button type="button" aria-label={text!("Slower")} title={text!("Slower (\u{2212})")}
                 disabled={speed == slower} onclick={on_set.reform(move |_| slower)}>{ "\u{2212}" }</button>
             <input type="range" aria-label={text!("Speed")} min="0" max={last.to_string()} step="1"

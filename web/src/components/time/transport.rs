@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::clock::Clock;
 use super::speed_control::SpeedControl;
-use crate::components::widgets::{Choice, Picture, Select, draw, icon};
+use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::engine::use_run;
 use crate::state::Action;
 use crate::state::pace::{Pace, Passed};
@@ -62,14 +62,13 @@ pub(crate) fn Transport(props: &Props) -> Html {
                 <button type="button" title={on} onclick={on_step(true)}>
                     { icon(Picture::Step) }<span>{ text!("Forward") }</span>
                 </button>
-                { draw!(Select { label: text!("Step by"), choices: strides(), value: stride.name(),
-                    on_choose: on_stride }) }
+                <Select label={text!("Step by")} choices={strides()} value={stride.name()} on_choose={on_stride} />
                 <button type="button" title={text!("Restart the same scenario from zero")} onclick={on_reset}>
                     { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
                 </button>
             </div>
-            { draw!(SpeedControl { speed: *speed, pace: *pace, on_set: on_speed }) }
-            { draw!(Clock { now: *now, passed: props.passed }) }
+            <SpeedControl speed={*speed} pace={*pace} on_set={on_speed} />
+            <Clock now={*now} passed={props.passed} />
         </section>
     }
 }

@@ -13,7 +13,7 @@ use super::first_difference::FirstDifference;
 use super::side::SideColumn;
 use crate::components::shell::back_to_ring;
 use crate::components::staleness::{Chart, most_rows};
-use crate::components::widgets::{Choice, Select, draw};
+use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
 use crate::graphics::charts::{Sli, Table};
 use crate::graphics::ring::Dial;
@@ -72,14 +72,13 @@ pub(crate) fn TwinsLens(props: &Props) -> Html {
                     }
                 </div>
                 if twins.sides.is_some() {
-                    { draw!(FirstDifference { twins: twins.clone(), other: names[1].clone() }) }
+                    <FirstDifference twins={twins.clone()} other={names[1].clone()} />
                     <div class="twins-sides">
-                        { draw!(SideColumn { twins: twins.clone(), which: 0, name: names[0].clone(), dial: dial.clone() }) }
-                        { draw!(SideColumn { twins: twins.clone(), which: 1, name: names[1].clone(), dial: dial.clone() }) }
+                        <SideColumn twins={twins.clone()} which={0} name={names[0].clone()} dial={dial.clone()} />
+                        <SideColumn twins={twins.clone()} which={1} name={names[1].clone()} dial={dial.clone()} />
                     </div>
-                    { draw!(TwinsChart { twins: twins.clone(), sli: *sli, theme: props.theme,
-                        playing: props.playing }) }
-                    { draw!(Figures { twins: twins.clone(), names }) }
+                    <TwinsChart twins={twins.clone()} sli={*sli} theme={props.theme} playing={props.playing} />
+                    <Figures twins={twins.clone()} {names} />
                 }
             </div>
         </section>
@@ -192,7 +191,7 @@ fn choosers(engine: &Engine, props: &Props) -> Html {
     };
     html! {
         <div class="twins-choosers">
-            { draw!(Select { label: text!("Differs in"), choices: what, value, on_choose: on_what }) }
+            <Select label={text!("Differs in")} choices={what} {value} on_choose={on_what} />
             if let Some(knob) = chosen {
                 { value_chooser(twins, knob, &compare) }
             }
@@ -212,7 +211,7 @@ fn value_chooser(twins: &TwinsFrame, knob: Knob, compare: &Callback<CompareWith>
         let found = values.iter().find(|it| it.value() == text);
         CompareWith::Knob(found.copied().unwrap_or(knob))
     });
-    draw!(Select { label: text!("In the twin"), choices, value: knob.value(), on_choose })
+    html! { <Select label={text!("In the twin")} {choices} value={knob.value()} {on_choose} /> }
 }
 
 /// The props of `TwinsChart`.
@@ -246,12 +245,12 @@ fn TwinsChart(props: &ChartProps) -> Html {
     let choices = Sli::ALL.map(|it| Choice::new(it.name(), it.name())).to_vec();
     html! {
         <div class="twins-chart">
-            { draw!(Select { label: text!("Chart"), choices, value: sli.name(), on_choose }) }
-            { draw!(Chart { id: "twins-chart", title: sli.name(), summary: plot.summary(), plot,
-                contents: Rc::new(contents),
-                empty: text!("Nothing has been measured yet: let time run with the load on."),
-                caption: text!("The solid line is this run, the dashed line the other run."),
-                theme: *theme, table: *table, on_table }) }
+            <Select label={text!("Chart")} {choices} value={sli.name()} {on_choose} />
+            <Chart id="twins-chart" title={sli.name()} summary={plot.summary()} {plot}
+                contents={Rc::new(contents)}
+                empty={text!("Nothing has been measured yet: let time run with the load on.")}
+                caption={text!("The solid line is this run, the dashed line the other run.")} theme={*theme}
+                table={*table} {on_table} />
         </div>
     }
 }

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
 use ringside_lab::{Dot, NodeId};
@@ -58,11 +57,11 @@ pub(crate) fn VersionsLens(props: &Props) -> Html {
                 { agreement(lineage) }
             </header>
             <div class="lens-room versions-body" tabindex="-1">
-                { draw!(VersionGraph { lineage: lineage.clone(), compared, on_choose: on_choose.clone() }) }
-                { draw!(Resolve { lineage: lineage.clone(), resolving, merged: state.merged.clone(),
-                    through: *through, playing: *playing }) }
-                { draw!(Clocks { lineage: lineage.clone(), compared, on_choose }) }
-                { draw!(LastWriteWins { lineage: lineage.clone() }) }
+                <VersionGraph lineage={lineage.clone()} {compared} on_choose={on_choose.clone()} />
+                <Resolve lineage={lineage.clone()} {resolving} merged={state.merged.clone()} through={*through}
+                    playing={*playing} />
+                <Clocks lineage={lineage.clone()} {compared} {on_choose} />
+                <LastWriteWins lineage={lineage.clone()} />
                 <p class="versions-history">{ history(lineage) }</p>
             </div>
         </section>

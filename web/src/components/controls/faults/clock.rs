@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::command_button::{CommandButton, each};
 use super::scope::FaultScope;
-use crate::components::widgets::{DRIFT, DetentSlider, SKEW, draw};
+use crate::components::widgets::{DRIFT, DetentSlider, SKEW};
 
 /// The initial position of the skew slider.
 const DEFAULT_SKEW_MS: f64 = 500.0;
@@ -28,15 +28,15 @@ pub(super) fn ClockFaults(props: &FaultScope) -> Html {
     let (any, delay) = (props.chosen_where(|_| true), props.delay);
     html! {
         <>
-            { draw!(DetentSlider { label: text!("Ahead by"), scale: &SKEW, value: skew_ms, on_set: on_skew }) }
-            { draw!(DetentSlider { label: text!("Drift"), scale: &DRIFT, value: drift_ppm, on_set: on_drift }) }
+            <DetentSlider label={text!("Ahead by")} scale={&SKEW} value={skew_ms} on_set={on_skew} />
+            <DetentSlider label={text!("Drift")} scale={&DRIFT} value={drift_ppm} on_set={on_drift} />
             <div class="act-row">
-                { draw!(CommandButton { label: text!("Set clock"), delay,
-                    commands: each(&any, set((skew_ms * 1e3) as i64, drift_ppm as i32)),
-                    effect: text!("Write timestamps and expiry use this clock; timers do not"),
-                    requires: text!("select a node") }) }
-                { draw!(CommandButton { label: text!("Correct clock"), delay, commands: each(&any, set(0, 0)),
-                    effect: text!("Sets the clock right and stops its drift"), requires: text!("select a node") }) }
+                <CommandButton label={text!("Set clock")} {delay}
+                    commands={each(&any, set((skew_ms * 1e3) as i64, drift_ppm as i32))}
+                    effect={text!("Write timestamps and expiry use this clock; timers do not")}
+                    requires={text!("select a node")} />
+                <CommandButton label={text!("Correct clock")} {delay} commands={each(&any, set(0, 0))}
+                    effect={text!("Sets the clock right and stops its drift")} requires={text!("select a node")} />
             </div>
         </>
     }

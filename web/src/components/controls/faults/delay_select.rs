@@ -4,7 +4,7 @@ use ringside_lab::Duration;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Select, draw, duration};
+use crate::components::widgets::{Choice, Select, duration};
 use crate::format;
 
 /// The delays to choose from, in milliseconds.
@@ -38,7 +38,7 @@ pub(super) fn DelaySelect(props: &Props) -> Html {
     let on_choose = props.on_set.reform(|value: String| value.parse::<Duration>().ok());
     html! {
         <div class="when">
-            { draw!(Select { label: text!("Takes effect"), choices, value, on_choose }) }
+            <Select label={text!("Takes effect")} {choices} {value} {on_choose} />
         </div>
     }
 }

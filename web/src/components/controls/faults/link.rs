@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::command_button::CommandButton;
 use super::scope::FaultScope;
-use crate::components::widgets::{Choice, DELAY, DetentSlider, LOSS, Select, draw, duration};
+use crate::components::widgets::{Choice, DELAY, DetentSlider, LOSS, Select, duration};
 use crate::engine::{Engine, use_run};
 
 /// Controls that cut, clog, slow and impair the link from one node to another, and undo it. The ends are the
@@ -51,24 +51,24 @@ pub(super) fn LinkFaults(props: &FaultScope) -> Html {
     html! {
         <>
             <div class="link-ends">
-                { draw!(Select { label: text!("From"), choices: choices.clone(), value: way.from.to_string(),
-                    on_choose: pick(|ends, node| ends.0 = Some(node)) }) }
+                <Select label={text!("From")} choices={choices.clone()} value={way.from.to_string()}
+                    on_choose={pick(|ends, node| ends.0 = Some(node))} />
                 <span aria-hidden="true">{ "\u{2192}" }</span>
-                { draw!(Select { label: text!("To"), choices, value: way.to.to_string(),
-                    on_choose: pick(|ends, node| ends.1 = Some(node)) }) }
+                <Select label={text!("To")} {choices} value={way.to.to_string()}
+                    on_choose={pick(|ends, node| ends.1 = Some(node))} />
             </div>
             <div class="act-row">
-                { draw!(CommandButton { label: text!("Cut"), delay, commands: only(!cut, Command::Cut(vec![way])),
-                    effect: text!("Messages in this direction are lost"),
-                    requires: text!("the link is cut already, or is no link") }) }
-                { draw!(CommandButton { label: text!("Mend"), delay, commands: only(cut, Command::Mend(vec![way])),
-                    effect: text!("Messages in this direction arrive again"),
-                    requires: text!("the link is not cut") }) }
-                { draw!(CommandButton { label: text!("Clog"), delay, commands: only(!clogged, Command::Clog(way)),
-                    effect: text!("Messages in this direction wait"),
-                    requires: text!("the link is clogged already, or is no link") }) }
-                { draw!(CommandButton { label: text!("Unclog"), delay, commands: only(clogged, Command::Unclog(way)),
-                    effect: text!("Waiting messages continue"), requires: text!("the link is not clogged") }) }
+                <CommandButton label={text!("Cut")} {delay} commands={only(!cut, Command::Cut(vec![way]))}
+                    effect={text!("Messages in this direction are lost")}
+                    requires={text!("the link is cut already, or is no link")} />
+                <CommandButton label={text!("Mend")} {delay} commands={only(cut, Command::Mend(vec![way]))}
+                    effect={text!("Messages in this direction arrive again")}
+                    requires={text!("the link is not cut")} />
+                <CommandButton label={text!("Clog")} {delay} commands={only(!clogged, Command::Clog(way))}
+                    effect={text!("Messages in this direction wait")}
+                    requires={text!("the link is clogged already, or is no link")} />
+                <CommandButton label={text!("Unclog")} {delay} commands={only(clogged, Command::Unclog(way))}
+                    effect={text!("Waiting messages continue")} requires={text!("the link is not clogged")} />
             </div>
             if is_link {
                 { impairment(&engine, props, way) }
@@ -107,15 +107,14 @@ fn impairment(
     };
     html! {
         <>
-            { draw!(DetentSlider { label: text!("Slower by"), scale: &DELAY, value: slower.as_ms(),
-                on_set: on_slower }) }
-            { draw!(DetentSlider { label: text!("Loses"), scale: &LOSS, value: loss.unwrap_or(default_loss),
-                on_set: on_loss }) }
+            <DetentSlider label={text!("Slower by")} scale={&DELAY} value={slower.as_ms()} on_set={on_slower} />
+            <DetentSlider label={text!("Loses")} scale={&LOSS} value={loss.unwrap_or(default_loss)}
+                on_set={on_loss} />
             <div class="act-row">
-                { draw!(CommandButton { label: text!("Restore link"), delay,
-                    commands: if scope.can(impaired) { undo } else { Vec::new() },
-                    effect: text!("The link is as fast and as reliable as before"),
-                    requires: text!("the link is neither slow nor lossy") }) }
+                <CommandButton label={text!("Restore link")} {delay}
+                    commands={if scope.can(impaired) { undo } else { Vec::new() }}
+                    effect={text!("The link is as fast and as reliable as before")}
+                    requires={text!("the link is neither slow nor lossy")} />
             </div>
         </>
     }

@@ -1,6 +1,5 @@
 //! Controls that change the membership of the cluster.
 
-use crate::components::widgets::draw;
 use ringside_lab::promises::Dependent;
 use ringside_lab::{Command, NodeId};
 use ringside_language::text;
@@ -24,18 +23,18 @@ pub(super) fn MemberFaults(props: &FaultScope) -> Html {
     let delay = props.delay;
     html! {
         <>
-            { draw!(NeedNote { of: Dependent::Membership, settings: frame.settings.clone(), quorum: frame.quorum,
-                centres: frame.centres_promise }) }
+            <NeedNote of={Dependent::Membership} settings={frame.settings.clone()} quorum={frame.quorum}
+                centres={frame.centres_promise} />
             <div class="act-row">
-                { draw!(CommandButton { label: text!("Join {nodes}", nodes = format::first_few(&joining, 3)), delay,
-                    commands: each(&joining, Command::Join),
-                    effect: text!("The node takes its ranges of the ring, and their keys are sent to it") }) }
-                { draw!(CommandButton { label: text!("Leave"), delay, commands: each(&members, Command::Leave),
-                    effect: text!("The node hands its keys over and leaves the ring"),
-                    requires: text!("select a node that is in the ring") }) }
-                { draw!(CommandButton { label: text!("Remove"), delay, commands: remove,
-                    effect: text!("The other nodes learn that this node is gone for good"),
-                    requires: text!("select a node that is in the ring") }) }
+                <CommandButton label={text!("Join {nodes}", nodes = format::first_few(&joining, 3))} {delay}
+                    commands={each(&joining, Command::Join)}
+                    effect={text!("The node takes its ranges of the ring, and their keys are sent to it")} />
+                <CommandButton label={text!("Leave")} {delay} commands={each(&members, Command::Leave)}
+                    effect={text!("The node hands its keys over and leaves the ring")}
+                    requires={text!("select a node that is in the ring")} />
+                <CommandButton label={text!("Remove")} {delay} commands={remove}
+                    effect={text!("The other nodes learn that this node is gone for good")}
+                    requires={text!("select a node that is in the ring")} />
             </div>
         </>
     }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::command_button::{CommandButton, each};
 use super::scope::FaultScope;
-use crate::components::widgets::{DetentSlider, SLOWNESS, draw, duration};
+use crate::components::widgets::{DetentSlider, SLOWNESS, duration};
 
 /// The initial position of the slowness slider.
 const DEFAULT_SLOWNESS_MS: f64 = 50.0;
@@ -28,24 +28,26 @@ pub(super) fn NodeFaults(props: &FaultScope) -> Html {
     html! {
         <>
             <div class="act-row">
-                { draw!(CommandButton { label: text!("Pause node"), delay, commands: each(&running, Command::Pause),
-                    effect: text!("The node keeps its memory but handles nothing"),
-                    requires: text!("select a node that is running") }) }
-                { draw!(CommandButton { label: text!("Resume"), delay, commands: each(&paused, Command::Resume),
-                    effect: text!("The node continues where it stopped"), requires: text!("select a paused node") }) }
-                { draw!(CommandButton { label: text!("Isolate"), delay, commands: each(alone, Command::Isolate),
-                    effect: text!("Cuts each selected node off from all others"),
-                    requires: text!("select some nodes, but not all") }) }
+                <CommandButton label={text!("Pause node")} {delay} commands={each(&running, Command::Pause)}
+                    effect={text!("The node keeps its memory but handles nothing")}
+                    requires={text!("select a node that is running")} />
+                <CommandButton label={text!("Resume")} {delay} commands={each(&paused, Command::Resume)}
+                    effect={text!("The node continues where it stopped")}
+                    requires={text!("select a paused node")} />
+                <CommandButton label={text!("Isolate")} {delay} commands={each(alone, Command::Isolate)}
+                    effect={text!("Cuts each selected node off from all others")}
+                    requires={text!("select some nodes, but not all")} />
             </div>
-            { draw!(DetentSlider { label: text!("Slower by"), scale: &SLOWNESS, value: *by_ms, on_set: on_by }) }
+            <DetentSlider label={text!("Slower by")} scale={&SLOWNESS} value={*by_ms} on_set={on_by} />
             <div class="act-row">
-                { draw!(CommandButton { label: text!("Slow down"), delay,
-                    commands: each(&any, |node| Command::Slow { node, by }),
-                    effect: text!("The node takes this much longer for each message"),
-                    requires: text!("select a node") }) }
-                { draw!(CommandButton { label: text!("Full speed"), delay,
-                    commands: each(&slow, |node| Command::Slow { node, by: Duration::ZERO }),
-                    effect: text!("The node is as fast as the others again"), requires: text!("select a slow node") }) }
+                <CommandButton label={text!("Slow down")} {delay}
+                    commands={each(&any, |node| Command::Slow { node, by })}
+                    effect={text!("The node takes this much longer for each message")}
+                    requires={text!("select a node")} />
+                <CommandButton label={text!("Full speed")} {delay}
+                    commands={each(&slow, |node| Command::Slow { node, by: Duration::ZERO })}
+                    effect={text!("The node is as fast as the others again")}
+                    requires={text!("select a slow node")} />
             </div>
         </>
     }

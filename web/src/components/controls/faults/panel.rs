@@ -13,7 +13,7 @@ use super::members::MemberFaults;
 use super::more::{MoreFaults, section};
 use super::plans::Plans;
 use super::scope::FaultScope;
-use crate::components::widgets::{Panel, draw};
+use crate::components::widgets::Panel;
 use crate::engine::use_run;
 use crate::format;
 use crate::state::disclosures::Disclosure;
@@ -71,9 +71,9 @@ pub(crate) fn FaultsPanel(props: &Props) -> Html {
                 </button>
             </div>
             { section(text!("Membership"), html! { <MemberFaults ..scope.clone() /> }) }
-            { draw!(DelaySelect { delay: *delay, on_set: on_delay }) }
-            { draw!(ImpairedLinks { impairments: frame.impairments.clone() }) }
-            { draw!(Plans { plans: frame.plans.clone(), planned: frame.planned, now: frame.now }) }
+            <DelaySelect delay={*delay} on_set={on_delay} />
+            <ImpairedLinks impairments={frame.impairments.clone()} />
+            <Plans plans={frame.plans.clone()} planned={frame.planned} now={frame.now} />
             <div id="more-faults" class="more-faults">
                 if *more {
                     <MoreFaults ..scope />
@@ -102,20 +102,19 @@ fn common_faults(scope: &FaultScope) -> Html {
     let heal = if scope.can(broken) { vec![Command::Heal] } else { Vec::new() };
     html! {
         <>
-            { draw!(CommandButton { label: text!("Crash"), delay, commands: each(&up, Command::Crash),
-                effect: text!("Stops the node: its memory is lost, its disk stays"),
-                requires: text!("select a node that is up") }) }
-            { draw!(CommandButton { label: text!("Restart"), delay, commands: each(&down, Command::Restart),
-                effect: text!("Starts the node from its disk"), requires: text!("select a node that is down") }) }
-            { draw!(CommandButton { label: text!("Wipe"), delay, commands: each(all, Command::Wipe),
-                effect: text!("Stops the node and erases its disk"), requires: text!("select a node") }) }
-            { draw!(CommandButton { label: text!("Partition"), keys: "Alt+X X", delay, commands: partition,
-                effect: text!("Cuts the selected nodes off from the others, or splits the key’s replicas if none is \
-                    selected"),
-                requires: text!("select a key, or some nodes, but not all") }) }
-            { draw!(CommandButton { label: text!("Heal"), keys: "Alt+Shift+X Shift+X", delay, commands: heal,
-                effect: text!("Restores every link"),
-                requires: text!("no link is cut, clogged, slow or lossy") }) }
+            <CommandButton label={text!("Crash")} {delay} commands={each(&up, Command::Crash)}
+                effect={text!("Stops the node: its memory is lost, its disk stays")}
+                requires={text!("select a node that is up")} />
+            <CommandButton label={text!("Restart")} {delay} commands={each(&down, Command::Restart)}
+                effect={text!("Starts the node from its disk")} requires={text!("select a node that is down")} />
+            <CommandButton label={text!("Wipe")} {delay} commands={each(all, Command::Wipe)}
+                effect={text!("Stops the node and erases its disk")} requires={text!("select a node")} />
+            <CommandButton label={text!("Partition")} keys="Alt+X X" {delay} commands={partition}
+                effect={text!("Cuts the selected nodes off from the others, or splits the key’s replicas if none is \
+                    selected")}
+                requires={text!("select a key, or some nodes, but not all")} />
+            <CommandButton label={text!("Heal")} keys="Alt+Shift+X Shift+X" {delay} commands={heal}
+                effect={text!("Restores every link")} requires={text!("no link is cut, clogged, slow or lossy")} />
         </>
     }
 }

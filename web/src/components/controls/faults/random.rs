@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::command_button::CommandButton;
 use super::scope::FaultScope;
-use crate::components::widgets::{CHAOS, DetentSlider, PERIOD, draw, duration};
+use crate::components::widgets::{CHAOS, DetentSlider, PERIOD, duration};
 use crate::engine::use_run;
 use crate::format;
 
@@ -32,15 +32,15 @@ pub(super) fn RandomFaults(props: &FaultScope) -> Html {
     html! {
         <>
             <p class="sentence" id="chaos-words">{ chaos_words(&props.snapshot.frame) }</p>
-            { draw!(DetentSlider { label: text!("Chaos"), scale: &CHAOS, value: props.snapshot.frame.chaos,
-                described_by: "chaos-words", on_set: on_chaos }) }
+            <DetentSlider label={text!("Chaos")} scale={&CHAOS} value={props.snapshot.frame.chaos}
+                described_by="chaos-words" on_set={on_chaos} />
             <p class="sentence">
                 { text!("A swizzle isolates the selected nodes one by one, and heals them in another order.") }
             </p>
-            { draw!(DetentSlider { label: text!("A step every"), scale: &PERIOD, value: *step_ms, on_set: on_step }) }
+            <DetentSlider label={text!("A step every")} scale={&PERIOD} value={*step_ms} on_set={on_step} />
             <div class="act-row">
-                { draw!(CommandButton { label: text!("Swizzle"), delay, commands: swizzle,
-                    effect: text!("Starts the swizzle"), requires: text!("select nodes") }) }
+                <CommandButton label={text!("Swizzle")} {delay} commands={swizzle}
+                    effect={text!("Starts the swizzle")} requires={text!("select nodes")} />
             </div>
         </>
     }

@@ -3,7 +3,7 @@
 use ringside_language::Label;
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, DetentSlider, Scale, Segments, Select, Switch, draw};
+use crate::components::widgets::{Choice, DetentSlider, Scale, Segments, Select, Switch};
 
 /// A choice: its value, its name, which identifies it in English, and the sentence that describes it.
 pub(super) type DescribedChoice<T> = (T, Label, Label);
@@ -14,7 +14,7 @@ pub(super) fn switch(label: Label, sentence: Label, on: bool, on_switch: Callbac
         <div class="setting">
             <div class="setting-row">
                 <span class="setting-name" aria-hidden="true">{ label.text() }</span>
-                { draw!(Switch { label: label.text(), on, on_switch, described_by: described_by.clone() }) }
+                <Switch label={label.text()} {on} {on_switch} described_by={described_by.clone()} />
             </div>
             { description(described_by, sentence.text()) }
         </div>
@@ -32,8 +32,8 @@ pub(super) fn segments<T: Copy + PartialEq + 'static>(
     html! {
         <div class="setting">
             <span class="setting-name" aria-hidden="true">{ label.text() }</span>
-            { draw!(Segments { label: label.text(), choices: named(choices), value: name,
-                described_by: described_by.clone(), on_choose: by_name(choices, on_choose) }) }
+            <Segments label={label.text()} choices={named(choices)} value={name}
+                described_by={described_by.clone()} on_choose={by_name(choices, on_choose)} />
             { description(described_by, sentence) }
         </div>
     }
@@ -49,8 +49,8 @@ pub(super) fn list<T: Copy + PartialEq + 'static>(
     let (described_by, (name, sentence)) = (id(label), chosen(choices, value));
     html! {
         <div class="setting">
-            { draw!(Select { label: label.text(), choices: named(choices), value: name,
-                described_by: described_by.clone(), on_choose: by_name(choices, on_choose) }) }
+            <Select label={label.text()} choices={named(choices)} value={name}
+                described_by={described_by.clone()} on_choose={by_name(choices, on_choose)} />
             { description(described_by, sentence) }
         </div>
     }
@@ -67,8 +67,7 @@ pub(super) fn described_slider(
     let described_by = id(label);
     html! {
         <div class="setting">
-            { draw!(DetentSlider { label: label.text(), scale, value, on_set,
-                described_by: described_by.clone() }) }
+            <DetentSlider label={label.text()} {scale} {value} {on_set} described_by={described_by.clone()} />
             { description(described_by, sentence.text()) }
         </div>
     }
@@ -81,7 +80,7 @@ pub(super) fn slider(
     value: f64,
     on_set: Callback<f64>,
 ) -> Html {
-    draw!(DetentSlider { label: label.text(), scale, value, on_set })
+    html! { <DetentSlider label={label.text()} {scale} {value} {on_set} /> }
 }
 
 /// Returns the name of a value.

@@ -5,7 +5,7 @@ use yew::prelude::*;
 use super::catalog::spec_of;
 use super::handle::SettingsHandle;
 use super::spec::Spec;
-use crate::components::widgets::{Switch, draw};
+use crate::components::widgets::Switch;
 use crate::state::Action;
 use crate::state::disclosures::{Disclosure, Group};
 
@@ -70,5 +70,5 @@ fn master_switch(spec: &'static Spec, handle: &SettingsHandle, described_by: Str
     let Some(field) = spec.switch else { return Html::default() };
     let on = *field(&mut handle.settings().clone());
     let on_switch = handle.change(move |settings, on: bool| *field(settings) = on);
-    draw!(Switch { label: spec.title.text(), on, on_switch, described_by })
+    html! { <Switch label={spec.title.text()} {on} {on_switch} {described_by} /> }
 }

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::components::widgets::draw;
 use ringside_lab::frame::Frame;
 use ringside_lab::promises::{CentresPromise, Dependent};
 use ringside_lab::scenario::Service;
@@ -63,12 +62,10 @@ impl SettingsHandle {
 
     /// Renders what a setting lacks to have its effect, or nothing if it lacks nothing.
     pub(super) fn need(&self, of: Dependent) -> Html {
-        draw!(NeedNote {
-            of,
-            settings: self.settings().clone(),
-            quorum: self.in_force.quorum,
-            centres: self.in_force.centres
-        })
+        html! {
+            <NeedNote {of} settings={self.settings().clone()} quorum={self.in_force.quorum}
+                centres={self.in_force.centres} />
+        }
     }
 
     /// Returns a callback that changes one part of the store's settings and leaves the rest.

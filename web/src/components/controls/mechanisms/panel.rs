@@ -9,7 +9,6 @@ use super::catalog::{GROUPS, spec_of};
 use super::group::MechanismGroup;
 use super::handle::{InForce, SettingsHandle};
 use crate::components::widgets::Panel;
-use crate::components::widgets::draw;
 use crate::engine::use_run;
 use crate::state::Snapshot;
 use crate::state::disclosures::{Disclosure, Disclosures, Group};
@@ -31,9 +30,11 @@ pub(crate) fn MechanismsPanel(props: &Props) -> Html {
     let frame = &snapshot.frame;
     let handle = SettingsHandle { engine, in_force: Rc::new(InForce::of(frame)) };
     let group = |group: Group| {
-        draw!(MechanismGroup { group, handle: handle.clone(),
-                counters: (spec_of(group).counters)(frame).text(),
-                open: disclosures.is_open(Disclosure::Group(group)) }, key: group as u8)
+        html! {
+            <MechanismGroup key={group as u8} {group} handle={handle.clone()}
+                counters={(spec_of(group).counters)(frame).text()}
+                open={disclosures.is_open(Disclosure::Group(group))} />
+        }
     };
     html! {
         <Panel name="mechanisms" title={text!("Mechanisms")}>
