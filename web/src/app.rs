@@ -53,7 +53,7 @@ table! {
 table! {
     /// The advisor, in the lens "Compare".
     ADVISOR_VIEW in advisor: fn(&State) -> Html = |state| html! {
-        <AdvisorView place={state.advisor} scenario={state.scenario.clone()} quorum={state.snapshot.frame.quorum}
+        <AdvisorView theme={state.theme} place={state.advisor} scenario={state.scenario.clone()} quorum={state.snapshot.frame.quorum}
             readings={state.snapshot.readings.clone()} />
     }
 }

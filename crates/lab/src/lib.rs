@@ -32,6 +32,7 @@
 //! ```
 
 pub mod axis;
+pub mod plot;
 pub mod export;
 mod lab;
 mod lenses;

@@ -5,10 +5,11 @@
 
 use ringside_staleness::Window;
 
-use super::chart::{Chart, Series, Values};
+use super::chart::{Chart, STROKES};
 use super::document::{Block, Table};
 use super::side::{NOTHING, Side, time};
 use ringside_lab::axis::{Axis, step};
+use ringside_lab::plot::{Line, Plot};
 use ringside_lab::words::{duration, percent, span, thousands};
 
 /// The most parts of a line.
@@ -116,8 +117,8 @@ fn chart(
     end_ms: f64,
 ) -> Option<Chart> {
     let length_ms = step(end_ms / PARTS).max(WINDOW_MS);
-    let (mut series, mut description, mut most) = (Vec::new(), Vec::new(), 0.0);
-    for (run, (side, windows)) in sides.iter().zip(runs).enumerate() {
+    let (mut lines, mut description, mut most) = (Vec::new(), Vec::new(), 0.0);
+    for ((side, windows), stroke) in sides.iter().zip(runs).zip(STROKES) {
         let values = parts(windows, length_ms, quantity.value);
         let peak = values.iter().filter_map(|(at, value)| Some((*at, (*value)?)));
         let peak = peak.fold((0.0, 0.0), |best, it| if it.1 > best.1 { it } else { best });
@@ -128,14 +129,12 @@ fn chart(
             span(duration(peak.0))
         ));
         most = peak.1.max(most);
-        series.push(Series { name: side.name.to_owned(), run, values: Values::Line(values) });
+        lines.push(Line::new(side.name, stroke, values));
     }
     (most > 0.0).then(|| Chart {
         title: quantity.title.to_owned(),
         description: description.join(" "),
-        across: Axis::virtual_time(0.0, end_ms),
-        up: (quantity.axis)(most),
-        series,
+        plot: Box::new(Plot::of_lines(Axis::virtual_time(0.0, end_ms), (quantity.axis)(most), lines)),
     })
 }
 

@@ -2,12 +2,13 @@
 
 use ringside_staleness::pbs::{PredictionReport, Quantile, Share};
 
-use super::chart::{Chart, Point, Series, Values};
+use super::chart::{Chart, STROKES};
 use super::document::{Block, Table};
 use super::forecast::Forecast;
 use super::side::{NOTHING, Side, quantile, share, time};
 use ringside_lab::axis::Axis;
 use ringside_lab::instruments::{CurvePoint, Operations};
+use ringside_lab::plot::{Line, Plot, Point, Points};
 use ringside_lab::words::{duration, length, percent, span, thousands};
 
 /// The times after a write, in milliseconds, between which measured reads are counted together.
@@ -147,40 +148,38 @@ fn notes(side: &Side<'_>, names_runs: bool) -> Vec<String> {
 /// Returns the chart of the staleness curves, or `None` if there are neither predictions nor measurements.
 fn chart(sides: &[Side<'_>]) -> Option<Chart> {
     let to = sides.iter().map(last_ms).fold(10.0, f64::max);
-    let (mut series, mut least, mut description) = (Vec::new(), 0.9, Vec::new());
-    for (run, side) in sides.iter().enumerate() {
+    let (mut lines, mut measured) = (Vec::new(), Vec::new());
+    let (mut least, mut description) = (0.9, Vec::new());
+    for (side, stroke) in sides.iter().zip(STROKES) {
         let name = |what: &str| match sides {
             [_] => what.to_owned(),
             _ => format!("{}, {what}", side.name),
         };
         if let Ok(Forecast { figures, .. }) = &side.forecast {
             let shown = figures.p_consistent.iter().filter(|point| point.t_ms <= to);
-            let line = shown.map(|point| (point.t_ms, Some(point.share.value))).collect();
+            let line = shown.map(|point| (point.t_ms, Some(point.share.value)));
             least = figures.p_consistent.first().map_or(least, |it| it.share.value.min(least));
-            series.push(Series { name: name("predicted"), run, values: Values::Line(line) });
+            lines.push(Line::new(&name("predicted"), stroke, line));
         }
         let point = |it: &CurvePoint| {
             let Share { value, low, high } = it.fresh;
-            Point { at: it.mean_ms, value, low, high }
+            Point { at: it.mean_ms, value, low, high, ..Point::default() }
         };
         let many = side.curve.iter().filter(|it| it.reads >= FEW && it.mean_ms <= to);
         let points: Vec<Point> = many.map(point).collect();
         least = points.iter().map(|point| point.value).fold(least, f64::min);
         if !points.is_empty() {
-            series.push(Series { name: name("measured"), run, values: Values::Points(points) });
+            measured.push(Points { name: name("measured"), stroke, points });
         }
         description.push(words(side));
     }
-    (!series.is_empty()).then(|| Chart {
+    let across = Axis::from_zero("time from the acknowledgement of the write to the read", knee_ms(sides), to);
+    let up = Axis::shares_to_one("share of the reads that are fresh", least);
+    let plot = Box::new(Plot { points: measured, ..Plot::of_lines(across, up, lines) });
+    (!plot.is_empty()).then(|| Chart {
         title: "Fresh reads by the time since the last write".to_owned(),
         description: description.join(" "),
-        across: Axis::from_zero(
-            "time from the acknowledgement of the write to the read",
-            knee_ms(sides),
-            to,
-        ),
-        up: Axis::shares_to_one("share of the reads that are fresh", least),
-        series,
+        plot,
     })
 }
 

@@ -49,6 +49,7 @@ const LAB: Layered = Layered {
     root: "lib",
     layers: &[
         &["words"],
+        &["plot"],
         &["axis", "scenario"],
         &["run"],
         &["observers"],

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::details::Details;
 use super::form::Form;
-use super::front::Front;
+use super::front::front;
 use super::latencies::LatencyChoice;
 use super::table::Choices;
 use crate::browser::{files, styles};
@@ -18,6 +18,7 @@ use crate::engine::{AdviceFormat, Engine, use_run};
 use crate::format::thousands;
 use crate::state::advisor::{AdvisorPlace, AdvisorState, quorum};
 use crate::state::staleness::InstrumentReadings;
+use crate::state::theme::Theme;
 
 const STYLES: &str = include_str!("../../../../static/styles/advisor.css");
 
@@ -31,6 +32,7 @@ pub(crate) struct Props {
     /// The N, R and W in force.
     pub(crate) quorum: Quorum,
     pub(crate) readings: Rc<InstrumentReadings>,
+    pub(crate) theme: Theme,
 }
 
 /// The latencies, the objective, the choices, and the details of the selected one.
@@ -42,7 +44,7 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
     let state = engine.advisor_state(scenario, readings);
     let running = state.has_opened(scenario).then_some(*quorum);
     let advice = match &state.advice {
-        Some(Ok(advice)) => found(&engine, &state, advice, running),
+        Some(Ok(advice)) => found(&engine, &state, advice, running, props.theme),
         Some(Err(reason)) => html! {
             <p class="advisor-problem" role="alert">{ text!("There is no prediction: {reason}.") }</p>
         },
@@ -90,6 +92,7 @@ fn found(
     state: &Rc<AdvisorState>,
     advice: &Rc<Advice>,
     running: Option<Quorum>,
+    theme: Theme,
 ) -> Html {
     let selected = state.selected(advice);
     let save = |format: AdviceFormat| {
@@ -117,7 +120,7 @@ fn found(
             if let Some(row) = selected {
                 <Details state={Shared(state.clone())} advice={advice.clone()} row={row.clone()} />
             }
-            <Front advice={advice.clone()} selected={selected.and_then(quorum)} />
+            { front(advice, selected.and_then(quorum), theme) }
         </>
     }
 }

@@ -123,16 +123,18 @@ fn table_of(title: &str, contents: &Table) -> Html {
 
 /// The props of `ChartCanvas`.
 #[derive(PartialEq, Properties)]
-struct ChartCanvasProps {
-    plot: Rc<Plot>,
-    theme: Theme,
-    place: u32,
-    summary: AttrValue,
+pub(crate) struct ChartCanvasProps {
+    pub(crate) plot: Rc<Plot>,
+    pub(crate) theme: Theme,
+    /// The index among the charts, which are painted one after the other.
+    pub(crate) place: u32,
+    /// The description of the picture for screen readers.
+    pub(crate) summary: AttrValue,
 }
 
 /// The canvas, which is painted again when the plot, the colours or its size change, while it is in view.
 #[component]
-fn ChartCanvas(props: &ChartCanvasProps) -> Html {
+pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     let canvas = use_node_ref();
     let visibility = use_visibility(&canvas);
     let dependencies = (canvas.clone(), props.plot.clone(), props.theme, props.place, visibility);

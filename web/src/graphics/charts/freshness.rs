@@ -5,7 +5,7 @@ use ringside_lab::instruments::CurvePoint;
 use ringside_lab::sorted::sort_by;
 use ringside_language::{count, text};
 
-use super::plot::{Ink, Line, Mark, Plot, Stroke, Table};
+use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
 use crate::format;
 use ringside_lab::axis::Axis;
 
@@ -110,28 +110,23 @@ impl Freshness<'_> {
         let low = known.iter().map(|(_, share)| share.value);
         let sure = self.measured.iter().filter(|it| it.reads >= MANY);
         let low = low.chain(sure.map(|it| it.fresh.value)).fold(1.0, f64::min);
-        let marks = self.measured.iter().map(|point| Mark {
+        let points = self.measured.iter().filter(|it| it.mean_ms <= to_ms).map(|point| Point {
             at: point.mean_ms,
             value: point.fresh.value,
             low: point.fresh.low,
             high: point.fresh.high,
-            faint: point.reads < MANY,
+            is_faint: point.reads < MANY,
+            label: None,
         });
-        let line = Line {
-            name: "PBS",
-            ink: Ink::Blue,
-            stroke: Stroke::Solid,
-            values: known.iter().map(|(_, share)| Some(share.value)).collect(),
-        };
+        let values = known.iter().map(|(at, share)| (*at, Some(share.value)));
+        let line = Line::new("PBS", Stroke::Solid, values);
         let across =
             Axis::from_zero(text!("time since the last acknowledged write"), self.knee_ms(), to_ms);
         let up = Axis::shares_to_one(text!("reads that are fresh"), low.min(0.9));
-        let places = known.iter().map(|(at, _)| *at).collect();
-        let plot = Plot::of_lines(across, up, places, vec![line]);
+        let plot = Plot::of_lines(across, up, vec![line]);
         Plot {
             band: known.iter().map(|(_, share)| (share.low, share.high)).collect(),
-            marks: marks.filter(|mark| mark.at <= to_ms).collect(),
-            marks_name: text!("measured"),
+            points: vec![Points { name: text!("measured").to_owned(), stroke: Stroke::Solid, points: points.collect() }],
             cursor: Some(cursor_ms),
             ..plot
         }
@@ -293,8 +288,8 @@ mod tests {
         let curve = Freshness { predicted: Some(&forecast), measured: &measured };
         let plot = curve.plot(5.0);
         assert!((100.0..400.0).contains(&plot.across.to), "{:?}", plot.across);
-        assert!(plot.up.from <= 0.5 && plot.marks.len() == 1);
-        assert_eq!(plot.places.len(), plot.band.len());
+        assert!(plot.up.from <= 0.5 && plot.points[0].points.len() == 1);
+        assert_eq!(plot.lines[0].values.len(), plot.band.len());
         let empty = Freshness { predicted: None, measured: &[] };
         assert!(empty.is_empty() && empty.plot(0.0).is_empty());
     }

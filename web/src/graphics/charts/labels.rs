@@ -1,6 +1,5 @@
 //! Text on a chart.
 
-use plotters::style::RGBColor;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
@@ -54,19 +53,8 @@ impl Words {
         self.context.measure_text(text).map_or(0.0, |it| it.width())
     }
 
-    /// Writes a text in the palette's text colour.
-    pub(super) fn write(&self, text: &str, x: f64, y: f64, anchor: Anchor) {
-        self.put(text, (x, y), anchor, &self.colour);
-    }
-
-    /// Writes a text in a given colour.
-    pub(super) fn write_in(&self, text: &str, x: f64, y: f64, anchor: Anchor, colour: RGBColor) {
-        let RGBColor(red, green, blue) = colour;
-        self.put(text, (x, y), anchor, &format!("rgb({red}, {green}, {blue})"));
-    }
-
     /// Writes a text, outlined in the background colour so that it stays legible across lines.
-    fn put(&self, text: &str, (x, y): (f64, f64), anchor: Anchor, colour: &str) {
+    pub(super) fn write(&self, text: &str, x: f64, y: f64, anchor: Anchor) {
         self.context.set_text_align(match anchor {
             Anchor::Left => "left",
             Anchor::Middle => "center",
@@ -74,7 +62,7 @@ impl Words {
         });
         self.context.set_line_width(self.rim);
         self.context.set_stroke_style_str(&self.ground);
-        self.context.set_fill_style_str(colour);
+        self.context.set_fill_style_str(&self.colour);
         let _ = self.context.stroke_text(text, x, y);
         let _ = self.context.fill_text(text, x, y);
     }

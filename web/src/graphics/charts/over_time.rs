@@ -4,7 +4,7 @@ use ringside_lab::instruments::{Measured, Window};
 use ringside_lab::slo::{Board, Indicator, ObjectiveStatus};
 use ringside_language::{Label, count, label, text};
 
-use super::plot::{Ink, Limit, Line, Plot, Stroke, highest};
+use ringside_lab::plot::{Limit, Line, Plot, Stroke, highest};
 use crate::format;
 use ringside_lab::axis::Axis;
 
@@ -177,7 +177,7 @@ pub(crate) static CHARTS: [OverTime; 7] = [
 ];
 
 fn stale_reads(source: &Source<'_>) -> Plot {
-    let rate = line(source, text!("stale"), Ink::Vermilion, Stroke::Solid, |it| {
+    let rate = line(source, text!("stale"), Stroke::Solid, |it| {
         (it.reads > 0).then(|| it.stale as f64 / it.reads as f64)
     });
     let alerts = |standing: &ObjectiveStatus| alerts(standing, format::percent);
@@ -188,10 +188,10 @@ fn stale_reads(source: &Source<'_>) -> Plot {
 
 fn staleness_age(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, "p99", Ink::Vermilion, Stroke::Dashed, |it| it.age_ms.p99),
-        line(source, "p95", Ink::Blue, Stroke::Solid, |it| it.age_ms.p95),
-        line(source, "p50", Ink::Green, Stroke::Dotted, |it| it.age_ms.p50),
-        line(source, text!("max"), Ink::Purple, Stroke::TableOnly, |it| it.age_ms.max),
+        line(source, "p99", Stroke::Dashed, |it| it.age_ms.p99),
+        line(source, "p95", Stroke::Solid, |it| it.age_ms.p95),
+        line(source, "p50", Stroke::Dotted, |it| it.age_ms.p50),
+        line(source, text!("max"), Stroke::TableOnly, |it| it.age_ms.max),
     ];
     let target = |standing: &ObjectiveStatus| {
         let value = standing.objective.target;
@@ -205,10 +205,10 @@ fn staleness_age(source: &Source<'_>) -> Plot {
 
 fn convergence(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, "p99.9", Ink::Vermilion, Stroke::Dashed, |it| it.convergence_ms[2]),
-        line(source, "p99", Ink::Blue, Stroke::Solid, |it| it.convergence_ms[1]),
-        line(source, "p50", Ink::Green, Stroke::Dotted, |it| it.convergence_ms[0]),
-        line(source, text!("waiting"), Ink::Purple, Stroke::Solid, |it| it.oldest_pending_ms),
+        line(source, "p99.9", Stroke::Dashed, |it| it.convergence_ms[2]),
+        line(source, "p99", Stroke::Solid, |it| it.convergence_ms[1]),
+        line(source, "p50", Stroke::Dotted, |it| it.convergence_ms[0]),
+        line(source, text!("waiting"), Stroke::Thin, |it| it.oldest_pending_ms),
     ];
     let alerts = |standing: &ObjectiveStatus| alerts(standing, format::span_ms);
     let limits = limits(source, |it| matches!(it, Indicator::Convergence { .. }), alerts);
@@ -218,11 +218,11 @@ fn convergence(source: &Source<'_>) -> Plot {
 
 fn debt(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("debt"), Ink::Blue, Stroke::Solid, |it| Some(it.debt as f64)),
-        line(source, text!("accrued"), Ink::Vermilion, Stroke::Dashed, |it| {
+        line(source, text!("debt"), Stroke::Solid, |it| Some(it.debt as f64)),
+        line(source, text!("accrued"), Stroke::Dashed, |it| {
             Some(it.accrued as f64)
         }),
-        line(source, text!("paid"), Ink::Green, Stroke::Dotted, |it| Some(it.paid as f64)),
+        line(source, text!("paid"), Stroke::Dotted, |it| Some(it.paid as f64)),
     ];
     let most = values(&lines).fold(0.0, f64::max);
     let plot = over_time(source, Axis::counts(text!("copies behind"), most), lines, Vec::new());
@@ -231,10 +231,10 @@ fn debt(source: &Source<'_>) -> Plot {
 
 fn hints(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("held" in "hints"), Ink::Purple, Stroke::Solid, |it| {
+        line(source, text!("held" in "hints"), Stroke::Solid, |it| {
             Some(it.hints as f64)
         }),
-        line(source, text!("bytes"), Ink::Green, Stroke::TableOnly, |it| {
+        line(source, text!("bytes"), Stroke::TableOnly, |it| {
             Some(it.hint_bytes as f64)
         }),
     ];
@@ -245,8 +245,8 @@ fn hints(source: &Source<'_>) -> Plot {
 
 fn conflicts(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("reads"), Ink::Blue, Stroke::Solid, |it| Some(it.conflicts as f64)),
-        line(source, text!("merges"), Ink::Vermilion, Stroke::Dashed, |it| {
+        line(source, text!("reads"), Stroke::Solid, |it| Some(it.conflicts as f64)),
+        line(source, text!("merges"), Stroke::Dashed, |it| {
             Some(it.conflict_merges as f64)
         }),
     ];
@@ -262,12 +262,12 @@ fn conflicts(source: &Source<'_>) -> Plot {
 
 fn latency(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("write p99"), Ink::Vermilion, Stroke::Solid, |it| it.write_ms[1]),
-        line(source, text!("read p99"), Ink::Blue, Stroke::Solid, |it| it.read_ms[1]),
-        line(source, text!("write p50"), Ink::Vermilion, Stroke::Dotted, |it| it.write_ms[0]),
-        line(source, text!("read p50"), Ink::Blue, Stroke::Dotted, |it| it.read_ms[0]),
-        line(source, text!("write p99.9"), Ink::Vermilion, Stroke::TableOnly, |it| it.write_ms[2]),
-        line(source, text!("read p99.9"), Ink::Blue, Stroke::TableOnly, |it| it.read_ms[2]),
+        line(source, text!("write p99"), Stroke::Dashed, |it| it.write_ms[1]),
+        line(source, text!("read p99"), Stroke::Solid, |it| it.read_ms[1]),
+        line(source, text!("write p50"), Stroke::Dotted, |it| it.write_ms[0]),
+        line(source, text!("read p50"), Stroke::Thin, |it| it.read_ms[0]),
+        line(source, text!("write p99.9"), Stroke::TableOnly, |it| it.write_ms[2]),
+        line(source, text!("read p99.9"), Stroke::TableOnly, |it| it.read_ms[2]),
     ];
     let up = decades(text!("a client waits"), &lines[..4], &[]);
     over_time(source, up, lines, Vec::new())
@@ -276,15 +276,14 @@ fn latency(source: &Source<'_>) -> Plot {
 fn line(
     source: &Source<'_>,
     name: &'static str,
-    ink: Ink,
     stroke: Stroke,
     value: impl Fn(&Window) -> Option<f64>,
 ) -> Line {
-    Line { name, ink, stroke, values: source.windows.iter().map(value).collect() }
+    Line::new(name, stroke, source.windows.iter().map(|it| (it.to_ms, value(it))))
 }
 
 fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
-    lines.iter().flat_map(|line| &line.values).filter_map(|value| *value)
+    lines.iter().flat_map(Line::known).map(|(_, value)| value)
 }
 
 /// Returns the thresholds of the first objective whose indicator matches; empty if there is none.
@@ -319,15 +318,14 @@ fn over_time(source: &Source<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Limit>
     let windows = source.windows;
     let from = windows.first().map_or(0.0, |it| it.from_ms);
     let to = windows.last().map_or(1.0, |it| it.to_ms);
-    let places = windows.iter().map(|it| it.to_ms).collect();
-    let plot = Plot::of_lines(Axis::virtual_time(from, to), up, places, lines);
+    let plot = Plot::of_lines(Axis::virtual_time(from, to), up, lines);
     Plot { limits, ..plot }
 }
 
 /// Removes all values from a plot whose data has not begun.
 fn only_after(mut plot: Plot, began: bool) -> Plot {
     if !began {
-        plot.lines.iter_mut().for_each(|line| line.values.fill(None));
+        plot.lines.iter_mut().for_each(|line| line.values.clear());
     }
     plot
 }
@@ -361,10 +359,10 @@ mod tests {
     fn charts_show_the_values_of_the_windows() {
         let windows: Vec<Window> = (0..4).map(window).collect();
         let plots = plots(&windows);
-        assert_eq!(plots[0].lines[0].values, [0.0, 0.1, 0.2, 0.3].map(Some));
-        assert_eq!(plots[1].lines[1].values, [0.0, 7.0, 14.0, 21.0].map(Some));
-        assert_eq!(plots[0].places, [1e3, 2e3, 3e3, 4e3]);
-        assert!(plots[6].lines[5].values.iter().all(Option::is_none));
+        let known = |plot: usize, line: usize| plots[plot].lines[line].known().collect::<Vec<_>>();
+        assert_eq!(known(0, 0), [(1e3, 0.0), (2e3, 0.1), (3e3, 0.2), (4e3, 0.3)]);
+        assert_eq!(known(1, 1), [(1e3, 0.0), (2e3, 7.0), (3e3, 14.0), (4e3, 21.0)]);
+        assert_eq!(known(6, 5), []);
     }
 
     #[test]

@@ -16,7 +16,7 @@ use web_sys::HtmlCanvasElement;
 
 use super::labels::{Anchor, Words};
 use super::palette::Palette;
-use super::plot::{Line, Mark, Plot, Stroke};
+use ringside_lab::plot::{Line, Plot, Point, Stroke};
 
 /// The chart context of plotters.
 type Chart<'a> = ChartContext<'a, CanvasBackend, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
@@ -73,11 +73,12 @@ impl Painter<'_> {
         for line in &plot.lines {
             self.line(&mut chart, line)?;
         }
-        for mark in &plot.marks {
-            self.mark(&mut chart, mark)?;
+        for point in self.points() {
+            self.point(&mut chart, point)?;
         }
         self.axes(&chart);
         self.names(&chart);
+        self.labels(&chart);
         Ok(())
     }
 
@@ -87,7 +88,8 @@ impl Painter<'_> {
             texts.map(|text| self.words.width(text)).fold(0.0, f64::max)
         };
         let ticks = widest(&mut self.plot.up.ticks.iter().map(|tick| tick.text.as_str()));
-        let names = widest(&mut self.drawn().map(|line| line.name));
+        let names = widest(&mut self.drawn().map(|line| line.name.as_str()));
+        let names = names.max(widest(&mut self.points().filter_map(|it| it.label.as_deref())));
         let gap = 8.0 * self.density;
         let end = self.plot.across.ticks.last().map_or(0.0, |tick| self.words.width(&tick.text));
         ((ticks + gap) as i32, (names + gap).max(end / 2.0) as i32)
@@ -96,9 +98,13 @@ impl Painter<'_> {
     /// Returns the lines that are drawn: those that have a value and are not only in the table.
     fn drawn(&self) -> impl Iterator<Item = &Line> {
         let shown = |line: &&Line| {
-            line.stroke != Stroke::TableOnly && line.values.iter().any(Option::is_some)
+            line.stroke != Stroke::TableOnly && line.known().next().is_some()
         };
         self.plot.lines.iter().filter(shown)
+    }
+
+    fn points(&self) -> impl Iterator<Item = &Point> {
+        self.plot.points.iter().flat_map(|it| &it.points)
     }
 
     /// Returns the place of a value in the chart, clamped to the vertical axis.
@@ -132,18 +138,18 @@ impl Painter<'_> {
         if plot.band.is_empty() {
             return Ok(());
         }
-        let ends = plot.places.iter().zip(&plot.band);
+        let ends = line.values.iter().map(|(at, _)| at).zip(&plot.band);
         let low = ends.clone().map(|(at, (low, _))| self.place(*at, *low));
         let high = ends.rev().map(|(at, (_, high))| self.place(*at, *high));
         let corners: Vec<(f64, f64)> = low.chain(high).collect();
-        let style = self.palette.ink(line.ink).mix(0.25).filled();
+        let style = self.palette.ink.mix(0.15).filled();
         chart.draw_series([Polygon::new(corners, style)])?;
         Ok(())
     }
 
     fn limits(&self, chart: &mut Chart<'_>) -> Painted {
         let (first, last) = self.plot.across.ends();
-        let style = self.palette.limit.stroke_width(self.width(1.25));
+        let style = self.palette.soft.stroke_width(self.width(1.25));
         let (dash, gap) = (self.length(2.0), self.length(4.0));
         for limit in &self.plot.limits {
             if limit.value <= self.plot.up.to {
@@ -159,17 +165,16 @@ impl Painter<'_> {
         let Some(at) = self.plot.cursor else { return Ok(()) };
         let (least, most) = self.plot.up.ends();
         let at = self.plot.across.scale.place(at);
-        let style = self.palette.limit.stroke_width(self.width(1.0));
+        let style = self.palette.soft.stroke_width(self.width(1.0));
         chart.draw_series([PathElement::new(vec![(at, least), (at, most)], style)])?;
         Ok(())
     }
 
     /// Draws a line in pieces, interrupted where values are missing.
     fn line(&self, chart: &mut Chart<'_>, line: &Line) -> Painted {
-        let style = self.palette.ink(line.ink).stroke_width(self.width(2.0));
-        let known = self.plot.places.iter().zip(&line.values);
-        let places: Vec<Option<(f64, f64)>> =
-            known.map(|(at, value)| Some(self.place(*at, (*value)?))).collect();
+        let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
+        let style = self.palette.ink.stroke_width(self.width(width));
+        let places: Vec<Option<(f64, f64)>> = line.values.iter().map(|(at, value)| Some(self.place(*at, (*value)?))).collect();
         for piece in places.split(Option::is_none) {
             self.piece(chart, piece.iter().filter_map(|place| *place), line.stroke, style)?;
         }
@@ -186,7 +191,7 @@ impl Painter<'_> {
         let places: Vec<(f64, f64)> = places.collect();
         let (dash, gap) = match stroke {
             Stroke::TableOnly => return Ok(()),
-            Stroke::Solid => (0, 0),
+            Stroke::Solid | Stroke::Thin => (0, 0),
             Stroke::Dashed => (self.length(7.0), self.length(4.0)),
             Stroke::Dotted => (self.length(2.0), self.length(3.0)),
         };
@@ -200,20 +205,36 @@ impl Painter<'_> {
         Ok(())
     }
 
-    /// Draws a measured point and its interval, hollow and thin if the point rests on few reads. Of a point
-    /// below the axis only the interval is drawn.
-    fn mark(&self, chart: &mut Chart<'_>, mark: &Mark) -> Painted {
-        let colour = self.palette.marks;
-        let style = colour.stroke_width(self.width(if mark.faint { 1.0 } else { 2.0 }));
-        let ends = vec![self.place(mark.at, mark.low), self.place(mark.at, mark.high)];
-        chart.draw_series([PathElement::new(ends, style)])?;
-        if mark.value >= self.plot.up.from {
-            let point = self.place(mark.at, mark.value);
-            let filled = if mark.faint { style } else { colour.filled() };
-            let size = self.width(if mark.faint { 2.5 } else { 3.5 });
-            chart.draw_series([Circle::new(point, size, filled)])?;
+    /// Draws a point with its interval, or a faint one small and hollow without it. Of a point below the axis only the
+    /// interval is drawn.
+    fn point(&self, chart: &mut Chart<'_>, point: &Point) -> Painted {
+        let soft = self.palette.soft.stroke_width(self.width(1.0));
+        if !point.is_faint {
+            let ends = vec![self.place(point.at, point.low), self.place(point.at, point.high)];
+            chart.draw_series([PathElement::new(ends, soft)])?;
+        }
+        if point.value >= self.plot.up.from {
+            let (size, style) =
+                if point.is_faint { (3.0, soft) } else { (4.0, self.palette.ink.filled()) };
+            let place = self.place(point.at, point.value);
+            chart.draw_series([Circle::new(place, self.width(size), style)])?;
         }
         Ok(())
+    }
+
+    /// Writes the labels of the points, as far as they do not overlap.
+    fn labels(&self, chart: &Chart<'_>) {
+        let (gap, height) = (5.0 * self.density, self.words.height());
+        let mut taken: Vec<[f64; 3]> = Vec::new();
+        for point in self.points() {
+            let Some(label) = &point.label else { continue };
+            let (x, y) = pixels(chart, self.place(point.at, point.value));
+            let end = x + gap + self.words.width(label);
+            if taken.iter().all(|[from, to, at]| end < *from || x > *to || (y - at).abs() > height) {
+                self.words.write(label, x + gap, y - height / 2.0, Anchor::Left);
+                taken.push([x, end, y]);
+            }
+        }
     }
 
     /// Writes the ticks and names of the axes.
@@ -263,10 +284,7 @@ impl Painter<'_> {
         let mut names: Vec<(f64, f64, &Line)> = self
             .drawn()
             .filter_map(|line| {
-                let (at, value) = plot.places.iter().zip(&line.values).rev().find_map(|it| {
-                    let (at, Some(value)) = it else { return None };
-                    Some((*at, *value))
-                })?;
+                let (at, value) = line.known().next_back()?;
                 let (x, y) = pixels(chart, self.place(at, value));
                 Some((x, y, line))
             })
@@ -275,8 +293,7 @@ impl Painter<'_> {
         let bottom = pixels(chart, (first, plot.up.ends().0)).1;
         let heights = apart(names.iter().map(|(_, y, _)| *y), self.words.height(), bottom);
         for ((x, _, line), y) in names.iter().zip(heights) {
-            let ink = self.palette.ink(line.ink);
-            self.words.write_in(line.name, x + gap, y, Anchor::Left, ink);
+            self.words.write(&line.name, x + gap, y, Anchor::Left);
         }
     }
 }

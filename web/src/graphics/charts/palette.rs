@@ -3,7 +3,6 @@
 use plotters::style::RGBColor;
 use web_sys::Element;
 
-use super::plot::Ink;
 use crate::graphics::css_number;
 
 /// The colours and fonts of a chart.
@@ -13,17 +12,16 @@ pub(super) struct Palette {
     pub(super) ground: String,
     /// The colour of text, in CSS notation.
     pub(super) words: String,
-    /// The colour of thresholds and of the cursor.
-    pub(super) limit: RGBColor,
+    /// The colour of thresholds, intervals and the cursor.
+    pub(super) soft: RGBColor,
     /// The colour of the grid lines at the ticks.
     pub(super) rule: RGBColor,
-    /// The colour of measured points.
-    pub(super) marks: RGBColor,
+    /// The colour of lines and points.
+    pub(super) ink: RGBColor,
     /// The font size, in CSS pixels.
     pub(super) size_px: f64,
     /// The font family.
     pub(super) face: String,
-    inks: [RGBColor; 4],
 }
 
 impl Palette {
@@ -35,23 +33,16 @@ impl Palette {
             style.get_property_value(name).map(|text| text.trim().to_owned()).unwrap_or_default()
         };
         let colour = |name: &str| parse(&read(name));
-        let inks = ["--chart-blue", "--chart-vermilion", "--chart-green", "--chart-purple"];
         let size = read("font-size");
         Some(Self {
-            ground: read("--surface"),
+            ground: read("--page"),
             words: read("--ink-soft"),
-            limit: colour("--chart-limit"),
+            soft: colour("--ink-soft"),
             rule: colour("--rule"),
-            marks: colour("--chart-vermilion"),
+            ink: colour("--ink"),
             size_px: css_number(&size).unwrap_or(12.0),
             face: read("font-family"),
-            inks: inks.map(colour),
         })
-    }
-
-    /// Returns the colour of an ink.
-    pub(super) const fn ink(&self, ink: Ink) -> RGBColor {
-        self.inks[ink as usize]
     }
 }
 

@@ -4,7 +4,7 @@ use ringside_lab::gossip::PhiTrace;
 use ringside_lab::{Detection, Instant};
 use ringside_language::{number, text};
 
-use super::plot::{Ink, Limit, Line, Plot, Stroke, Table};
+use ringside_lab::plot::{Limit, Line, Plot, Stroke, Table};
 use crate::format;
 use ringside_lab::axis::Axis;
 
@@ -35,12 +35,12 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
         }
     };
     // Values above the axis are drawn along its upper end. The table contains them unclamped.
-    let drawn = values.iter().map(|value| value.map(|value| value.min(up.to))).collect();
-    let lines = vec![Line { name, ink: Ink::Blue, stroke: Stroke::Solid, values: drawn }];
+    let drawn = values.iter().map(|value| value.map(|value| value.min(up.to)));
+    let lines = vec![Line::new(name, Stroke::Solid, places.iter().copied().zip(drawn))];
     let from_ms = places.first().copied().unwrap_or(from_ms);
     let across = Axis::virtual_time(from_ms, now_ms.max(from_ms + 1.0));
     let limits = vec![Limit { name: text!("suspected from {limit}"), value: threshold }];
-    Plot { limits, ..Plot::of_lines(across, up, places, lines) }
+    Plot { limits, ..Plot::of_lines(across, up, lines) }
 }
 
 /// Builds the table of a pair's phi trace, newest first: one row for the present and one per heartbeat, with
@@ -106,9 +106,9 @@ mod tests {
             let plot = phi_plot(&phi_trace(Detection::PhiAccrual { threshold: 8.0 }, silent));
             assert!(plot.up.to >= 8.0 && plot.up.to <= 40.0, "{silent}: {}", plot.up.to);
             assert!(plot.limits[0].name.contains("from 8"));
-            let highest = plot.lines[0].values.iter().flatten().copied().fold(0.0, f64::max);
+            let highest = plot.lines[0].known().map(|it| it.1).fold(0.0, f64::max);
             assert!(highest <= plot.up.to + 1e-9);
-            assert!(plot.places.iter().all(|at| *at >= plot.across.from - 1e-9));
+            assert!(plot.lines[0].values.iter().all(|(at, _)| *at >= plot.across.from - 1e-9));
         }
     }
 
@@ -116,7 +116,7 @@ mod tests {
     fn a_timeout_is_drawn_as_silence() {
         let detection = Detection::Timeout { after: Duration::from_ms(500) };
         let plot = phi_plot(&phi_trace(detection, 700));
-        assert_eq!(plot.lines[0].values.last(), Some(&Some(700.0)));
+        assert_eq!(plot.lines[0].values.last().map(|it| it.1), Some(Some(700.0)));
         assert!(plot.limits[0].name.ends_with("500 ms"), "{}", plot.limits[0].name);
         assert!(phi_summary(&phi_trace(detection, 700)).starts_with("a silence of 700 ms now"));
         let second = Detection::Timeout { after: Duration::from_ms(1_000) };

@@ -4,7 +4,7 @@ use ringside_lab::instruments::Window;
 use ringside_language::text;
 
 use super::over_time::closed;
-use super::plot::{Ink, Line, Plot, Stroke};
+use ringside_lab::plot::{Line, Plot, Stroke};
 use ringside_lab::axis::Axis;
 
 /// A service level indicator that the chart shows for two runs.
@@ -98,32 +98,35 @@ impl Sli {
     /// Plots the indicator of two runs at the same virtual time: the shown run solid, the other dashed.
     pub(crate) fn plot(self, [shown, other]: [&[Window]; 2]) -> Plot {
         let (shown, other) = (closed(shown), closed(other));
-        let line = |name, ink, stroke, windows: &[Window]| {
+        let line = |name, stroke, windows: &[Window]| {
             let value = |window: &Window| {
                 let same =
                     windows.iter().find(|it| it.to_ms.to_bits() == window.to_ms.to_bits())?;
                 self.of(same)
             };
-            Line { name, ink, stroke, values: shown.iter().map(value).collect() }
+            Line::new(name, stroke, shown.iter().map(|it| (it.to_ms, value(it))))
         };
         let lines = vec![
-            line(text!("this run"), Ink::Blue, Stroke::Solid, shown),
-            line(text!("the other"), Ink::Vermilion, Stroke::Dashed, other),
+            line(text!("this run"), Stroke::Solid, shown),
+            line(text!("the other"), Stroke::Dashed, other),
         ];
-        let values = lines.iter().flat_map(|line| &line.values).filter_map(|value| *value);
+        let values = lines.iter().flat_map(Line::known).map(|(_, value)| value);
         // An axis that ends near zero would have ticks with many decimals.
         let least = if self == Self::StaleReads { 0.01 } else { 1.0 };
         let most = values.fold(least, f64::max);
         let from = shown.first().map_or(0.0, |it| it.from_ms);
         let to = shown.last().map_or(1.0, |it| it.to_ms);
-        let places = shown.iter().map(|it| it.to_ms).collect();
-        Plot::of_lines(Axis::virtual_time(from, to), self.axis(most), places, lines)
+        Plot::of_lines(Axis::virtual_time(from, to), self.axis(most), lines)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn values(line: &Line) -> Vec<Option<f64>> {
+        line.values.iter().map(|(_, value)| *value).collect()
+    }
 
     fn windows(count: u32, stale: u64) -> Vec<Window> {
         let window = |number: u32| {
@@ -139,8 +142,8 @@ mod tests {
     #[test]
     fn both_runs_have_a_line_and_differ_by_more_than_colour() {
         let plot = Sli::StaleReads.plot([&windows(4, 1), &windows(4, 5)]);
-        assert_eq!(plot.lines[0].values, [Some(0.1); 3]);
-        assert_eq!(plot.lines[1].values, [Some(0.5); 3]);
+        assert_eq!(values(&plot.lines[0]), [Some(0.1); 3]);
+        assert_eq!(values(&plot.lines[1]), [Some(0.5); 3]);
         assert_ne!(plot.lines[0].stroke, plot.lines[1].stroke);
         assert_ne!(plot.lines[0].name, plot.lines[1].name);
     }
@@ -148,7 +151,7 @@ mod tests {
     #[test]
     fn a_window_missing_from_one_run_is_a_gap() {
         let plot = Sli::Debt.plot([&windows(4, 0), &windows(3, 0)]);
-        assert_eq!(plot.lines[1].values, [Some(0.0), Some(1.0), None]);
+        assert_eq!(values(&plot.lines[1]), [Some(0.0), Some(1.0), None]);
     }
 
     #[test]

@@ -1,12 +1,26 @@
-//! Charts as SVG.
+//! The charts of reports, as SVG.
 //!
 //! The colours for a light ground are attributes, which any program reads that draws SVG. Those for a dark one are in a
 //! stylesheet, for screens that ask for it; paper stays light.
 
 use std::fmt::Write as _;
 
-use super::{Chart, Point, Series, Values};
-use crate::report::escape::markup;
+use ringside_lab::plot::{Line, Plot, Points, Stroke};
+
+use super::escape::markup;
+
+/// The strokes of the first and the second run of a report.
+pub(super) const STROKES: [Stroke; 2] = [Stroke::Solid, Stroke::Dashed];
+
+/// A plot with its words.
+#[derive(Debug)]
+pub(super) struct Chart {
+    /// The title, which also names the values.
+    pub(super) title: String,
+    /// What the chart shows in a sentence or two, for those who do not see it.
+    pub(super) description: String,
+    pub(super) plot: Box<Plot>,
+}
 
 /// The size of a chart, in its own units.
 const SIZE: (f64, f64) = (680.0, 300.0);
@@ -36,7 +50,7 @@ impl Ink {
 }
 
 /// Returns the styles of all charts on a dark ground.
-pub(in crate::report) fn styles() -> String {
+pub(super) fn styles() -> String {
     let mut styles = "@media screen and (prefers-color-scheme:dark){".to_owned();
     for Ink(name, _, dark) in [GROUND, TEXT, RULE].into_iter().chain(RUNS) {
         // Writing to a string can't fail.
@@ -46,12 +60,12 @@ pub(in crate::report) fn styles() -> String {
 }
 
 /// Draws a chart as an element of an HTML page that has the [`styles`]. `number` is unique on the page.
-pub(in crate::report) fn inline(chart: &Chart, number: usize) -> String {
+pub(super) fn inline(chart: &Chart, number: usize) -> String {
     draw(chart, number, "", "")
 }
 
 /// Draws a chart as an image of its own.
-pub(in crate::report) fn standalone(chart: &Chart) -> String {
+pub(super) fn standalone(chart: &Chart) -> String {
     let (width, height) = SIZE;
     let attributes =
         format!("xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" ");
@@ -69,19 +83,18 @@ fn draw(chart: &Chart, number: usize, attributes: &str, style: &str) -> String {
         markup(&chart.description),
         GROUND.fill()
     );
-    axes(&mut svg, chart);
-    chart.series.iter().for_each(|series| match &series.values {
-        Values::Line(values) => line(&mut svg, chart, series.run, values),
-        Values::Points(points) => points_of(&mut svg, chart, series.run, points),
-    });
-    legend(&mut svg, &chart.series);
+    let plot = &chart.plot;
+    axes(&mut svg, plot);
+    plot.lines.iter().for_each(|it| line(&mut svg, plot, it));
+    plot.points.iter().for_each(|it| points_of(&mut svg, plot, it));
+    legend(&mut svg, plot);
     svg + "</svg>"
 }
 
 /// Returns the position of a value of each axis.
-fn position(chart: &Chart, at: f64, value: f64) -> (f64, f64) {
+fn position(plot: &Plot, at: f64, value: f64) -> (f64, f64) {
     let [left, top, right, bottom] = AREA;
-    let (across, up) = (chart.across.place(at), chart.up.place(value));
+    let (across, up) = (plot.across.place(at), plot.up.place(value));
     (left + across * (right - left), bottom - up * (bottom - top))
 }
 
@@ -90,65 +103,65 @@ fn text(svg: &mut String, x: f64, y: f64, anchor: &str, text: &str) {
     _ = write!(svg, "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" {ink}>{text}</text>");
 }
 
-fn axes(svg: &mut String, chart: &Chart) {
+fn axes(svg: &mut String, plot: &Plot) {
     let [left, _, right, bottom] = AREA;
     let mut rules = String::new();
-    for tick in &chart.up.ticks {
-        let (_, y) = position(chart, 0.0, tick.value);
+    for tick in &plot.up.ticks {
+        let (_, y) = position(plot, 0.0, tick.value);
         _ = write!(rules, "M{left} {y:.1}H{right}");
         text(svg, left - 7.0, y + 4.0, "end", &tick.text);
     }
-    for tick in &chart.across.ticks {
-        let (x, _) = position(chart, tick.value, 0.0);
+    for tick in &plot.across.ticks {
+        let (x, _) = position(plot, tick.value, 0.0);
         _ = write!(rules, "M{x:.1} {bottom}v5");
         text(svg, x, bottom + 19.0, "middle", &tick.text);
     }
     _ = write!(svg, "<path d=\"{rules}\" {}/>", RULE.stroke());
-    text(svg, left, 16.0, "start", &chart.up.name);
-    text(svg, f64::midpoint(left, right), bottom + 38.0, "middle", &chart.across.name);
+    text(svg, left, 16.0, "start", &plot.up.name);
+    text(svg, f64::midpoint(left, right), bottom + 38.0, "middle", &plot.across.name);
 }
 
-/// Returns the colour of a run, and the dashes of its lines.
-fn style(run: usize) -> (Ink, &'static str) {
-    if run == 0 { (RUNS[0], "") } else { (RUNS[1], " stroke-dasharray=\"7 4\"") }
+/// Returns the colour of the run that has a stroke, and the dashes of its lines.
+fn style(stroke: Stroke) -> (Ink, &'static str) {
+    if stroke == STROKES[0] { (RUNS[0], "") } else { (RUNS[1], " stroke-dasharray=\"7 4\"") }
 }
 
-fn line(svg: &mut String, chart: &Chart, run: usize, values: &[(f64, Option<f64>)]) {
+fn line(svg: &mut String, plot: &Plot, line: &Line) {
     let mut path = String::new();
     let mut sign = 'M';
-    for (at, value) in values {
+    for (at, value) in &line.values {
         let Some(value) = value else {
             sign = 'M';
             continue;
         };
-        let (x, y) = position(chart, *at, *value);
+        let (x, y) = position(plot, *at, *value);
         // A segment without length, whose ends are round, makes a single value between two gaps visible.
         let dot = if sign == 'M' { "h0" } else { "" };
         _ = write!(path, "{sign}{x:.1} {y:.1}{dot}");
         sign = 'L';
     }
-    let (ink, dashes) = style(run);
+    let (ink, dashes) = style(line.stroke);
     let ends = "stroke-width=\"2\" stroke-linecap=\"round\" stroke-linejoin=\"round\"";
     _ = write!(svg, "<path d=\"{path}\" {}{dashes} {ends}/>", ink.stroke());
 }
 
-fn points_of(svg: &mut String, chart: &Chart, run: usize, points: &[Point]) {
-    let (ink, _) = style(run);
+fn points_of(svg: &mut String, plot: &Plot, Points { stroke, points, .. }: &Points) {
+    let (ink, _) = style(*stroke);
     let mut intervals = String::new();
     for point in points {
-        let (x, low) = position(chart, point.at, point.low);
-        let (_, high) = position(chart, point.at, point.high);
+        let (x, low) = position(plot, point.at, point.low);
+        let (_, high) = position(plot, point.at, point.high);
         _ = write!(intervals, "M{x:.1} {low:.1}V{high:.1}");
     }
     _ = write!(svg, "<path d=\"{intervals}\" {}/>", ink.stroke());
-    points.iter().for_each(|it| mark(svg, run, position(chart, it.at, it.value)));
+    points.iter().for_each(|it| mark(svg, *stroke, position(plot, it.at, it.value)));
 }
 
 /// Draws the mark of a point: a disc for the first run, a square for the second.
-fn mark(svg: &mut String, run: usize, at: (f64, f64)) {
+fn mark(svg: &mut String, stroke: Stroke, at: (f64, f64)) {
     let (x, y) = at;
-    let fill = style(run).0.fill();
-    _ = if run == 0 {
+    let fill = style(stroke).0.fill();
+    _ = if stroke == STROKES[0] {
         write!(svg, "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\" {fill}/>")
     } else {
         let (x, y) = (x - 3.2, y - 3.2);
@@ -156,18 +169,22 @@ fn mark(svg: &mut String, run: usize, at: (f64, f64)) {
     };
 }
 
-fn legend(svg: &mut String, series: &[Series]) {
+/// Names the lines and the points of the first run, and then those of the second.
+fn legend(svg: &mut String, plot: &Plot) {
     let (mut x, y) = (AREA[0], SIZE.1 - 12.0);
-    for Series { name, run, values } in series {
-        match values {
-            Values::Line(_) => {
-                let (ink, dashes) = style(*run);
-                let stroke = ink.stroke();
-                _ = write!(svg, "<path d=\"M{x:.1} {y}h22\" {stroke}{dashes} stroke-width=\"2\"/>");
+    for stroke in STROKES {
+        let lines = plot.lines.iter().filter(|it| it.stroke == stroke).map(|it| (&it.name, true));
+        let points = plot.points.iter().filter(|it| it.stroke == stroke);
+        for (name, is_line) in lines.chain(points.map(|it| (&it.name, false))) {
+            if is_line {
+                let (ink, dashes) = style(stroke);
+                let ink = ink.stroke();
+                _ = write!(svg, "<path d=\"M{x:.1} {y}h22\" {ink}{dashes} stroke-width=\"2\"/>");
+            } else {
+                mark(svg, stroke, (x + 11.0, y));
             }
-            Values::Points(_) => mark(svg, *run, (x + 11.0, y)),
+            text(svg, x + 29.0, y + 4.0, "start", name);
+            x += 29.0 + LETTER * name.chars().count() as f64 + 18.0;
         }
-        text(svg, x + 29.0, y + 4.0, "start", name);
-        x += 29.0 + LETTER * name.chars().count() as f64 + 18.0;
     }
 }

@@ -1,0 +1,209 @@
+//! A chart as plain data: axes, lines, thresholds and points.
+//!
+//! The page paints a plot on a canvas and a report writes it as SVG. Its table and its summary are made from the same
+//! values, so that all of them agree.
+
+use ringside_language::text;
+
+use crate::axis::Axis;
+
+/// The stroke of a line, which distinguishes lines without colour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stroke {
+    /// A solid line.
+    Solid,
+    /// A dashed line.
+    Dashed,
+    /// A dotted line.
+    Dotted,
+    /// A thin solid line.
+    Thin,
+    /// No line: the values are only in the table.
+    TableOnly,
+}
+
+/// A line of a chart.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Line {
+    /// The line's name, written beside it and as the head of its column.
+    pub name: String,
+    /// The stroke of the line.
+    pub stroke: Stroke,
+    /// The places on the horizontal axis, ascending, each with its value, or `None` if nothing was measured there.
+    pub values: Vec<(f64, Option<f64>)>,
+}
+
+impl Line {
+    /// Creates a line from its places and values.
+    pub fn new(
+        name: &str,
+        stroke: Stroke,
+        values: impl IntoIterator<Item = (f64, Option<f64>)>,
+    ) -> Self {
+        Self { name: name.to_owned(), stroke, values: values.into_iter().collect() }
+    }
+
+    /// Lists the places that have a value, each with it.
+    pub fn known(&self) -> impl DoubleEndedIterator<Item = (f64, f64)> {
+        self.values.iter().filter_map(|(at, value)| Some((*at, (*value)?)))
+    }
+}
+
+/// A threshold, drawn as a horizontal line.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Limit {
+    /// The label, as `page above 5 s`.
+    pub name: String,
+    /// The value at which the threshold lies.
+    pub value: f64,
+}
+
+/// A value with its interval.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Point {
+    /// The place on the horizontal axis.
+    pub at: f64,
+    /// The value.
+    pub value: f64,
+    /// The lower end of the interval.
+    pub low: f64,
+    /// The upper end of the interval.
+    pub high: f64,
+    /// Whether the point counts less than the others, as one that rests on few reads.
+    pub is_faint: bool,
+    /// The words beside it, if any. Where two labels would overlap, the earlier point keeps its own.
+    pub label: Option<String>,
+}
+
+/// Points of one kind.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Points {
+    /// Their name in a legend.
+    pub name: String,
+    /// The stroke of the line that they belong to.
+    pub stroke: Stroke,
+    /// The points.
+    pub points: Vec<Point>,
+}
+
+/// A chart: its axes and everything that is drawn between them.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Plot {
+    /// The horizontal axis.
+    pub across: Axis,
+    /// The vertical axis.
+    pub up: Axis,
+    /// The lines.
+    pub lines: Vec<Line>,
+    /// The band around the first line, as its lower and upper end at each of its places; empty if there is no band.
+    pub band: Vec<(f64, f64)>,
+    /// The thresholds.
+    pub limits: Vec<Limit>,
+    /// The points.
+    pub points: Vec<Points>,
+    /// The selected place on the horizontal axis, or `None` if the chart has no cursor.
+    pub cursor: Option<f64>,
+}
+
+/// The rows of a chart's table, newest first.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Table {
+    /// The heads of the columns. The first column identifies the rows.
+    pub heads: Vec<String>,
+    /// The cells of each row.
+    pub rows: Vec<Vec<String>>,
+    /// The number of rows that were left out.
+    pub left_out: usize,
+}
+
+/// The table cell for a missing value.
+const NOTHING: &str = "\u{2013}";
+
+impl Plot {
+    /// Builds a plot of lines only.
+    pub const fn of_lines(across: Axis, up: Axis, lines: Vec<Line>) -> Self {
+        let (band, limits, points) = (Vec::new(), Vec::new(), Vec::new());
+        Self { across, up, lines, band, limits, points, cursor: None }
+    }
+
+    /// Whether there is nothing to draw.
+    pub fn is_empty(&self) -> bool {
+        self.points.iter().all(|it| it.points.is_empty())
+            && self.lines.iter().all(|line| line.known().next().is_none())
+    }
+
+    /// Describes the latest value of each line that has one, for screen readers.
+    pub fn summary(&self) -> String {
+        let latest = |line: &Line| {
+            let (_, value) = line.known().next_back()?;
+            Some(format!("{} {}", line.name, self.up.written(value)))
+        };
+        self.lines.iter().filter_map(latest).collect::<Vec<_>>().join(", ")
+    }
+
+    /// Builds the table of lines that have the same places, newest first, with at most `most` rows.
+    pub fn table(&self, most: usize) -> Table {
+        let names = self.lines.iter().map(|line| line.name.clone());
+        let places = self.lines.first().map_or(&[][..], |line| &line.values);
+        let row = |index: usize| {
+            let values = self.lines.iter().map(move |line| {
+                let value = line.values.get(index).and_then(|(_, value)| *value);
+                value.map_or(NOTHING.to_owned(), |value| self.up.written(value))
+            });
+            std::iter::once(self.across.written(places[index].0)).chain(values).collect()
+        };
+        Table {
+            heads: std::iter::once(text!("until").to_owned()).chain(names).collect(),
+            rows: (0..places.len()).rev().take(most).map(row).collect(),
+            left_out: places.len().saturating_sub(most),
+        }
+    }
+}
+
+/// Returns the value that a vertical axis must reach: the highest measured value, or a tenth more than a
+/// threshold above it. A threshold of more than three times the highest value is ignored, because it would
+/// flatten the lines.
+pub fn highest(values: impl Iterator<Item = f64>, limits: &[Limit]) -> f64 {
+    let measured = values.fold(0.0, f64::max);
+    let within = |limit: &&Limit| measured <= 0.0 || limit.value <= measured * 3.0;
+    limits.iter().filter(within).fold(measured, |most, limit| most.max(limit.value * 1.1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn plot() -> Plot {
+        let line = |name, values: [Option<f64>; 3]| {
+            Line::new(name, Stroke::Solid, [100.0, 200.0, 300.0].into_iter().zip(values))
+        };
+        let lines = vec![
+            line("p50", [Some(1.0), None, Some(3.0)]),
+            line("p99", [Some(2.0), Some(4.0), None]),
+        ];
+        Plot::of_lines(Axis::virtual_time(0.0, 300.0), Axis::ms("age", 4.0), lines)
+    }
+
+    #[test]
+    fn the_table_contains_the_values_of_the_lines_newest_first() {
+        let table = plot().table(2);
+        assert_eq!(table.heads, ["until", "p50", "p99"]);
+        assert_eq!(table.rows[0], ["0.300 s", "3.0 ms", NOTHING]);
+        assert_eq!(table.rows[1], ["0.200 s", NOTHING, "4.0 ms"]);
+        assert_eq!((table.rows.len(), table.left_out), (2, 1));
+    }
+
+    #[test]
+    fn the_summary_is_the_latest_value_of_each_line() {
+        assert_eq!(plot().summary(), "p50 3.0 ms, p99 4.0 ms");
+        assert!(!plot().is_empty());
+    }
+
+    #[test]
+    fn a_threshold_far_above_does_not_flatten_the_lines() {
+        let limits = [Limit { name: String::new(), value: 100.0 }];
+        assert!((highest([10.0].into_iter(), &limits) - 10.0).abs() < 1e-9);
+        assert!((highest([60.0].into_iter(), &limits) - 110.0).abs() < 1e-9);
+        assert!((highest([0.0].into_iter(), &limits) - 110.0).abs() < 1e-9);
+    }
+}
