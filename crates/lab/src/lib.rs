@@ -32,11 +32,11 @@
 //! ```
 
 pub mod axis;
-pub mod plot;
 pub mod export;
 mod lab;
 mod lenses;
 mod observers;
+pub mod plot;
 mod run;
 pub mod scenario;
 pub mod story;

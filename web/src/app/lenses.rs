@@ -3,11 +3,12 @@
 use yew::prelude::*;
 
 use super::{ADVISOR_VIEW, CONTROL_VIEWS, awaited};
+use crate::components::compare::CompareLens;
 use crate::components::diagram::DiagramLens;
 use crate::components::gossip::GossipLens;
 use crate::components::merkle::MerkleLens;
 use crate::components::ring::Stage;
-use crate::components::staleness::{CompareLens, StalenessLens, StalenessStrip};
+use crate::components::staleness::{StalenessLens, StalenessStrip};
 use crate::components::twins::TwinsLens;
 use crate::components::versions::VersionsLens;
 use crate::engine::Engine;
@@ -45,7 +46,7 @@ pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {
         Lens::Staleness => staleness(engine, state),
         Lens::Compare => html! {
             <CompareLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
-                quorum={snapshot.frame.quorum} nodes={snapshot.dial.members().len()}
+                quorum={snapshot.frame.quorum}
                 advisor={state.advisor.is_open.then(|| advisor(state))} />
         },
         Lens::Ranges => html! {

@@ -2,6 +2,7 @@
 
 pub(crate) mod advisor;
 pub(crate) mod checklist;
+pub(crate) mod compare;
 pub(crate) mod controls;
 pub(crate) mod copies;
 pub(crate) mod diagram;

@@ -108,10 +108,7 @@ impl Engine {
 
     /// Applies an action to the advisor, and orders the predictions that it asks for.
     pub(crate) fn advise(&self, action: AdvisorAction) {
-        let asks = !matches!(
-            action,
-            AdvisorAction::Sort(_) | AdvisorAction::Select(_) | AdvisorAction::Advised(_)
-        );
+        let asks = !matches!(action, AdvisorAction::Select(_) | AdvisorAction::Advised(_));
         self.with_advisor(|kept| {
             let is_other = matches!(
                 action,

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use gloo::timers::future::TimeoutFuture;
-use ringside_lab::promises::QuorumFacts;
 use ringside_lab::{BuiltIn, Instant, Scenario, ScenarioError};
 use ringside_language::text;
 use ringside_teaching::lesson::{
@@ -179,17 +178,6 @@ impl Engine {
             }),
             Err(reason) => on_grade.emit(Rc::new(Err(reason))),
         }
-    }
-
-    /// Predicts the chance of a stale read right after a write under another choice of N, R and W, with the delays of the run.
-    pub(crate) fn stale_with(&self, facts: &QuorumFacts) -> Option<f64> {
-        facts.p_stale(self.0.player.borrow().timeline.lab())
-    }
-
-    /// Returns the run that is open under another choice of N, R and W, or a healthy cluster if that can't have it.
-    pub(crate) fn scenario_with(&self, facts: &QuorumFacts) -> Result<Scenario, ScenarioError> {
-        let of_run = facts.scenario_of(self.0.player.borrow().timeline.lab());
-        of_run.or_else(|_| facts.scenario())
     }
 
     /// Opens the run that shows the answer of a calculator.

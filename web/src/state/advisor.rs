@@ -103,8 +103,6 @@ pub(crate) enum AdvisorAction {
     Set(Field, String),
     /// Stores the advice, or the reason why there is none.
     Advised(Result<Advice, String>),
-    /// Sorts the rows by a column, or in the other direction if they are sorted by it already.
-    Sort(u8),
     /// Selects a row.
     Select(Quorum),
 }
@@ -118,8 +116,6 @@ pub(crate) struct AdvisorState {
     pub(crate) latencies: Option<(Source, Rc<SplitLatencies>)>,
     /// The latest advice, or the reason why there is none.
     pub(crate) advice: Option<Result<Rc<Advice>, String>>,
-    /// The column that the rows are sorted by, and whether they descend.
-    pub(crate) sorted: Option<(u8, bool)>,
     selected: Option<Quorum>,
     /// The runs that were opened with these latencies.
     opened: Vec<Rc<Scenario>>,
@@ -138,7 +134,6 @@ impl AdvisorState {
             file: None,
             latencies: None,
             advice: None,
-            sorted: None,
             selected: None,
             opened: Vec::new(),
             measured: Vec::new(),
@@ -253,20 +248,9 @@ impl AdvisorState {
                 if matches!(field, Field::WriteEvery | Field::Nodes) {
                     self.forget_runs();
                 }
-                if field == Field::Objective {
-                    // Each of its times has a column, so that the others move.
-                    self.sorted = None;
-                }
                 self.fields[field as usize] = text;
             }
             AdvisorAction::Advised(advice) => self.advice = Some(advice.map(Rc::new)),
-            AdvisorAction::Sort(column) => {
-                self.sorted = match self.sorted {
-                    Some((before, false)) if before == column => Some((column, true)),
-                    Some((before, true)) if before == column => None,
-                    _ => Some((column, false)),
-                };
-            }
             AdvisorAction::Select(quorum) => self.selected = Some(quorum),
         }
     }
@@ -355,16 +339,6 @@ mod tests {
         assert_eq!(state.advice_job().expect("a job").n, [1, 3]);
         state.apply(AdvisorAction::Set(Field::Nodes, "many".to_owned()));
         assert!(state.problem(Field::Nodes).is_some());
-    }
-
-    #[test]
-    fn another_objective_ends_the_sorting_by_its_columns() {
-        let mut state = with_latencies();
-        state.apply(AdvisorAction::Sort(4));
-        state.apply(AdvisorAction::Set(Field::Down, "0".to_owned()));
-        assert_eq!(state.sorted, Some((4, false)));
-        state.apply(AdvisorAction::Set(Field::Objective, "read p99 <= 5ms".to_owned()));
-        assert_eq!(state.sorted, None);
     }
 
     fn file() -> FileJob {

@@ -6,6 +6,7 @@
 mod action;
 pub(crate) mod advisor;
 pub(crate) mod checklist;
+pub(crate) mod compare;
 pub(crate) mod diagram;
 pub(crate) mod disclosures;
 pub(crate) mod embedding;
@@ -22,7 +23,6 @@ mod notice;
 pub(crate) mod pace;
 pub(crate) mod part_states;
 pub(crate) mod partition;
-pub(crate) mod playbook;
 pub(crate) mod prediction;
 pub(crate) mod preferences;
 mod refusal;

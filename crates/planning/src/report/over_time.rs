@@ -134,7 +134,11 @@ fn chart(
     (most > 0.0).then(|| Chart {
         title: quantity.title.to_owned(),
         description: description.join(" "),
-        plot: Box::new(Plot::of_lines(Axis::virtual_time(0.0, end_ms), (quantity.axis)(most), lines)),
+        plot: Box::new(Plot::of_lines(
+            Axis::virtual_time(0.0, end_ms),
+            (quantity.axis)(most),
+            lines,
+        )),
     })
 }
 

@@ -173,7 +173,11 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
         }
         description.push(words(side));
     }
-    let across = Axis::from_zero("time from the acknowledgement of the write to the read", knee_ms(sides), to);
+    let across = Axis::from_zero(
+        "time from the acknowledgement of the write to the read",
+        knee_ms(sides),
+        to,
+    );
     let up = Axis::shares_to_one("share of the reads that are fresh", least);
     let plot = Box::new(Plot { points: measured, ..Plot::of_lines(across, up, lines) });
     (!plot.is_empty()).then(|| Chart {

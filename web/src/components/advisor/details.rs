@@ -6,9 +6,11 @@ use ringside_language::{count, text};
 use ringside_planning::advisor::{Advice, Failure, Figures, Percentiles, Row};
 use yew::prelude::*;
 
-use super::column::time;
+use super::table::span;
 use super::view::Shared;
+use crate::components::compare::Cell;
 use crate::engine::use_run;
+use crate::format;
 
 /// The props of `Details`.
 #[derive(PartialEq, Properties)]
@@ -69,7 +71,7 @@ pub(super) fn Details(props: &Props) -> Html {
 /// Renders the percentiles with all replicas, and while some are down.
 fn percentiles(advice: &Advice, row: &Row) -> Html {
     let line = |name: String, of: Percentiles| {
-        let cell = |band| html! { <td>{ Option::map_or(band, "\u{2013}".to_owned(), time) }</td> };
+        let cell = |band| html! { <td>{ Cell::figure(Option::map(band, span), format::length_ms).text }</td> };
         html! { <tr><th scope="row">{ name }</th>{ for [of.p50, of.p99, of.p99_9].map(cell) }</tr> }
     };
     let lines = |figures: &Figures, down: &str| {

@@ -9,7 +9,7 @@ use ringside_language::text;
 use ringside_planning::advisor::{Advice, Band, Row};
 use yew::prelude::*;
 
-use super::column::sizes;
+use crate::components::compare::sizes;
 use crate::components::staleness::ChartCanvas;
 use crate::state::advisor::quorum;
 use crate::state::theme::Theme;
@@ -20,7 +20,8 @@ const LEAST_MS: f64 = 0.001;
 /// Renders the latency and the staleness of all choices, with those on the front filled. The table has the same numbers.
 pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> Html {
     let on_front = advice.rows.iter().filter(|row| row.is_on_front);
-    let names: Vec<String> = on_front.map(|row| format!("({})", sizes(row))).collect();
+    let names: Vec<String> =
+        on_front.filter_map(quorum).map(|it| format!("({})", sizes(it))).collect();
     html! {
         <figure class="chart">
             <ChartCanvas plot={Rc::new(plot(advice, selected))} {theme} place={0}
@@ -35,20 +36,24 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
 fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     let point = |row: &Row| {
         let high = |band: Option<Band>| band.map_or(0.0, |band| band.high);
-        let [read, write] = [row.whole.read_ms, row.whole.write_ms].map(|it| high(it.p99.or(it.p50)));
+        let [read, write] =
+            [row.whole.read_ms, row.whole.write_ms].map(|it| high(it.p99.or(it.p50)));
         let value = row.whole.p_stale.high;
-        let label = (row.is_on_front || quorum(row) == selected).then(|| sizes(row));
+        let label = quorum(row).filter(|it| row.is_on_front || Some(*it) == selected).map(sizes);
         let at = (read + write).max(LEAST_MS);
         Point { at, value, low: value, high: value, is_faint: !row.is_on_front, label }
     };
     // The selected one is first, so that it keeps its label.
-    let rows = |is_selected| advice.rows.iter().filter(move |row| (quorum(row) == selected) == is_selected);
+    let rows = |is_selected| {
+        advice.rows.iter().filter(move |row| (quorum(row) == selected) == is_selected)
+    };
     let points: Vec<Point> = rows(true).chain(rows(false)).map(point).collect();
     let latencies = || points.iter().map(|it| it.at);
     let slowest = latencies().fold(LEAST_MS, f64::max);
     let fastest = latencies().fold(slowest, f64::min);
     let across = Axis::decades(text!("p99 of a read and a write"), fastest, slowest);
-    let up = Axis::shares(text!("stale reads"), points.iter().map(|it| it.value).fold(0.0, f64::max));
+    let up =
+        Axis::shares(text!("stale reads"), points.iter().map(|it| it.value).fold(0.0, f64::max));
     let points = vec![Points { name: String::new(), stroke: Stroke::Solid, points }];
     Plot { points, ..Plot::of_lines(across, up, Vec::new()) }
 }

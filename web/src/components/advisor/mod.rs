@@ -1,6 +1,5 @@
 //! The advisor: the choice of latencies and of an objective, and every N, R and W with what they predict.
 
-mod column;
 mod details;
 mod field;
 mod form;

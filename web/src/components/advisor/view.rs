@@ -11,7 +11,7 @@ use super::details::Details;
 use super::form::Form;
 use super::front::front;
 use super::latencies::LatencyChoice;
-use super::table::Choices;
+use super::table::choices;
 use crate::browser::{files, styles};
 use crate::components::export::report;
 use crate::engine::{AdviceFormat, Engine, use_run};
@@ -42,9 +42,8 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
     let engine = use_run();
     let Props { scenario, quorum, readings, .. } = props;
     let state = engine.advisor_state(scenario, readings);
-    let running = state.has_opened(scenario).then_some(*quorum);
     let advice = match &state.advice {
-        Some(Ok(advice)) => found(&engine, &state, advice, running, props.theme),
+        Some(Ok(advice)) => found(&engine, &state, advice, *quorum, props.theme),
         Some(Err(reason)) => html! {
             <p class="advisor-problem" role="alert">{ text!("There is no prediction: {reason}.") }</p>
         },
@@ -85,13 +84,12 @@ impl PartialEq for Shared {
     }
 }
 
-/// Renders the choices, best first, with the selected one. `running` is the one in force, if the run has these
-/// latencies.
+/// Renders the choices, best first, with the selected one.
 fn found(
     engine: &Engine,
     state: &Rc<AdvisorState>,
     advice: &Rc<Advice>,
-    running: Option<Quorum>,
+    in_force: Quorum,
     theme: Theme,
 ) -> Html {
     let selected = state.selected(advice);
@@ -109,8 +107,7 @@ fn found(
     html! {
         <>
             <p role="status">{ summary(advice) }</p>
-            <Choices state={Shared(state.clone())} advice={advice.clone()} {running}
-                selected={selected.and_then(quorum)} />
+            { choices(engine, state, advice, in_force) }
             <div class="advisor-save" role="group" aria-label={text!("Save the table")}>
                 { for AdviceFormat::ALL.into_iter().map(save) }
                 <span class="empty">

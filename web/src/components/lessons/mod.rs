@@ -1,6 +1,6 @@
-//! Lessons: a lesson with its questions and its challenge, and the calculators.
+//! Lessons: a lesson with its questions and its challenge, and the calculator.
 
-mod calculators;
+mod calculator;
 mod challenge;
 mod goal;
 mod outcome;
@@ -10,6 +10,6 @@ mod question;
 mod rules;
 mod styles;
 
-pub(crate) use calculators::{ClockCalculator, QuorumCalculator};
+pub(crate) use calculator::ClockCalculator;
 pub(crate) use panel::{LessonPanel, NEXT_ID};
 pub(crate) use styles::add_styles;

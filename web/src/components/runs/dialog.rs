@@ -6,7 +6,7 @@ use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::card::{Card, sections};
-use crate::components::lessons::{ClockCalculator, QuorumCalculator, add_styles};
+use crate::components::lessons::{ClockCalculator, add_styles};
 use crate::components::widgets::{Picture, icon};
 use crate::engine::use_run;
 use crate::state::Action;
@@ -60,15 +60,15 @@ pub(crate) fn RunsDialog() -> Html {
     }
 }
 
-/// The calculators, and what is simplified.
+/// The calculator, and what is simplified.
 #[component]
 fn Appendix() -> Html {
     let rows = simplified().unwrap_or_default();
     html! {
         <>
             <details class="lessons-simplified">
-                <summary>{ text!("Small tools") }</summary>
-                <div class="lessons-tools"><ClockCalculator /><QuorumCalculator /></div>
+                <summary>{ text!("Compare your own clocks") }</summary>
+                <div class="lessons-tools"><ClockCalculator /></div>
             </details>
             <details class="lessons-simplified">
                 <summary>{ text!("What is simplified here") }</summary>

@@ -5,17 +5,14 @@ mod alerts;
 mod caveats;
 mod chart;
 mod charts;
-mod compare;
 mod curve;
 mod objectives;
-mod playbook;
 mod slo;
 mod strip;
 mod verdict;
 mod view;
 
-pub(crate) use chart::{Chart, most_rows};
-pub(crate) use compare::CompareLens;
+pub(crate) use chart::{Chart, ChartCanvas, most_rows};
 pub(crate) use objectives::ObjectivesPanel;
 pub(crate) use strip::StalenessStrip;
 pub(crate) use verdict::VerdictPanel;

@@ -5,9 +5,9 @@ use ringside_lab::instruments::CurvePoint;
 use ringside_lab::sorted::sort_by;
 use ringside_language::{count, text};
 
-use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
 use crate::format;
 use ringside_lab::axis::Axis;
+use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
 
 /// The selectable times of the staleness curve, in milliseconds: zero, and 1, 2 and 5 in each decade
 /// from a hundredth of a millisecond to ten seconds.
@@ -126,7 +126,11 @@ impl Freshness<'_> {
         let plot = Plot::of_lines(across, up, vec![line]);
         Plot {
             band: known.iter().map(|(_, share)| (share.low, share.high)).collect(),
-            points: vec![Points { name: text!("measured").to_owned(), stroke: Stroke::Solid, points: points.collect() }],
+            points: vec![Points {
+                name: text!("measured").to_owned(),
+                stroke: Stroke::Solid,
+                points: points.collect(),
+            }],
             cursor: Some(cursor_ms),
             ..plot
         }

@@ -4,9 +4,9 @@ use ringside_lab::instruments::{Measured, Window};
 use ringside_lab::slo::{Board, Indicator, ObjectiveStatus};
 use ringside_language::{Label, count, label, text};
 
-use ringside_lab::plot::{Limit, Line, Plot, Stroke, highest};
 use crate::format;
 use ringside_lab::axis::Axis;
+use ringside_lab::plot::{Limit, Line, Plot, Stroke, highest};
 
 /// Returns the windows without the last one, which is still open: its counts so far would look like a drop.
 /// A single window is kept.
@@ -219,9 +219,7 @@ fn convergence(source: &Source<'_>) -> Plot {
 fn debt(source: &Source<'_>) -> Plot {
     let lines = vec![
         line(source, text!("debt"), Stroke::Solid, |it| Some(it.debt as f64)),
-        line(source, text!("accrued"), Stroke::Dashed, |it| {
-            Some(it.accrued as f64)
-        }),
+        line(source, text!("accrued"), Stroke::Dashed, |it| Some(it.accrued as f64)),
         line(source, text!("paid"), Stroke::Dotted, |it| Some(it.paid as f64)),
     ];
     let most = values(&lines).fold(0.0, f64::max);
@@ -231,12 +229,8 @@ fn debt(source: &Source<'_>) -> Plot {
 
 fn hints(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("held" in "hints"), Stroke::Solid, |it| {
-            Some(it.hints as f64)
-        }),
-        line(source, text!("bytes"), Stroke::TableOnly, |it| {
-            Some(it.hint_bytes as f64)
-        }),
+        line(source, text!("held" in "hints"), Stroke::Solid, |it| Some(it.hints as f64)),
+        line(source, text!("bytes"), Stroke::TableOnly, |it| Some(it.hint_bytes as f64)),
     ];
     let most = values(&lines[..1]).fold(0.0, f64::max);
     let plot = over_time(source, Axis::counts(text!("hints held"), most), lines, Vec::new());
@@ -246,9 +240,7 @@ fn hints(source: &Source<'_>) -> Plot {
 fn conflicts(source: &Source<'_>) -> Plot {
     let lines = vec![
         line(source, text!("reads"), Stroke::Solid, |it| Some(it.conflicts as f64)),
-        line(source, text!("merges"), Stroke::Dashed, |it| {
-            Some(it.conflict_merges as f64)
-        }),
+        line(source, text!("merges"), Stroke::Dashed, |it| Some(it.conflict_merges as f64)),
     ];
     let most = values(&lines).fold(0.0, f64::max);
     let plot = over_time(

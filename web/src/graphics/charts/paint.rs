@@ -97,9 +97,8 @@ impl Painter<'_> {
 
     /// Returns the lines that are drawn: those that have a value and are not only in the table.
     fn drawn(&self) -> impl Iterator<Item = &Line> {
-        let shown = |line: &&Line| {
-            line.stroke != Stroke::TableOnly && line.known().next().is_some()
-        };
+        let shown =
+            |line: &&Line| line.stroke != Stroke::TableOnly && line.known().next().is_some();
         self.plot.lines.iter().filter(shown)
     }
 
@@ -174,7 +173,8 @@ impl Painter<'_> {
     fn line(&self, chart: &mut Chart<'_>, line: &Line) -> Painted {
         let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
         let style = self.palette.ink.stroke_width(self.width(width));
-        let places: Vec<Option<(f64, f64)>> = line.values.iter().map(|(at, value)| Some(self.place(*at, (*value)?))).collect();
+        let places: Vec<Option<(f64, f64)>> =
+            line.values.iter().map(|(at, value)| Some(self.place(*at, (*value)?))).collect();
         for piece in places.split(Option::is_none) {
             self.piece(chart, piece.iter().filter_map(|place| *place), line.stroke, style)?;
         }
@@ -230,7 +230,8 @@ impl Painter<'_> {
             let Some(label) = &point.label else { continue };
             let (x, y) = pixels(chart, self.place(point.at, point.value));
             let end = x + gap + self.words.width(label);
-            if taken.iter().all(|[from, to, at]| end < *from || x > *to || (y - at).abs() > height) {
+            if taken.iter().all(|[from, to, at]| end < *from || x > *to || (y - at).abs() > height)
+            {
                 self.words.write(label, x + gap, y - height / 2.0, Anchor::Left);
                 taken.push([x, end, y]);
             }

@@ -4,8 +4,8 @@ use ringside_lab::instruments::Window;
 use ringside_language::text;
 
 use super::over_time::closed;
-use ringside_lab::plot::{Line, Plot, Stroke};
 use ringside_lab::axis::Axis;
+use ringside_lab::plot::{Line, Plot, Stroke};
 
 /// A service level indicator that the chart shows for two runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,16 +2,11 @@
 
 use ringside_language::label;
 use ringside_staleness::pbs::{Prediction, Wars, k_staleness};
-use ringside_store::Quorum;
 use serde::{Deserialize, Serialize};
 
-use crate::lab::Lab;
 use crate::scenario::ScenarioError;
 use crate::scenario::check::quorum;
 use crate::scenario::{BuiltIn, Scenario};
-
-/// The number of trials of a prediction: enough for a per cent, and quick enough for a page.
-const TRIALS: u32 = 20_000;
 
 /// The fewest nodes of the run that shows an answer.
 const FEWEST_NODES: u16 = 5;
@@ -59,27 +54,6 @@ impl QuorumFacts {
         })
     }
 
-    /// Predicts the chance that a read is stale that begins when a write is acknowledged, under this choice in a run. `None`
-    /// if the model can't have the run's delays.
-    pub fn p_stale(&self, lab: &Lab) -> Option<f64> {
-        Some(p_stale_at_once(lab.model(Quorum::new(self.n, self.r, self.w).ok()?).ok()?, TRIALS))
-    }
-
-    /// Returns a run's scenario under this choice, with its load on, so that its stale reads are counted.
-    ///
-    /// # Errors
-    ///
-    /// Refuses more replicas than the run has nodes, or others than its data centres have.
-    pub fn scenario_of(&self, lab: &Lab) -> Result<Scenario, ScenarioError> {
-        let Self { n, r, w, .. } = *self;
-        let mut scenario = lab.scenario().clone();
-        (scenario.story, scenario.title) = (None, format!("N = {n}, R = {r}, W = {w}"));
-        (scenario.cluster.n, scenario.cluster.r, scenario.cluster.w) = (n, r, w);
-        scenario.load.on = true;
-        scenario.check()?;
-        Ok(scenario)
-    }
-
     /// Returns a scenario with this choice: a healthy cluster under load, whose stale reads are counted.
     ///
     /// # Errors
@@ -111,6 +85,7 @@ pub fn p_stale_at_once(wars: Wars, trials: u32) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::lab::Lab;
     use ringside_store::Instant;
 
     fn facts(n: u16, r: u16, w: u16) -> QuorumFacts {
@@ -128,15 +103,6 @@ mod tests {
         assert_eq!((facts(10, 1, 8).overlap, facts(5, 3, 3).reads_survive), (-1, 2));
         assert!(facts(5, 3, 3).writes_overlap && !facts(4, 3, 2).writes_overlap);
         assert_eq!(QuorumFacts::new(3, 4, 1).expect_err("r is too large").path, "r");
-    }
-
-    #[test]
-    fn the_delays_of_a_run_count() {
-        let scenario = facts(3, 1, 1).scenario().expect("a scenario");
-        let lab = Lab::open(scenario).expect("a run");
-        let p_stale = |r, w| facts(3, r, w).p_stale(&lab).expect("the model has the delays");
-        assert!(p_stale(1, 1) > p_stale(1, 2) && p_stale(1, 2) > 0.0);
-        assert!(p_stale(2, 2) < 1e-9, "the quorums overlap");
     }
 
     #[test]

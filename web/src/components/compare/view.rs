@@ -1,4 +1,4 @@
-//! The lens "Compare": choices of N, R and W, under the delays of the run or those of a file.
+//! The lens as a whole.
 
 use std::rc::Rc;
 
@@ -6,7 +6,7 @@ use ringside_lab::Quorum;
 use ringside_language::text;
 use yew::prelude::*;
 
-use super::playbook::Playbook;
+use super::of_run::of_run;
 use crate::components::widgets::{Choice, Segments};
 use crate::engine::{use_predictions, use_run};
 use crate::state::Action;
@@ -24,20 +24,19 @@ pub(crate) struct Props {
     pub(crate) predictions: Rc<Predictions>,
     /// The N, R and W in force.
     pub(crate) quorum: Quorum,
-    /// The number of nodes.
-    pub(crate) nodes: usize,
     /// The advisor, if the user has chosen their own delays.
     pub(crate) advisor: Option<Html>,
 }
 
 /// The choice of the delays, and the table for them.
 #[component]
-pub(crate) fn CompareLens(Props { readings, predictions, quorum, nodes, advisor }: &Props) -> Html {
+pub(crate) fn CompareLens(Props { readings, predictions, quorum, advisor }: &Props) -> Html {
     let engine = use_run();
     let close = readings.close.as_ref().filter(|_| advisor.is_none());
     use_predictions(&engine, close.map(|close| &close.model_parameters), *quorum);
-    let on_choose = Callback::from(move |choice: String| {
-        engine.dispatch(Action::Advisor(AdvisorNews::Open(choice == OWN)));
+    let on_choose = Callback::from({
+        let engine = engine.clone();
+        move |choice: String| engine.dispatch(Action::Advisor(AdvisorNews::Open(choice == OWN)))
     });
     let choices = vec![
         Choice::new(RUN, text!("Delays of this run")),
@@ -51,7 +50,7 @@ pub(crate) fn CompareLens(Props { readings, predictions, quorum, nodes, advisor 
             if let Some(advisor) = advisor {
                 { advisor.clone() }
             } else {
-                <Playbook readings={readings.clone()} predictions={predictions.clone()} quorum={*quorum} nodes={*nodes} />
+                { of_run(&engine, close, predictions, *quorum) }
             }
         </section>
     }

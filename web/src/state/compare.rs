@@ -20,11 +20,6 @@ pub(crate) fn level_names(quorum: Quorum) -> Option<String> {
     Some(format!("{} / {}", name(quorum.r())?, name(quorum.w())?))
 }
 
-/// Returns the number of copies that may be down, as text.
-pub(crate) fn survives(quorum: Quorum, needed: u16) -> String {
-    (quorum.n() - needed).to_string()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
