@@ -9,6 +9,8 @@ const MOST: usize = 41;
 /// The first distance between two checkpoints, in journal entries. It doubles each time that there would be too
 /// many checkpoints.
 const FIRST_DISTANCE: u64 = 16_000;
+/// The number of nodes for which that distance is meant. A larger cluster takes longer to copy, so its distance grows with it.
+const NODES_PER_DISTANCE: u64 = 16;
 
 /// Copies of a lab at some moments, oldest first. A fork of the run shares them.
 #[derive(Clone, Debug)]
@@ -24,7 +26,9 @@ pub(super) struct Checkpoints {
 impl Checkpoints {
     /// Creates checkpoints with a run at time zero, which is always kept.
     pub(super) fn new(start: Lab) -> Self {
-        Self { labs: vec![Arc::new(start)], near: None, distance: FIRST_DISTANCE, thinned: 0 }
+        let distance =
+            FIRST_DISTANCE * (start.cluster().nodes().count() as u64).div_ceil(NODES_PER_DISTANCE);
+        Self { labs: vec![Arc::new(start)], near: None, distance, thinned: 0 }
     }
 
     /// Keeps the present state, if it is far enough from the last checkpoint.
