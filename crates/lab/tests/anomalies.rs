@@ -30,7 +30,7 @@ fn operation(timeline: &Timeline, request: RequestId) -> OperationFrame {
 fn end(timeline: &Timeline, request: RequestId) -> LogLine {
     let lines = timeline.log(usize::MAX).into_iter().rev();
     let mut own =
-        lines.filter(|line| line.request == Some(request) && line.text.starts_with("You"));
+        lines.filter(|line| line.request == Some(request) && line.text.starts_with("The client"));
     own.next().expect("the journal reaches back")
 }
 

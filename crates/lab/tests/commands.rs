@@ -120,7 +120,7 @@ fn the_log_describes_interventions() {
     let log = lab.log(usize::MAX);
     for part in [
         "the store's settings are the defaults except gossip.on = true, gossip.period = 150ms, hints.on = true",
-        "You at A: put colour = blue, for 20s",
+        "The client at A: put colour = blue, for 20s",
         "between nodes: writes take 4.6 ms on average, their acknowledgements 0.3 ms on average",
         "the nodes are in 3 regions, and a message from one to another takes 75ms longer",
         "between nodes: writes take 9.0 ms on average, reads a time without a finite average",

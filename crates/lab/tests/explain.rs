@@ -73,11 +73,11 @@ fn a_read_is_stale_because_a_link_was_cut() {
         &explain(&lab, read),
         "this read was stale",
         &[
-            "You at C asked for a get of cart at 1.300 s",
+            "The client at C asked for a get of cart at 1.300 s",
             "C coordinated it",
             "needed one answer",
             "the value is bread",
-            "It missed milk (A2), acknowledged to you at A at 1.202 s, 98.0 ms before this read began",
+            "It missed milk (A2), acknowledged to the client at A at 1.202 s, 98.0 ms before this read began",
             "C did not have milk (A2): the message with it was lost, because the link from A to C was cut at 1.100 s",
         ],
     );
@@ -126,7 +126,7 @@ fn a_fresh_read_and_a_write_are_explained() {
     lab.advance_to(at(100));
     let read = get(&mut lab, A);
     let open = explain(&lab, read);
-    assert_sentences(&open, "this operation is still open", &["You at A asked for a get"]);
+    assert_sentences(&open, "this operation is still open", &["The client at A asked for a get"]);
     lab.advance_to(at(200));
     assert_sentences(
         &explain(&lab, read),
@@ -153,8 +153,8 @@ fn siblings_are_explained_by_the_cut_between_their_writers() {
     let parts = [
         "2 siblings",
         "each was written by a client that had not read the other",
-        "bread (A1) was written by you at A, through A at 1.101 s.",
-        "milk (C1) was written by you at C, through C at 1.201 s.",
+        "bread (A1) was written by the client at A, through A at 1.101 s.",
+        "milk (C1) was written by the client at C, through C at 1.201 s.",
         "C did not have bread (A1): the message with it was lost, because the link from A to C was cut at 1.000 s.",
     ];
     let explanation = explain(&lab, read);

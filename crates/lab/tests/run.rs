@@ -136,9 +136,12 @@ fn the_log_is_in_order_and_describes_the_run() {
     assert!(log.len() > 500);
     assert!(log.windows(2).all(|pair| pair[0].number < pair[1].number && pair[0].at <= pair[1].at));
     let any = |part: &str| log.iter().any(|line| line.text.contains(part));
-    for part in
-        ["You at A: put colour = blue", "the network was cut", "lost: the link is cut", "no quorum"]
-    {
+    for part in [
+        "The client at A: put colour = blue",
+        "the network was cut",
+        "lost: the link is cut",
+        "no quorum",
+    ] {
         assert!(any(part), "no line contains {part:?}");
     }
     assert_eq!(lab.log(3), log[log.len() - 3..]);

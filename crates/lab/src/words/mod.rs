@@ -5,7 +5,7 @@
 //!
 //! - [`kind_name`]: a kind of message, `acknowledgement`
 //! - [`loss_reason`]: why a message was lost, `the link is cut`
-//! - [`client_name`]: a client, `you at A`
+//! - [`client_name`]: a client, `the client at A`
 //! - [`endpoint_name`]: a sender or receiver, `A`, `you` or `client 3`
 //! - a node is named by its `Display`, `A`
 //! - [`client_text`]: a key or a value, `colour`

@@ -6,22 +6,23 @@ use ringside_store::version::Siblings;
 use ringside_store::{HintRefusal, Levels, Settings, Value};
 use serde_json::Value as Json;
 
-/// Returns the name of a client within a sentence: `you`, `you at A` for the user at a node, or
+/// Returns the name of a client within a sentence: `you`, `the client at A` for the one at a node, or
 /// `client 3` for a client of the load.
 pub fn client_name(client: ClientId) -> String {
     match client.node() {
-        Some(node) => text!("you at {node}"),
+        Some(node) => text!("the client at {node}"),
         None => endpoint_name(Endpoint::Client(client)),
     }
 }
 
-/// Returns the name of a message's sender or receiver within a sentence: `A`, `you` or `client 3`.
+/// Returns the name of a message's sender or receiver within a sentence: `A`, `you`, `the client` or `client 3`.
 ///
-/// The node that the user is at is left out, because it is the other endpoint of the message.
+/// The node that a client is at is left out, because it is the other endpoint of the message.
 pub fn endpoint_name(endpoint: Endpoint) -> String {
     match endpoint {
         Endpoint::Client(ClientId::OTHER) => text!("the other person").to_owned(),
-        Endpoint::Client(client) if client.is_user() => text!("you").to_owned(),
+        Endpoint::Client(ClientId::USER) => text!("you").to_owned(),
+        Endpoint::Client(client) if client.is_user() => text!("the client").to_owned(),
         Endpoint::Client(client) => text!("client {number}", number = client.0),
         Endpoint::Node(node) => node.to_string(),
     }

@@ -53,10 +53,10 @@ const EXPECTED: [Expected; 31] = [
         "cart",
         &[],
         &[
-            "your write of old (A1) through A",
-            "your write of new (B1) through B",
-            "your read of new (B1) through A",
-            "your read of old (A1) through D",
+            "the write of old (A1) through A",
+            "the write of new (B1) through B",
+            "the read of new (B1) through A",
+            "the read of old (A1) through D",
         ],
     ),
     fine("not-linearizable", &[REGISTER], "cart"),
@@ -68,10 +68,10 @@ const EXPECTED: [Expected; 31] = [
         "cart",
         &[],
         &[
-            "your write of old (A1) through A",
-            "your write of new (A2) through A",
-            "your read of new (A2) through A",
-            "your read of old (A1) through D",
+            "the write of old (A1) through A",
+            "the write of new (A2) through A",
+            "the read of new (A2) through A",
+            "the read of old (A1) through D",
         ],
     ),
     fine("failed-write", &[("store.read_repair", "asynchronous")], "cart"),
@@ -83,10 +83,10 @@ const EXPECTED: [Expected; 31] = [
         "cart",
         &[],
         &[
-            "your write of milk, left (A2) through A",
-            "your write of milk, right (C1) through C",
-            "your read of milk, left (A2) through B",
-            "your read of milk, right (C1) through D",
+            "the write of milk, left (A2) through A",
+            "the write of milk, right (C1) through C",
+            "the read of milk, left (A2) through B",
+            "the read of milk, right (C1) through D",
         ],
     ),
     broken(
@@ -94,7 +94,7 @@ const EXPECTED: [Expected; 31] = [
         &[("store.quorum.sloppy", "false")],
         "cart",
         &[],
-        &["your read of milk, left (A2) | milk, right (C1) through D"],
+        &["the read of milk, left (A2) | milk, right (C1) through D"],
     ),
     // 4. A skewed clock drops an acknowledged update.
     broken(
@@ -103,9 +103,9 @@ const EXPECTED: [Expected; 31] = [
         "cart",
         &[RYW],
         &[
-            "your write of milk (A1) through A",
-            "your write of milk, bread (C1) through C",
-            "your read of milk (A1) through C",
+            "the write of milk (A1) through A",
+            "the write of milk, bread (C1) through C",
+            "the read of milk (A1) through C",
         ],
     ),
     fine("dropped-update", &[("cluster.clocks", "[]")], "cart"),
@@ -123,9 +123,9 @@ const EXPECTED: [Expected; 31] = [
         "cart",
         &[RYW, MR],
         &[
-            "your write of milk (A1) through A",
-            "your delete through A",
-            "your read of milk (A1) through A",
+            "the write of milk (A1) through A",
+            "the delete through A",
+            "the read of milk (A1) through A",
         ],
     ),
     fine("resurrection", &[("store.deletes.grace", "1min")], "cart"),
@@ -138,7 +138,7 @@ const EXPECTED: [Expected; 31] = [
         &[],
         "cart",
         &[],
-        &["your read of milk (A2) | milk, bread, tea (C1) through E"],
+        &["the read of milk (A2) | milk, bread, tea (C1) through E"],
     ),
     // 9. Reads at R = 1 go back in time. With a fixed coordinator they do not, but a client may still
     // miss its own writes.
@@ -172,9 +172,9 @@ const EXPECTED: [Expected; 31] = [
         "cart",
         &[],
         &[
-            "your write of old (A1) through A",
-            "your write of new (A2) through A",
-            "your read of old (A1) through D",
+            "the write of old (A1) through A",
+            "the write of new (A2) through A",
+            "the read of old (A1) through D",
         ],
     ),
 ];
@@ -219,25 +219,25 @@ fn a_witness_explains_the_violation_in_words() {
     };
     assert_eq!(
         why("two-views", "cart"),
-        "Your write of old (A1) through A was over before your write of new (A2) through A began, so old \
-         (A1) came before new (A2); your write of new (A2) through A was over before your read of old (A1) \
+        "The write of old (A1) through A was over before the write of new (A2) through A began, so old \
+         (A1) came before new (A2); the write of new (A2) through A was over before the read of old (A1) \
          through D began, so new (A2) came before old (A1)."
     );
     assert_eq!(
         why("merged-cart", "cart"),
-        "A register holds one value, and your read of milk (A2) | milk, bread, tea (C1) through E returned \
+        "A register holds one value, and the read of milk (A2) | milk, bread, tea (C1) through E returned \
          two."
     );
     assert_eq!(
         why("resurrection", "cart"),
-        "No order explains these three operations: the furthest is your write of milk (A1) through A, your \
-         delete through A, which leaves nothing, and your read of milk (A1) through A cannot come next."
+        "No order explains these three operations: the furthest is the write of milk (A1) through A, the \
+         delete through A, which leaves nothing, and the read of milk (A1) through A cannot come next."
     );
     let dropped = verdict("dropped-update", &[], "cart");
     let session = dropped.sessions.iter().find(|it| it.guarantee == RYW).expect("it has a verdict");
     assert_eq!(
         session.witness.as_ref().expect("it is broken").why,
-        "Your write of milk, bread (C1) through C was over before your read of milk (A1) through C began, \
+        "The write of milk, bread (C1) through C was over before the read of milk (A1) through C began, \
          which shows neither that write nor what came after it."
     );
 }
@@ -249,10 +249,10 @@ fn a_key_whose_value_is_read_again_after_its_expiry_is_not_linearizable() {
     assert_eq!(
         words(clocks.witness.as_ref()),
         [
-            "your write of milk (A1) through A",
+            "the write of milk (A1) through A",
             "the expiry of milk (A1)",
-            "your read of nothing through C",
-            "your read of milk (A1) through A",
+            "the read of nothing through C",
+            "the read of milk (A1) through A",
         ]
     );
     let right = verdict("clocks", &[("cluster.clocks", "[]")], "cart");

@@ -157,7 +157,7 @@ fn clients(history: &History) -> Option<&'static str> {
     // Who names no node is one more client beside those at nodes.
     let mut own = clients.filter(|it| it.node().is_some() || *it == ClientId::USER);
     let is_several = own.next().is_some_and(|first| own.any(|client| client != first));
-    is_several.then(|| text!("Each node that you went through counts as a client of its own here."))
+    is_several.then(|| text!("Here each node that was asked has a client of its own."))
 }
 
 /// Returns the verdict on a key whose history was not kept.

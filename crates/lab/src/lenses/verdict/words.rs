@@ -7,7 +7,7 @@ use ringside_store::version::Version;
 
 use crate::observers::verdict::{Answer, KeyOperation, Versions};
 
-/// Names an operation, as `client 2's read of v17 (A4)` or `your write of blue (B1) through B`.
+/// Names an operation, as `client 2's read of v17 (A4)` or `the write of blue (B1) through B`.
 pub(super) fn name(key_operation: &KeyOperation) -> String {
     let client = key_operation.client();
     let what = match (key_operation.operation, key_operation.answer) {
@@ -19,7 +19,7 @@ pub(super) fn name(key_operation: &KeyOperation) -> String {
         (Operation::Delete, _) => text!("delete").to_owned(),
     };
     match client.node() {
-        Some(node) => text!("your {what} through {node}"),
+        Some(node) => text!("the {what} through {node}"),
         None if client == ClientId::USER => text!("your {what}"),
         None if client == ClientId::OTHER => text!("the other person\u{2019}s {what}"),
         None => text!("client {number}'s {what}", number = client.0),

@@ -84,8 +84,14 @@ impl From<FirstAnomaly> for Evidence {
         let why = match (request.map(ClientId::of), is_write) {
             (Some(ClientId::OTHER), true) => text!("The other person\u{2019}s write: {anomaly}."),
             (Some(ClientId::OTHER), false) => text!("The other person\u{2019}s read: {anomaly}."),
-            (Some(client), true) if client.is_user() => text!("Your write: {anomaly}."),
-            (Some(client), false) if client.is_user() => text!("Your read: {anomaly}."),
+            (Some(ClientId::USER), true) => text!("Your write: {anomaly}."),
+            (Some(ClientId::USER), false) => text!("Your read: {anomaly}."),
+            (Some(client), true) if let Some(node) = client.node() => {
+                text!("The write through {node}: {anomaly}.")
+            }
+            (Some(client), false) if let Some(node) = client.node() => {
+                text!("The read through {node}: {anomaly}.")
+            }
             (Some(ClientId(client)), true) => text!("Client {client}\u{2019}s write: {anomaly}."),
             (Some(ClientId(client)), false) => text!("Client {client}\u{2019}s read: {anomaly}."),
             (None, true) => text!("A write: {anomaly}."),
