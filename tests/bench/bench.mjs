@@ -20,8 +20,9 @@ if (!options.ringside) throw new Error('Name the command line with --ringside.')
 
 const VIEWPORT = { width: 1366, height: 768 };
 
-/** Scenes: the nodes, and a load whose mean messages in flight are rate x messages x delay. */
+/** Scenes: an address, or the nodes and a load whose mean messages in flight are rate x messages x delay. */
 const SCENES = [
+  { name: 'the scenario `healthy`', address: '#?scenario=healthy', limits: { 4: 40 } },
   { name: '10 nodes', nodes: 10, rate: 480, limits: { 1: 5, 4: 12 } },
   { name: '100 nodes', nodes: 100, rate: 3_200, limits: { 1: 12 } },
   // Two seconds of this run are some 15,000 events.
@@ -56,6 +57,9 @@ async function open(browser, base, fragment, { throttle = 1 } = {}) {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Emulation.setCPUThrottlingRate', { rate: throttle });
   await page.goto(`${base}${fragment}`);
+  await page.getByRole('timer', { name: 'Virtual time' }).waitFor();
+  // A scenario plays by itself.
+  if (await button(page, 'Pause').isVisible()) await button(page, 'Pause').click();
   await button(page, 'Play').waitFor();
   return { page, devtools };
 }
@@ -72,9 +76,9 @@ const seconds = async (page) => {
   return Number.parseFloat(time.replace(/[^\d.]/g, ''));
 };
 
-/** Measures the main thread's work per frame at real time, and the messages in flight. */
-async function frames(browser, base, scene, throttle) {
-  const fragment = link({
+/** Returns the fragment of a scene with slow messages, so that many are in flight. */
+const crowded = (scene) =>
+  link({
     'cluster.nodes': scene.nodes,
     'network.latency': '{"constant":"100ms"}',
     'network.client_latency': '{"constant":"100ms"}',
@@ -84,7 +88,13 @@ async function frames(browser, base, scene, throttle) {
     'load.keys': 1000,
     'load.clients': 20,
   });
-  const { page } = await open(browser, base, fragment, { throttle });
+
+/** The milliseconds in which frames are measured. */
+const TRACED = 10_000;
+
+/** Measures the main thread's work per frame at real time, and the messages in flight. */
+async function frames(browser, base, scene, throttle) {
+  const { page } = await open(browser, base, scene.address ?? crowded(scene), { throttle });
   await setSpeed(page, REAL_TIME);
   if (scene.wider) await page.getByRole('tab', { name: 'Diagram', exact: true }).click();
   for (let step = 0; step < (scene.wider ?? 0); step += 1) await button(page, 'Wider window').click();
@@ -93,7 +103,7 @@ async function frames(browser, base, scene, throttle) {
   await browser.startTracing(page, {
     categories: ['devtools.timeline', 'disabled-by-default-devtools.timeline'],
   });
-  await page.waitForTimeout(10_000);
+  await page.waitForTimeout(TRACED);
   const work = framesOf(JSON.parse((await browser.stopTracing()).toString()).traceEvents);
   await button(page, 'Pause').click();
   await show(page, 'Log');
@@ -103,7 +113,7 @@ async function frames(browser, base, scene, throttle) {
     scene: scene.name,
     throttle,
     flying: Number(flying.match(/\d+/)[0]),
-    frames: work.length,
+    rate: (work.length / TRACED) * 1e3,
     p50: quantile(work, 0.5),
     p95: quantile(work, 0.95),
     limit: scene.limits[throttle],

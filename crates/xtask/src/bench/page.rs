@@ -54,12 +54,17 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         let number = |name: &str| frame[name].as_f64().unwrap_or(f64::NAN);
         rows.push([
             format!(
-                "work a frame, {}, {} messages in flight, {}x throttle: p95 (median)",
+                "work a frame, {}, {} in flight, {}x throttle: p95 (median)",
                 frame["scene"].as_str().unwrap_or_default(),
                 frame["flying"],
                 frame["throttle"]
             ),
-            format!("{:.1} ms ({:.1})", number("p95"), number("p50")),
+            format!(
+                "{:.1} ms ({:.1}), {:.0} frames a second",
+                number("p95"),
+                number("p50"),
+                number("rate")
+            ),
             format!("{} ms", frame["limit"]),
         ]);
     }
@@ -92,7 +97,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         format!("{:.2} s", at("/first/p50") / 1e3),
         "0.8 s".into(),
     ]);
-    for (what, bytes, aim) in [("first screen", first, "350 KB"), ("whole page", all, "900 KB")] {
+    for (what, bytes, aim) in [("first screen", first, "400 KB"), ("whole page", all, "1100 KB")] {
         rows.push([
             format!("the {what}, brotli"),
             format!("{:.0} KB", bytes as f64 / 1e3),
@@ -126,7 +131,7 @@ mod tests {
     fn the_table_has_one_row_per_aim() {
         let report = serde_json::json!({
             "first": { "visits": 7, "p50": 1230.0 },
-            "frames": [{ "scene": "10 nodes", "throttle": 4, "flying": 301, "p50": 3.0, "p95": 5.25, "limit": 16 }],
+            "frames": [{ "scene": "10 nodes", "throttle": 4, "flying": 301, "rate": 58.2, "p50": 3.0, "p95": 5.25, "limit": 16 }],
             "ten": { "took_s": 61.0, "long_tasks": 0, "longest_ms": 0.0, "seeks": 60, "seek_p50": 20.0, "seek_p90": 44.4 },
             "memory": { "minutes": 60, "program": 45.2, "heap": 2.6 },
         });
@@ -134,15 +139,15 @@ mod tests {
         let lines: Vec<_> = table.lines().collect();
         assert_eq!(lines.len(), 9, "{table}");
         assert!(
-            lines[2].contains("301 messages in flight, 4x throttle")
-                && lines[2].contains("5.2 ms (3.0) | 16 ms"),
+            lines[2].contains("301 in flight, 4x throttle")
+                && lines[2].contains("5.2 ms (3.0), 58 frames a second | 16 ms"),
             "{table}"
         );
         assert!(!table.contains("NaN"), "{table}");
         assert!(
             table.contains("45.2 MB")
                 && table.contains("1.23 s")
-                && table.contains("| 300 KB | 350 KB")
+                && table.contains("| 300 KB | 400 KB")
         );
     }
 

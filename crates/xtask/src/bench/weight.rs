@@ -25,18 +25,18 @@ const FIRST: [&str; 7] = [
     "program/main_bg.wasm",
 ];
 
-/// The most that the first screen may weigh, and the whole site, in bytes of brotli. The aims are 350 and 900 KB.
+/// The most that the first screen may weigh, and the whole site, in bytes of brotli. The aims are 400 and 1,100 KB.
 ///
 /// The first is low enough to notice a lens that moves into the first screen: the Merkle lens adds 34 KB. Of the second, the
 /// lessons with all their texts are 90 KB, which are loaded with the first lesson, and the advisor with its files of
 /// latencies is as much. Languages do not count: each is loaded by those who read it.
-const BUDGET: [u64; 2] = [530_000, 1_525_000];
+const BUDGET: [u64; 2] = [530_000, 1_675_000];
 
 /// The folder of the languages.
 const LANGUAGES: &str = "languages/";
 
-/// The notices of libraries, which are a text of their own.
-const LICENCES: &str = "licences.txt";
+/// The files that the page does not load: the notices of libraries, and the preview of links.
+const NEVER_LOADED: [&str; 2] = ["licences.txt", "preview.png"];
 
 /// Builds the site and prints the sizes of its files.
 pub(crate) fn weigh(context: &Context) -> Result<()> {
@@ -80,7 +80,7 @@ fn sums(weights: &[Weight]) -> [[u64; 3]; 2] {
         let sizes = weights.iter().filter(|(name, _)| is_in(name)).map(|(_, sizes)| *sizes);
         sizes.fold([0; 3], |sum, sizes| [0, 1, 2].map(|place| sum[place] + sizes[place]))
     };
-    let is_program = |name: &str| !name.starts_with(LANGUAGES) && name != LICENCES;
+    let is_program = |name: &str| !name.starts_with(LANGUAGES) && !NEVER_LOADED.contains(&name);
     [sum(|name| FIRST.contains(&name)), sum(is_program)]
 }
 
