@@ -33,8 +33,10 @@ const roleOf = (element) =>
 function spoken(element) {
   if (element.nodeType === Node.TEXT_NODE) return element.data;
   if (element.nodeType !== Node.ELEMENT_NODE || element.matches('[aria-hidden=true], [hidden]')) return '';
-  return element.getAttribute('aria-label') ?? [...element.childNodes].map(spoken).join(' ');
+  return element.getAttribute('aria-label') ?? contentOf(element);
 }
+
+const contentOf = (element) => [...element.childNodes].map(spoken).join(' ');
 
 const nameOf = (element, role) =>
   clean(element.getAttribute('aria-label')) ||
@@ -55,7 +57,9 @@ function outline(element, depth, lines) {
     const states = ['checked', 'expanded', 'pressed', 'selected'].filter((it) => element.getAttribute(`aria-${it}`) === 'true');
     const more = [element.disabled && 'disabled', ...states, keys && `keys ${keys}`].filter(Boolean);
     const described = description && description !== name ? ` (${description})` : '';
-    lines.push(`${'  '.repeat(depth)}${role} "${name}"${described}${more.length > 0 ? ` [${more.join(', ')}]` : ''}`);
+    // A live region with a name of its own says its content as well.
+    const content = element.matches('[role=status][aria-label]') ? clean(contentOf(element)) : '';
+    lines.push(`${'  '.repeat(depth)}${role} "${name}"${content && `: ${content}`}${described}${more.length > 0 ? ` [${more.join(', ')}]` : ''}`);
   }
   if (!BY_CONTENT.includes(role)) {
     for (const child of element.children) outline(child, depth + (isPlain ? 0 : 1), lines);
@@ -88,7 +92,7 @@ new MutationObserver((changes) => {
   for (const region of regions) {
     if (!region || region.getAttribute('aria-live') === 'off' || panel.contains(region)) continue;
     // Its own name is not repeated with each message.
-    const text = clean([...region.childNodes].map(spoken).join(' '));
+    const text = clean(contentOf(region));
     if (!text || last.get(region) === text) continue;
     last.set(region, text);
     said.textContent = `${said.textContent}${text}\n`;

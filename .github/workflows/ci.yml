@@ -78,6 +78,12 @@ jobs:
       - uses: actions/checkout@v4
       - run: rustup toolchain install
       - run: cargo xtask build
+      - id: pages
+        uses: actions/configure-pages@v5
+      # Most chats fetch a preview only by its whole address.
+      - run: sed -i "s|content=\"preview.png\"|content=\"$SITE/preview.png\"|" dist/index.html
+        env:
+          SITE: ${{ steps.pages.outputs.base_url }}
       - uses: actions/upload-pages-artifact@v3
         with:
           path: dist

@@ -60,9 +60,8 @@ async function* screens(ringside) {
   await ringside.press('To the start');
   await expect(ringside.clock).toHaveText(/^0\.000000/);
   await ringside.press('Write');
-  await expect(page.getByRole('dialog')).toBeVisible();
-  yield 'acting in the past';
-  await page.keyboard.press('Escape');
+  await expect(ringside.button('Run 1')).toBeVisible();
+  yield 'a fork';
 }
 
 /** The rules that axe leaves out unless they are named. */

@@ -19,6 +19,7 @@ async function openLog(page) {
   await expect(view.getByRole('alert')).toContainText('does not name the unit of its times');
   await view.getByRole('combobox', { name: 'Unit of the times' }).selectOption('microseconds');
   await expect(view).toContainText('HdrHistogram log, 2 tags, 3 intervals, microseconds');
+  await view.getByText(/^My cluster and objective/).click();
   const objective = view.getByRole('textbox', { name: 'Objective' });
   await objective.fill('99% fresh after 50ms, read p99 <= 8ms');
   await objective.press('Enter');
@@ -29,21 +30,15 @@ async function openLog(page) {
   return ringside;
 }
 
-/** The figures of a row by the names of their columns. */
+/** The figures of a row by the names of their columns: the predicted one, and the measured one if there is one. */
 async function figures(page, row) {
   const heads = choices(page).locator('thead button');
   const names = await heads.evaluateAll((all) => all.map((it) => it.getAttribute('aria-label')));
-  // Headings that span both lines come before the others in the document.
-  const order = [
-    ...names.slice(0, 2),
-    ...names.slice(3),
-    names[2],
-  ];
-  const cells = await row.locator('th, td').allInnerTexts();
-  return Object.fromEntries(order.map((name, place) => [name, cells[place]]));
+  const cells = await row.getByRole('cell').allInnerTexts();
+  return Object.fromEntries(names.map((name, place) => [name, cells[place].trim().split('\n')]));
 }
 
-const upperMs = (text) => Number.parseFloat(text.split('–').at(-1));
+const upperMs = (text) => Number.parseFloat(text.split('–').at(-1).replace('measured', ''));
 
 test('a log that is dropped leads to the cheapest choice, whose run does what was predicted', async ({
   page,
@@ -61,25 +56,25 @@ test('a log that is dropped leads to the cheapest choice, whose run does what wa
   await expect(details.getByRole('listitem')).toHaveCount(5);
 
   await details.getByRole('button', { name: 'Run it' }).click();
-  await expect(first).toContainText('runs now');
+  await expect(first).toHaveAttribute('aria-current', 'true');
   await ringside.setSpeed('10×');
   const seconds = async () => Number.parseFloat(await ringside.clock.innerText());
   await expect.poll(seconds, { timeout: 45_000 }).toBeGreaterThan(20);
   await ringside.pause();
   const seen = await figures(page, first);
-  for (const name of ['read p99', 'write p99']) {
-    const [predicted, measured] = ['predicted', 'measured'].map((it) => upperMs(seen[`${it}, ${name}`]));
+  for (const name of ['slowest 1% of reads', 'slowest 1% of writes']) {
+    const [predicted, measured] = seen[name].map(upperMs);
     expect(measured).toBeGreaterThan(predicted * 0.6);
     expect(measured).toBeLessThan(predicted * 1.4);
   }
-  expect(seen['measured, stale reads']).toMatch(/^\d.*%$/);
+  expect(seen['right after a write reads that are old'][1]).toMatch(/^of all reads: \d.*%$/);
 
   // The measured figures stay when another choice runs, and the two can be compared.
   const other = choices(page).locator('tbody tr').nth(1);
   await other.getByRole('button').click();
   await page.getByRole('button', { name: 'Run it' }).click();
-  await expect(other).toContainText('runs now');
-  expect((await figures(page, first))['measured, read p99']).toBe(seen['measured, read p99']);
+  await expect(other).toHaveAttribute('aria-current', 'true');
+  expect((await figures(page, first))['slowest 1% of reads']).toEqual(seen['slowest 1% of reads']);
   await best.click();
   await page.getByRole('button', { name: 'Compare', exact: true }).click();
   await expect(page.getByRole('region', { name: 'Twins' })).toBeVisible();
@@ -88,12 +83,13 @@ test('a log that is dropped leads to the cheapest choice, whose run does what wa
 
 test('the choices can be sorted and saved, and axe finds nothing', async ({ page }) => {
   await openLog(page);
-  const head = choices(page).getByRole('columnheader', { name: 'predicted, write p99' });
+  const head = choices(page).getByRole('columnheader', { name: 'slowest 1% of writes' });
+  await page.getByRole('button', { name: /^Show all/ }).click();
   await head.getByRole('button').press('Enter');
   await expect(head).toHaveAttribute('aria-sort', 'ascending');
   const rows = await choices(page).locator('tbody tr').all();
   const all = await Promise.all(rows.map((row) => figures(page, row)));
-  const sorted = all.map((it) => upperMs(it['predicted, write p99']));
+  const sorted = all.map((it) => upperMs(it['slowest 1% of writes'][0]));
   expect(sorted).toEqual([...sorted].sort((one, other) => one - other));
   expect(await violationsInBothThemes(page)).toEqual([]);
 

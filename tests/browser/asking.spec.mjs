@@ -82,7 +82,7 @@ test('keys put, get, partition and heal', async ({ page }) => {
   await expect(field(page, 'Key')).toHaveValue('p');
 });
 
-test('steps by message end with the operation, and the next put asks nothing', async ({ page }) => {
+test('steps by message end with the operation, and the next put is not in the past', async ({ page }) => {
   const time = await Time.open(page);
   await time.ask('Write', { value: 'blue' });
   await show(page, 'Speed and steps');
@@ -98,7 +98,7 @@ test('steps by message end with the operation, and the next put asks nothing', a
   await time.ask('Write', { value: 'red' });
   await show(page, 'Votes');
   await expect(time.operation).toContainText('put colour = red');
-  await expect(time.dialog).toBeHidden();
+  await expect(time.button('Run 1')).toBeHidden();
 });
 
 test('a step by operation leads to the result of the selected one', async ({ page }) => {
@@ -186,7 +186,7 @@ test('a text that is too long is shortened with a word', async ({ page }) => {
   await expect(field(page, 'Key')).toHaveValue('k'.repeat(64));
   await expect(page.getByText('Key: 64 characters is the most, so the last 1 of yours were left out.')).toBeVisible();
   await time.press('Write');
-  await expect(time.dialog).toBeHidden();
+  await expect(time.sentence).toContainText('You write vvv');
 });
 
 test('an empty value is visible, and one from right to left keeps its place', async ({ page }) => {

@@ -188,7 +188,7 @@ test('put, cut, put on each side, heal and get: two siblings, foretold beside th
   await shown.press('Read');
   await shown.stepToTheEnd();
   const returned = shown.operation.getByRole('listitem').filter({ hasText: 'replaces' });
-  await expect(returned).toHaveCount(2);
   await show(page, 'Votes');
+  await expect(returned).toHaveCount(2);
   await expect(shown.operation).not.toContainText('blue');
 });

@@ -152,6 +152,7 @@ test('a pointer shows a message, a click selects it, and the legend hides a fami
   await expect(diagram.button('Other end of the message')).toBeEnabled();
 
   const all = await diagram.messages();
+  await page.getByText('Signs', { exact: true }).click();
   await diagram.button('write').click();
   await expect.poll(() => diagram.messages()).toBeLessThan(all);
   await diagram.button('write').click();

@@ -53,12 +53,12 @@ test('a scenario that is saved and dropped on the page leads to the same digest 
   await expect(page.getByRole('dialog')).toHaveCount(0);
 
   await dropFile(page, file.name, file.bytes.toString());
-  await expect(page.getByRole('combobox', { name: 'Scenario' })).toHaveValue('own');
   await expect(page.getByRole('status').filter({ hasText: 'is open' })).toBeVisible();
   await ringside.pause();
   await ringside.press('Reset');
   await ringside.pause();
   await expect(ringside.clock).toContainText('0.000');
+  await show(page, 'Log');
   await ringside.button('Step').evaluate(async (step, digest) => {
     const shown = document.querySelector('[aria-label=Digest]');
     for (let steps = 0; steps < 400 && shown.textContent.trim() !== digest; steps += 1) {
@@ -66,7 +66,6 @@ test('a scenario that is saved and dropped on the page leads to the same digest 
       await new Promise((drawn) => setTimeout(drawn));
     }
   }, digest);
-  await show(page, 'Log');
   await expect(ringside.digest).toHaveText(digest);
   await expect(ringside.clock).toHaveText(clock);
 
@@ -94,7 +93,7 @@ test('files are refused with the place of the error, and opened by a drop and by
   await test.step('one with a byte order mark is read, and a refused command of its schedule is reported', async () => {
     const join = { ...scenario, events: [{ at: '10ms', do: { join: 'F' } }] };
     await dropFile(page, 'join.json', `\ufeff${JSON.stringify(join)}`);
-    await expect(page.getByRole('combobox', { name: 'Scenario' })).toHaveValue('own');
+    await expect(ringside.node('B')).toHaveAccessibleName(/up/);
     await ringside.pause();
     const notice = page.getByRole('status').filter({ hasText: 'The schedule was to let F join at 0.010 s' });
     for (let step = 0; step < 20 && !(await notice.isVisible()); step += 1) await ringside.step(10);
@@ -106,7 +105,7 @@ test('files are refused with the place of the error, and opened by a drop and by
     await dialog.getByRole('button', { name: 'Open a scenario file' }).click();
     const buffer = Buffer.from(JSON.stringify({ ...scenario, title: 'From my desk', seed: 77 }));
     await (await choosing).setFiles({ name: 'mine.json', mimeType: 'application/json', buffer });
-    await expect(page.getByTitle('This run')).toContainText('From my desk (your own)');
+    await expect(page.getByTitle('This run')).toContainText('From my desk');
     await show(page, 'This run');
     await expect(page.getByRole('textbox', { name: 'Seed' })).toHaveValue('77');
     await expect(ringside.node('A')).toBeVisible();
@@ -122,7 +121,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     const svg = await save(page, 'Save as SVG');
     expect(svg.name).toMatch(/-ring\.svg$/);
     const text = svg.bytes.toString();
-    for (const part of ['<svg xmlns', '<path', '<image', '>A<', '>down<', 'font-family']) {
+    for (const part of ['<svg xmlns', '<path', '>A<', '>down<', 'font-family']) {
       expect(text).toContain(part);
     }
     const isWell = await page.evaluate((text) => {
@@ -222,6 +221,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
 
 test('a workload of YCSB that is dropped on the page becomes the load', async ({ page }) => {
   const ringside = await Ringside.open(page);
+  await show(page, 'Load');
   const workload = page.getByRole('combobox', { name: 'Workload' });
   await expect(workload).toHaveValue('own');
   const shares = 'readproportion=0.5\nupdateproportion=0\nreadmodifywriteproportion=0.5\n';
@@ -237,10 +237,9 @@ test('a workload of YCSB that is dropped on the page becomes the load', async ({
   await expect(workload).toHaveValue('ycsb-f');
 });
 
-/** Forgets what other pages have stored, but for the choice of all controls. */
+/** Forgets what other pages have stored. */
 function forget() {
   localStorage.clear();
-  localStorage.setItem('ringside.controls', 'all');
 }
 
 test('a link brings back what was open, and the command line reads it', async ({ page, context }) => {
@@ -265,10 +264,11 @@ test('a link brings back what was open, and the command line reads it', async ({
   await other.addInitScript(forget);
   await other.goto(link);
   await expect(other.getByRole('tab', { name: 'Twins' })).toHaveAttribute('aria-selected', 'true');
-  await show(other.page, 'Another value or key');
+  await show(other, 'Another value or key');
   await expect(other.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('k 1&?#é');
   await expect(choose(other, 'Differs in')).toHaveValue('Read repair');
   await expect(choose(other, 'In the twin')).toHaveValue('before the reply');
+  await show(other, 'Log');
   await expect(new Ringside(other).digest).toHaveText(digest);
   expect(JSON.parse(await ringsideRun('run', link, '--json')).digest).toBe(digest);
 });
@@ -284,9 +284,10 @@ test('a link that a mail has broken and ended with a dot is read', async ({ page
   const other = await context.newPage();
   await other.addInitScript(forget);
   await other.goto(`${address}#${run.slice(0, 70)} ${run.slice(70, 140)}%0A${run.slice(140)}>.`);
+  await show(other, 'Log');
   await expect(new Ringside(other).digest).toHaveText(digest);
   await expect(other.getByRole('tab', { name: 'Gossip' })).toHaveAttribute('aria-selected', 'true');
-  await show(other.page, 'Another value or key');
+  await show(other, 'Another value or key');
   await expect(other.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('a b');
 });
 

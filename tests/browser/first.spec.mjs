@@ -84,10 +84,10 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   const rows = Array.from({ length: 400 }, (_, row) => `${1 + (row % 40)},${1 + (row % 7)}`);
   await dropFile(page, 'delays.csv', `w,ars\n${rows.join('\n')}\n`);
   const choices = page.getByRole('region', { name: 'Choices of N, R and W' });
-  await choices.getByRole('button', { name: /3, 1, 2/ }).click(SLOWLY);
+  await choices.getByRole('button', { name: '3, 1, 2', exact: true }).click(SLOWLY);
   await ringside.press('Run it');
   await ringside.press('Increase R');
-  await expect(choices.getByRole('row').filter({ hasText: 'runs now' })).toContainText('3, 2, 2');
+  await expect(choices.locator('tr[aria-current]')).toContainText('3, 2, 2');
   await ringside.press('Measure 1,000 reads');
   await expect(page.getByRole('contentinfo')).toContainText(/0% of [\d\s]+ old with R 2, W 2/, SLOWLY);
 });
@@ -129,6 +129,41 @@ test('a line cuts the ring, a second press crashes a node, and a press holds a m
   await page.mouse.move(x + width - 10, y + 0.65 * height, { steps: 3 });
   await page.mouse.up();
   await expect(ringside.ring).toHaveAccessibleName(/It is cut: A, B, E \| C, D\./);
+});
+
+test('each side of a cut has a client, and the two disagree', async ({ page }) => {
+  const ringside = await atFirstAnswer(page);
+  await ringside.press('Decrease W');
+  await ringside.press('Cut the network');
+  await ringside.press('Ask on the other side of the cut');
+  await expect(page.getByRole('region', { name: 'Your requests' })).toContainText('the other person · through A');
+  await ringside.press('green');
+  await ringside.press('Write');
+  await expect(ringside.sentence).toContainText('The write counts. It was confirmed by A.', SLOWLY);
+  await ringside.press('Ask on your own side again');
+  await ringside.press('Read');
+  await expect(ringside.sentence).toContainText('The read gets yellow, the old value.', SLOWLY);
+  await ringside.press('Ask on the other side of the cut');
+  await ringside.press('Heal the network');
+  await expect(page.getByRole('region', { name: 'Your requests' })).not.toContainText('the other person');
+});
+
+test('a challenge refuses what it does not allow, and has what it needs in reach', async ({ page }) => {
+  const ringside = await visit(page, '#?lesson=keys');
+  while (!(await ringside.button('Take the challenge').isVisible())) {
+    await page.locator('#lesson-next').click();
+    await page.waitForTimeout(100);
+  }
+  await ringside.press('Take the challenge');
+  await ringside.press('Crash a node');
+  await expect(page.getByText(/“crash .*” is not allowed here/)).toBeVisible();
+  await expect(ringside.button('Crash a node')).toBeVisible();
+  await ringside.button('Join D').click();
+  await expect(ringside.node('D')).toBeVisible();
+  await ringside.press('Run to the end');
+  await expect(ringside.clock).toHaveText('20.000000 s');
+  await ringside.press('Read');
+  await expect(page.getByText('The challenge is judged up to here.')).toBeVisible();
 });
 
 test('a measurement takes a thousand reads, and the line leads back to each mark', async ({ page }) => {

@@ -30,8 +30,9 @@ test.describe('on a first visit', () => {
   test('what is announced in a lesson is written down', async ({ page }) => {
     await heard(page, '#?lesson=stale');
     await page.locator('#lesson-next').click();
-    await page.getByRole('button', { name: 'Next step' }).last().click();
     const said = page.locator('#heard pre').last();
+    await expect(said).toContainText('Step 1 of 5: Five nodes');
+    await page.locator('#lesson-next').click();
     await expect(said).toContainText('Step 2 of 5: A client writes blue.');
   });
 });

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@playwright/test';
 import { ringside } from './command.mjs';
+import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 const MARKUP = '<img src=x onerror="globalThis.attacked=1"><script>globalThis.attacked=1</script>';
@@ -26,9 +27,10 @@ test('markup in a scenario is shown as text, from a file and from a link', async
   scenario.events[0].do.put.value = MARKUP;
   scenario.story = { steps: [{ when: { at: '0s' }, caption: MARKUP }], rules: [MARKUP], try: MARKUP };
   await open(time, 'hostile.json', scenario);
+  await show(page, 'This run');
   await expect(page.locator('.description')).toHaveText(MARKUP);
   await time.press('Tell the story');
-  await expect(page.getByRole('region', { name: 'The story' })).toContainText(MARKUP);
+  await expect(time.sentence).toContainText(MARKUP);
   await time.press('Close the story');
   await time.playTo(2);
   await time.look('Versions');
@@ -36,6 +38,7 @@ test('markup in a scenario is shown as text, from a file and from a link', async
   await expect.poll(() => page.url()).toContain('#');
   const other = await context.newPage();
   await other.goto(page.url());
+  await show(other, 'This run');
   await expect(other.locator('.description')).toHaveText(MARKUP);
   expect([await attacked(page), await attacked(other)]).toEqual([undefined, undefined]);
   const title = JSON.parse(await ringside('run', page.url(), '--json')).title;

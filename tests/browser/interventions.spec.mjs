@@ -18,8 +18,8 @@ async function withWrite(page) {
 }
 
 async function logSays(ringside, words) {
-  await log(ringside).click();
   await show(ringside.page, 'Log');
+  await log(ringside).click();
   await expect(ringside.log).toContainText(words);
 }
 
@@ -86,6 +86,7 @@ test('a link can be cut, slowed and made lossy in one direction, and healed', as
   await show(page, 'Log');
   await expect(ringside.log).toContainText('the link from A to B loses 50.0% of its messages');
   await expect(ringside.log).toContainText('the network was cut: A to B blocked');
+  await moreFaults(ringside);
   await link.getByRole('button', { name: 'Restore link' }).click();
   await expect(listed.getByRole('listitem')).toHaveCount(0);
   await slide(link.getByRole('slider', { name: 'Slower by' }), 3);
@@ -114,6 +115,7 @@ test('the chaos slider describes its effect, and ends the faults it began', asyn
 test('a scheduled fault is listed and takes effect in time, and another is cancelled', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.choose('A');
+  await show(page, 'Nodes and links');
   const delay = page.getByRole('combobox', { name: 'Takes effect' });
   await delay.selectOption({ label: 'In 500 ms of virtual time' });
   await ringside.press('Crash');
@@ -132,6 +134,7 @@ test('a scheduled fault is listed and takes effect in time, and another is cance
   await ringside.press('Share');
   await expect(page).toHaveURL(/#/);
   await page.reload();
+  await page.getByRole('button', { name: /^Next: crash A/ }).click();
   await expect(planned.getByRole('listitem')).toHaveCount(2);
   await ringside.playUntil(() => expect(ringside.node('A')).toHaveAccessibleName(/down/));
   await expect(planned.getByRole('listitem')).toHaveCount(1);
@@ -147,6 +150,7 @@ test('the schedule of a scenario is listed and can be cancelled', async ({ page 
   const ringside = await Ringside.open(page, { quiet: false });
   await openRun(page, 'A partition');
   await ringside.pause();
+  await page.getByRole('button', { name: /^Next: cut A, B off/ }).click();
   const planned = page.getByRole('region', { name: 'Scheduled' });
   await expect(planned).toContainText('Cut A, B off from the others');
   await planned.getByRole('button', { name: /^Cancel: cut A, B off/ }).click();
@@ -176,8 +180,8 @@ test.describe('the scenario editor', () => {
     await dialog.getByRole('button', { name: 'Open', exact: true }).click();
     await expect(dialog).toBeHidden();
     await expect(ringside.node('G')).toHaveAccessibleName(/up/);
-    const chosen = page.getByRole('combobox', { name: 'Scenario' });
-    await expect(chosen.getByRole('option', { selected: true })).toHaveText('Mine (your own)');
+    await expect(ringside.title).toHaveText('Mine');
+    await show(page, 'Nodes and links');
     await expect(page.getByRole('region', { name: 'Scheduled' })).toContainText('Crash G');
   });
 

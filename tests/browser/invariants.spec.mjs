@@ -23,7 +23,7 @@ test('the list agrees with the command line, and a cross leads to its evidence',
   const time = await open(page, 'not-linearizable');
   await time.playTo(7);
   const until = `${await time.us()}us`;
-  await page.getByRole('button', { name: /^Invariants/ }).click();
+  await show(page, 'Promises');
   const panel = page.getByRole('region', { name: 'Invariants', exact: true });
   const listed = JSON.parse(
     await ringside('invariants', 'not-linearizable', '--key', 'cart', '--until', until, '--json'),
@@ -45,12 +45,15 @@ test('the list agrees with the command line, and a cross leads to its evidence',
   expect(await time.us()).toBe(Math.round(broken.broken_at_ms * 1e3));
   // What is broken later has not been broken yet at an earlier moment.
   await time.scrubTo(1_000_000);
-  await expect(page.getByRole('button', { name: /^Invariants/ })).toContainText('none broken');
+  await show(page, 'Promises');
+  await expect(entry).toBeVisible();
+  await expect(panel).not.toContainText('Broken first at');
 });
 
 test('a search finds the run that the command line finds, and opens it at its moment', async ({ page }) => {
   const time = await open(page, 'latency-alone');
-  await page.getByRole('button', { name: /^Invariants/ }).click();
+  await show(page, null);
+  await time.press('What is promised?');
   const link = page.getByRole('button', { name: 'Find a run that breaks it: Monotonic reads' });
   await link.click();
   const dialog = page.getByRole('dialog', { name: 'Find a run' });
@@ -77,5 +80,5 @@ test('a search finds the run that the command line finds, and opens it at its mo
   await show(page, 'Votes');
   await expect(time.operation).toContainText(/get k\d+/);
   await time.press('Undo');
-  await expect(page.getByRole('combobox', { name: 'Scenario' })).toHaveValue('latency-alone');
+  await expect(time.clock).toHaveText(/^0\./);
 });

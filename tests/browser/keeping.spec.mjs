@@ -1,9 +1,8 @@
 // Keeping work: the address holds the run, Back and a reload bring it back, and Reset can be undone.
 import { expect, test } from '@playwright/test';
-import { show } from './ringside.mjs';
+import { openRun, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
-const scenario = (page) => page.getByRole('combobox', { name: 'Scenario' });
 const undo = (page) => page.getByRole('button', { name: 'Undo', exact: true });
 
 /** A run with a put and a crash by hand, which stands still. */
@@ -46,7 +45,7 @@ test('the address holds the run without "Copy link", and a reload brings it back
   expect(await time.now()).toEqual(then);
   await expect(time.node('B')).toHaveAccessibleName(/down/);
   await expect(time.button('Play')).toBeVisible();
-  await expect(scenario(page)).toHaveValue('healthy');
+  await expect(time.title).toHaveText('A healthy cluster');
   await show(page, 'Another value or key');
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('note');
 
@@ -59,6 +58,7 @@ test('the address holds the run without "Copy link", and a reload brings it back
   const fresh = new Time(await context.newPage());
   await fresh.page.goto('./#?scenario=healthy');
   await expect(fresh.node('B')).toHaveAccessibleName(/up/);
+  await show(fresh.page, 'Log');
   await expect(fresh.log).not.toContainText('put note');
 });
 
@@ -91,18 +91,18 @@ test('a reload while time runs loses nothing, and neither does one in the past',
 test('Back and Forward lead between the scenarios that were chosen, each as it was left', async ({ page, context }) => {
   const time = await aRunByHand(page);
   const first = await time.now();
-  await scenario(page).selectOption({ label: 'A partition' });
+  await openRun(page, 'A partition');
   await expect(time.node('B')).toHaveAccessibleName(/up/);
   await time.playTo(3);
   const second = await time.now();
   await page.goBack();
   await show(page, 'Log');
   await expect(time.digest).toHaveText(first.digest);
-  await expect(scenario(page)).toHaveValue('healthy');
+  await expect(time.title).toHaveText('A healthy cluster');
   await expect(time.node('B')).toHaveAccessibleName(/down/);
   await page.goForward();
   await expect(time.digest).toHaveText(second.digest);
-  await expect(scenario(page)).toHaveValue('partition');
+  await expect(time.title).toHaveText('A partition');
   const other = new Time(await context.newPage());
   await other.page.goto(page.url());
   await show(other.page, 'Log');
@@ -115,7 +115,7 @@ test('Back and Forward lead between the scenarios that were chosen, each as it w
   await expect(time.digest).toHaveText(second.digest);
   await page.goBack();
   await expect(time.digest).toHaveText(first.digest);
-  await expect(scenario(page)).toHaveValue('healthy');
+  await expect(time.title).toHaveText('A healthy cluster');
 });
 
 test('a pasted link is a history entry, and Back shows the run that it replaced', async ({ page }) => {
@@ -146,7 +146,6 @@ test('Reset and the choice of another scenario can be undone, with forks and all
   const time = await aRunByHand(page);
   await time.press('To the start');
   await time.press('Decrease R');
-  await time.dialog.getByRole('button', { name: 'Fork: keep it' }).click();
   await show(page, 'Speed and steps');
   await expect(time.run).toHaveValue('1');
   const then = await time.now();
@@ -160,13 +159,13 @@ test('Reset and the choice of another scenario can be undone, with forks and all
   await expect(time.digest).toHaveText(then.digest);
   await expect(undo(page)).toHaveCount(0);
 
-  await scenario(page).selectOption({ label: 'A partition' });
+  await openRun(page, 'A partition');
   await show(page, 'Speed and steps');
   await expect(time.run).toBeHidden();
   await undo(page).click();
   await show(page, 'Speed and steps');
   await expect(time.run).toHaveValue('1');
-  await expect(scenario(page)).toHaveValue('healthy');
+  await expect(time.title).toHaveText('A healthy cluster');
   await time.run.selectOption({ label: 'Run 1' });
   await time.toEnd.click();
   await expect(time.node('B')).toHaveAccessibleName(/down/);
@@ -183,7 +182,7 @@ test('a run that is too long for a link says so, and stays as it is', async ({ p
     };
     return { at: '1s', do: { put: { key: `k${index}`, value: Array.from({ length: 4_000 }, letter).join('') } } };
   });
-  await page.getByRole('button', { name: 'Edit scenario' }).click();
+  await time.press('Edit scenario');
   const editor = page.getByRole('dialog', { name: 'Edit scenario' });
   const text = editor.getByRole('textbox', { name: /scenario/i }).last();
   const changed = { ...JSON.parse(await text.inputValue()), events };

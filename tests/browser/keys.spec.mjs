@@ -20,6 +20,10 @@ async function state(ringside) {
     await page.getByText('There is no mark').allInnerTexts(),
     await page.getByText('No link is cut').allInnerTexts(),
     await page.getByRole('dialog').allInnerTexts(),
+    await page.locator('.line-runs').innerText(),
+    await page.getByText(/^cut: /).count(),
+    await role('region', { name: 'Selected operation' }).allInnerTexts(),
+    await role('status', { name: 'What happens' }).innerText(),
     await role('group', { name: 'Zoom' }).allInnerTexts(),
   ]);
 }

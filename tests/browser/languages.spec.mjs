@@ -34,6 +34,13 @@ const texts = (page) =>
 /** The tabs of the lenses. */
 const lenses = (page) => page.getByRole('tablist').first().getByRole('tab');
 
+/** Presses an entry of "More", by its name or its place. */
+async function inMore(page, entry) {
+  await page.getByRole('button', { name: 'Mehr', exact: true }).click();
+  const entries = page.getByRole('group', { name: 'Mehr' }).getByRole('button');
+  await (typeof entry === 'number' ? entries.nth(entry) : entries.filter({ hasText: entry })).click();
+}
+
 /** Collects in `left` what is English on the page although German has it. */
 async function look(page, left) {
   const isLeft = (text) => whole.has(text) || (ENGLISH.test(text) && patterns.some((it) => it.test(text)));
@@ -47,12 +54,14 @@ test('one button changes the language, and the run stays', async ({ page }) => {
   const [digest, clock] = [await ringside.digestText(), await ringside.clock.innerText()];
 
   await ringside.press('Deutsch');
-  await expect(page.getByRole('button', { name: 'Link kopieren' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Teilen' })).toBeVisible();
+  await inMore(page, 'Protokoll');
   await expect(page.locator('html')).toHaveAttribute('lang', 'de');
   await expect(page.getByRole('status', { name: 'Digest' })).toHaveText(digest);
   await expect(page.getByRole('timer')).toHaveText(clock.replace('.', ','));
   await expect.poll(() => page.url()).toContain('lang=de');
 
+  await ringside.press('Menü');
   await page.getByRole('button', { name: 'English' }).click();
   await expect(ringside.button('Share')).toBeVisible();
   await show(page, 'Log');
@@ -63,10 +72,10 @@ test('one button changes the language, and the run stays', async ({ page }) => {
 
 test('a link opens in its language, and its reader keeps their own', async ({ page }) => {
   await page.goto('./#?scenario=partition&lang=de');
-  await expect(page.getByRole('combobox', { name: 'Szenario' })).toHaveValue('partition');
+  await expect(page.getByRole('button', { name: 'Läufe' })).toBeVisible();
   await page.goto('about:blank');
   await page.goto('./#?scenario=healthy');
-  await expect(page.getByRole('combobox', { name: 'Scenario' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Runs' })).toBeVisible();
 });
 
 test('a language that does not arrive leaves the page in English, and says so', async ({ page }) => {
@@ -83,22 +92,23 @@ test('no lens, panel or dialog has a text in English that German has', async ({ 
   const press = (name) => page.getByRole('button', { name, exact: true }).first().click();
   await expect(page.getByRole('tab', { name: 'Ring' })).toBeVisible();
   await look(page, left);
-  for (let times = 0; times < 12; times += 1) await press('Schneller');
-  await page.waitForTimeout(3_000);
-  await press('Pause');
+  await press('1000-mal lesen');
+  await expect(page.getByRole('contentinfo')).toContainText('%', { timeout: 30_000 });
+  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeHidden({ timeout: 30_000 });
   for (const tab of await lenses(page).all()) {
     await tab.click();
     await page.waitForTimeout(400);
     await look(page, left);
   }
-  await press('Mechanismen');
-  for (const group of await page.locator('[aria-expanded="false"]').all()) {
-    if (await group.isVisible()) await group.click();
+  for (let entry = 0; entry < (await page.locator('#more-menu button').count()); entry += 1) {
+    await inMore(page, entry);
+    await page.locator('.side-panel [aria-expanded="false"]').evaluateAll((all) => all.forEach((it) => it.click()));
+    await page.waitForTimeout(300);
     await look(page, left);
   }
-  await press('Mechanismen');
-  for (const name of ['Lektionen', 'Galerie', 'Export', 'Tasten']) {
-    await press(name);
+  await page.locator('#run-title').click();
+  for (const names of [['Läufe'], ['Export'], ['Menü', 'Tasten']]) {
+    for (const name of names) await press(name);
     await expect(page.getByRole('dialog')).toBeVisible();
     await look(page, left);
     await page.keyboard.press('Escape');
@@ -117,13 +127,14 @@ test('a lesson is told and asked in German', async ({ page }) => {
 
 test('German fits into windows of all sizes', async ({ page }) => {
   await page.goto('./#?scenario=partition&lang=de');
-  await expect(page.getByRole('button', { name: 'Write', exact: true }).first()).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Schreiben', exact: true }).first()).toBeVisible();
   for (const tab of await lenses(page).all()) {
     await tab.click();
     for (const [width, height] of [[1024, 768], [1280, 720], [1366, 768], [1920, 1080], [390, 844]]) {
       await page.setViewportSize({ width, height });
       const beyond = await page.evaluate(() => {
-        const is = (it) => it.checkVisibility() && it.getBoundingClientRect().right > innerWidth + 1;
+        // The table of N, R and W scrolls by itself.
+        const is = (it) => it.checkVisibility() && !it.closest('.choices') && it.getBoundingClientRect().right > innerWidth + 1;
         return [...document.querySelectorAll('button, output, select, [role="timer"]')].filter(is).map((it) => it.outerHTML);
       });
       const where = `${await tab.innerText()}, ${width} by ${height}`;

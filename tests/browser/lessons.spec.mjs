@@ -2,7 +2,6 @@
 import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
 import { ringside } from './command.mjs';
-import { show } from './ringside.mjs';
 
 /** The page while a lesson is given. */
 class Lesson {
@@ -44,12 +43,12 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
   for (const [index, { question, choices, right }] of questions.entries()) {
     await test.step(question, async () => {
       await lesson.goOnTo(lesson.question.filter({ hasText: question }));
-      await expect(lesson.panel.getByRole('radio')).toHaveCount(0);
+      await expect(page.getByRole('radio')).toHaveCount(0);
       await page.keyboard.press('PageDown');
       await page.clock.runFor(100);
       const rightly = index % 2 === 0;
       const picked = rightly ? right : (right + 1) % choices.length;
-      const radio = lesson.panel.getByRole('radio', { name: choices[picked], exact: true });
+      const radio = page.getByRole('radio', { name: choices[picked], exact: true });
       await radio.focus();
       await page.keyboard.press('Space');
       await expect(radio).toBeChecked();
@@ -67,7 +66,6 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
 
 test('a lesson is found in the list, and axe finds nothing on any of its screens', async ({ page }) => {
   test.setTimeout(120_000);
-  await show(page, 'Speed and steps');
   await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto~4'));
   await page.goto('./#?scenario=healthy');
   const check = async () => expect(await violationsInBothThemes(page)).toEqual([]);

@@ -1,7 +1,7 @@
 // Every mechanism of the store can be switched during a run, has a description, and shows its effect.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
-import { Ringside, show } from './ringside.mjs';
+import { Ringside, show, within } from './ringside.mjs';
 
 /** The controls of each group that have a sentence of their own. */
 const MECHANISMS = {
@@ -79,7 +79,8 @@ test('every mechanism has a switch or a slider, and a sentence that describes it
 
 test('each change is one command, and in force at once', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  const says = (text) => expect(ringside.log.getByRole('listitem').last()).toContainText(text);
+  const says = (text) =>
+    within(page, 'Log', () => expect(ringside.log.getByRole('listitem').last()).toContainText(text));
   const groups = {};
   for (const name of Object.keys(MECHANISMS)) {
     groups[name] = await ringside.openGroup(name);
@@ -141,6 +142,7 @@ test('with gossip on, its messages are shown', async ({ page }) => {
     await ringside.press('Step');
   }
   await expect(flights).toContainText(/gossip\s*[A-E] → [A-E]/);
+  await ringside.look('Ranges');
   const family = ringside.button('gossip');
   await expect(family).toHaveAttribute('aria-pressed', 'true');
   await family.click();
@@ -149,14 +151,14 @@ test('with gossip on, its messages are shown', async ({ page }) => {
 
 test('a sloppy quorum names what it needs, sets it, and withdraws the promise of R + W > N', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  const quorums = page.getByRole('region', { name: 'Quorums', exact: true });
-  await expect(quorums).toContainText('Every read set meets every write set');
+  const quorums = page.getByRole('region', { name: 'Copies' });
+  await expect(quorums).toContainText('Every read sees the last write.');
   const rules = await ringside.openGroup('Quorum rules');
   await page.getByRole('radio', { name: 'sloppy' }).check({ force: true });
   const note = rules.getByRole('status');
   await expect(note).toContainText('It has no effect while gossip is off');
   await ringside.showMechanisms(false);
-  await expect(quorums).toContainText('Every read set meets every write set');
+  await expect(quorums).toContainText('Every read sees the last write.');
   await ringside.showMechanisms();
   await note.getByRole('button', { name: 'Switch gossip and hints on' }).click();
   await expect(note).toHaveCount(0);
@@ -164,10 +166,10 @@ test('a sloppy quorum names what it needs, sets it, and withdraws the promise of
     await expect(ringside.switch(name)).toHaveAttribute('aria-checked', 'true');
   }
   await ringside.showMechanisms(false);
-  await expect(quorums).toContainText('A read can miss the last write now, although R + W > N.');
+  await expect(quorums).toContainText('A read can miss the last write for now.');
+  await ringside.look('Compare');
+  await expect(page.getByRole('row').filter({ hasText: '3, 2, 2' })).toContainText('not now');
   await ringside.look('Staleness');
-  const playbook = page.getByRole('region', { name: 'Playbook', exact: true });
-  await expect(playbook.getByRole('row').filter({ hasText: '3, 2, 2' })).toContainText('not now');
   await expect(page.getByText('The prediction does not hold now.')).toBeVisible();
 });
 
@@ -189,7 +191,7 @@ test('a sloppy quorum keeps a hint for a node that is down, and delivers it when
   expect((await ringside.stepToTheEnd()).words).toContain('ok');
   const holder = page.getByRole('button', { name: new RegExp(`keeps 1 hint for ${lost}`) });
   for (let step = 0; step < 30 && !(await holder.isVisible()); step += 1) await ringside.press('Step');
-  await expect(holder).toContainText(`1 for ${lost}`);
+  await expect(ringside.ring).toContainText(`keeps 1 for ${lost}`);
   await ringside.showMechanisms();
   await expect(ringside.group('Hinted handoff')).toContainText('1 kept');
   await ringside.showMechanisms(false);
@@ -204,6 +206,7 @@ test('a sloppy quorum keeps a hint for a node that is down, and delivers it when
 test('a node joins, leaves and is listed', async ({ page }) => {
   const ringside = await Ringside.open(page);
   const ring = page.getByRole('img', { name: /^A ring of/ });
+  await ringside.look('Ranges');
   await show(page, 'Nodes and links');
   await ringside.press('More faults');
   await ringside.press('Join F');
@@ -237,7 +240,7 @@ test('nodes show that they are paused or slow, or that their clock is wrong', as
   await ringside.choose('C');
   await ringside.press('Pause node');
   await expect(ringside.node('C')).toHaveAccessibleName(/paused/);
-  await expect(ringside.node('C')).toContainText('paused');
+  await expect(ringside.ring).toContainText('paused');
   await ringside.press('Resume');
   await expect(ringside.node('C')).not.toHaveAccessibleName(/paused/);
   await ringside.press('Slow down');
@@ -249,8 +252,10 @@ test('nodes show that they are paused or slow, or that their clock is wrong', as
   await slide(page.getByRole('slider', { name: 'Chaos' }), 'End');
   await show(page, 'Log');
   await expect(ringside.log).toContainText('chaos is at 1');
+  await show(page, 'Nodes and links');
   await ringside.choose('A', 'B');
   await ringside.press('Swizzle');
+  await show(page, 'Log');
   await expect(ringside.log).toContainText('a swizzle begins: A, B');
 });
 
@@ -286,6 +291,7 @@ test('a value that expires is gone, and a delete leaves a tombstone', async ({ p
   await ringside.stepToTheEnd();
   await show(page, 'Votes');
   await expect(ringside.replicas.getByText('deleted').first()).toBeVisible();
+  await ringside.showMechanisms();
   // The expired value has become a tombstone as well.
   await expect(ringside.group('Deletes and expiry')).toContainText(/[56] tombstones/);
 });
@@ -315,9 +321,10 @@ test('the settings survive in a copied link', async ({ page, context }) => {
 
 test('a key opens the panel, Escape closes it, and the focus follows', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await page.getByRole('status', { name: 'What happens' }).click();
+  await show(page, null);
+  await ringside.button('Write').focus();
   await page.keyboard.press('m');
-  await expect(page.getByRole('heading', { name: 'Mechanisms' })).toBeFocused();
+  await expect(page.getByRole('group', { name: 'Mechanisms' })).toBeFocused();
   await page.keyboard.press('Tab');
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
@@ -327,8 +334,8 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
   await show(page, 'Log');
   await expect(ringside.log).toContainText('versions.order = plain');
   await page.keyboard.press('Escape');
-  await expect(ringside.button('Mechanisms')).toBeFocused();
-  await expect(page.getByRole('region', { name: 'Quorums' })).toBeVisible();
+  await expect(ringside.button('Write')).toBeFocused();
+  await expect(ringside.button('Cut the network')).toBeVisible();
 });
 
 test('axe finds nothing where everything is open', async ({ page }) => {

@@ -99,7 +99,9 @@ test('an exchange is followed from the roots down to the key that a crash left s
 test('“Next exchange” runs on until one begins', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.look('Merkle');
-  await expect(ringside.button('Next exchange')).toBeDisabled();
+  // Until then the trees are shown as they stand.
+  await expect(ringside.sentence).toContainText('C and E: no key is known to differ.');
+  await expect(merkle(page).getByRole('img').first()).toBeVisible();
   await ringside.press('Switch anti-entropy on');
   await ringside.press('Next exchange');
   await expect(merkle(page)).toContainText('it is in progress');
@@ -114,10 +116,10 @@ test('a partition is seen in the matrix, and phi crosses the threshold', async (
   const ringside = await Ringside.open(page);
   await page.keyboard.press('g');
   const view = gossip(page);
-  await expect(view.getByRole('status')).toContainText('Gossip is off');
+  await expect(view).toContainText('Gossip is off');
   await ringside.press('Switch gossip on');
   await runTo(page, 5);
-  await expect(view.getByRole('status')).toHaveText('All 20 beliefs are true.');
+  await expect(ringside.sentence).toContainText('All 20 beliefs are true.');
   const grid = page.getByRole('grid', { name: 'Beliefs by observer and subject' });
   const cell = (observer, subject) =>
     grid
@@ -138,7 +140,7 @@ test('a partition is seen in the matrix, and phi crosses the threshold', async (
   await expect(cell('A', 'E')).toContainText('suspect, wrong: it is running');
   await expect(cell('E', 'A')).toContainText('suspect, wrong: it is running');
   await expect(cell('A', 'B')).toContainText('up');
-  await expect(view.getByRole('status')).toHaveText('8 of 20 beliefs are wrong.');
+  await expect(ringside.sentence).toContainText('8 of 20 beliefs are wrong.');
 
   const chart = figure(page, 'Phi of E at A');
   await expect(chart.getByRole('img')).toBeVisible();
@@ -166,7 +168,7 @@ test('a partition is seen in the matrix, and phi crosses the threshold', async (
 
   await ringside.press('Heal');
   await runTo(page, 26);
-  await expect(view.getByRole('status')).toHaveText('All 20 beliefs are true.');
+  await expect(ringside.sentence).toContainText('All 20 beliefs are true.');
   await expect(view).toContainText('No belief is wrong');
   await ringside.press('Only errors');
   await page.getByRole('combobox', { name: 'Subject' }).selectOption({ label: 'D' });

@@ -52,10 +52,9 @@ test('the second visit works without a network, with all parts of the page', asy
     await page.goto(site.address);
     await page.getByRole('button', { name: 'Write', exact: true }).click();
     await expect(page.getByRole('status', { name: 'What happens' })).toContainText('You write');
-    await page.getByRole('button', { name: 'Lessons', exact: true }).click();
-    await expect(page.getByRole('button', { name: /^A stale read with nothing broken/ })).toBeVisible();
-    await page.getByRole('button', { name: 'Close the lessons' }).click();
-    await page.getByRole('button', { name: 'All controls' }).click();
+    await page.getByRole('button', { name: 'Runs', exact: true }).click();
+    await expect(page.getByRole('link', { name: /^A stale read with nothing broken/ })).toBeVisible();
+    await page.keyboard.press('Escape');
     await page.getByRole('tab', { name: 'Diagram' }).click();
     await expect(page.getByRole('region', { name: 'Space-time diagram' })).toBeVisible();
   } finally {
@@ -89,16 +88,16 @@ test('a new build is shown at once, and never with files of the old one', async 
     for (const file of ['index.html', 'offline.js']) {
       const text = readFileSync(join(site.folder, file), 'utf8');
       const build = text.replaceAll(old, own).replace(/ringside-[0-9a-f]{16}/, 'ringside-00000000000000aa');
-      writeFileSync(join(site.folder, file), build.replace('<title>Ringside', '<title>Newer'));
+      writeFileSync(join(site.folder, file), build.replace('content="Ringside"', 'content="Newer"'));
     }
     const loaded = [];
     page.on('request', (request) => loaded.push(request.url()));
     await page.goto('about:blank');
     await page.goto(site.address);
-    await expect(page).toHaveTitle('Newer');
+    await expect(page.locator('meta[property="og:title"]')).toHaveAttribute('content', 'Newer');
     await page.getByRole('button', { name: 'Write', exact: true }).click();
-    await page.getByRole('button', { name: 'Lessons', exact: true }).click();
-    await expect(page.getByRole('button', { name: /^A stale read with nothing broken/ })).toBeVisible();
+    await page.getByRole('button', { name: 'Runs', exact: true }).click();
+    await expect(page.getByRole('link', { name: /^A stale read with nothing broken/ })).toBeVisible();
     const programs = loaded.filter((url) => url.includes('/program-'));
     expect(programs.length).toBeGreaterThan(3);
     expect(programs.filter((url) => !url.includes(own))).toEqual([]);

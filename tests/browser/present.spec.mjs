@@ -3,15 +3,14 @@ import { expect, test } from '@playwright/test';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
-/** Opens the second window from the list of lessons. */
+/** Opens the second window from the menu. */
 async function present(page) {
-  await page.getByRole('button', { name: 'Lessons', exact: true }).click();
+  await page.getByRole('button', { name: 'Menu', exact: true }).click();
   const opened = page.waitForEvent('popup');
-  await page.getByRole('button', { name: /second window/ }).click();
+  await page.getByRole('button', { name: 'Second window' }).click();
   const screen = await opened;
   // Only one of two pages of a test is in front; on a desk both windows are.
   await page.bringToFront();
-  await page.getByRole('button', { name: 'Close the lessons' }).click();
   return screen;
 }
 
@@ -34,10 +33,10 @@ test('the second window shows the same run, also after commands and in the past'
   await show(page, 'Nodes and links');
   await time.node('B').click();
   await time.press('Crash');
-  await expect(screen.getByRole('img', { name: /^Node B, down/ })).toBeVisible();
+  await expect(screen.getByRole('button', { name: /^Node B, down/, disabled: true })).toBeVisible();
   await time.scrubTo(1_000_000);
   await same();
-  await expect(screen.getByRole('button')).toHaveCount(0);
+  await expect(screen.getByRole('button', { disabled: false })).toHaveCount(0);
 });
 
 test('the room sees the question, the choices and the hands, and the teacher sees the notes', async ({ page }) => {

@@ -16,7 +16,7 @@ const PANELS = {
   Votes: /^((Put|Get) through \w+|Follow|Back to mine|(Previous|Next) operation)$/,
   'Nodes and links': /^(Crash|Restart|Wipe|Partition|Heal|More faults|Deselect all|Join \w+|Leave|Remove)$/,
   'Speed and steps': /^(Back|Reset|Faster|Slower|To the start|(Previous|Next) mark)$/,
-  'This run': /^(Export|Edit|Tell the story)$/,
+  'This run': /^(Export|Edit scenario|Tell the story)$/,
 };
 
 /** The entries of the bar's menu. */
@@ -60,6 +60,7 @@ export class Ringside {
     this.replicas = page.getByRole('table', { name: 'What each replica holds' });
     this.sentence = page.getByRole('status', { name: 'What happens' });
     this.ring = page.getByRole('img', { name: /^A ring of/ });
+    this.title = page.getByTitle('This run');
     this.log = page.getByRole('log', { name: 'Event log' });
     this.digest = page.getByRole('status', { name: 'Digest' });
     this.clock = page.getByRole('timer', { name: 'Virtual time' });
@@ -111,7 +112,7 @@ export class Ringside {
   /** Presses "Step" so many times: once as a user does, and then within the page, which waits for nothing. */
   async step(times) {
     await this.press('Step');
-    await this.button('Step').evaluate((button, more) => {
+    await this.page.locator('.line-step').evaluate((button, more) => {
       for (let step = 0; step < more; step += 1) button.click();
     }, times - 1);
   }
@@ -220,7 +221,7 @@ export class Ringside {
   async stepToTheEnd() {
     const before = await show(this.page, 'Votes');
     // Within the page, since each click of a test takes longer than ten steps.
-    const lamps = await this.button('Step').evaluate(async (step) => {
+    const lamps = await this.page.locator('.line-step').evaluate(async (step) => {
       const operation = document.querySelector('[aria-labelledby=operation-heading]');
       const seen = [];
       for (let steps = 0; steps < 400; steps += 1) {

@@ -1,4 +1,4 @@
-// The staleness of a run: the strip, the alerts, the charts, the curve, the playbook and the verdict.
+// The staleness of a run: the strip, the alerts, the charts, the curve, the table of N, R and W, and the verdict.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
 import { ringside as command } from './command.mjs';
@@ -21,7 +21,7 @@ const figure = (page, name) => page.getByRole('figure', { name, exact: true });
 /** Opens a scenario and pauses it at its start. */
 async function openScenario(page, label) {
   const ringside = await Ringside.open(page, { quiet: false });
-  await openRun(page, { label });
+  await openRun(page, label);
   await ringside.press('Reset');
   await ringside.pause();
   return ringside;
@@ -47,7 +47,7 @@ test('three objectives are always shown, and a cut raises an alert with a runboo
   page,
 }) => {
   test.slow();
-  await openScenario(page, 'A partition');
+  await (await openScenario(page, 'A partition')).look('Staleness');
   const objectives = strip(page).getByRole('listitem');
   await expect(objectives).toHaveCount(3);
   // Nothing was measured yet: that is neither fine nor a full budget.
@@ -55,7 +55,7 @@ test('three objectives are always shown, and a cut raises an alert with a runboo
     await expect(objective).toContainText('no data');
     await expect(objective).not.toContainText(/fine|%/);
   }
-  await new Ringside(page).look('Staleness');
+  await strip(page).getByRole('button', { name: 'Objectives and alerts' }).click();
   const panel = page.getByRole('region', { name: 'Service level objectives' });
   await expect(page.getByRole('switch', { name: 'Compressed window' })).toHaveAttribute(
     'aria-checked',
@@ -149,28 +149,28 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await expect(lens(page)).toContainText(new RegExp(`reads after a write\\s*${seen}`));
 });
 
-test('a row of the playbook is applied, marked, and filled while it is in force', async ({ page }) => {
+test('a row of Compare is applied, marked, and filled while it is in force', async ({ page }) => {
   const ringside = await openScenario(page, 'Stale reads without any failure');
-  await ringside.look('Staleness');
+  await ringside.look('Compare');
   const row = (name) =>
     page.getByRole('row').filter({ has: page.getByRole('button', { name, exact: true }) });
   const [first, other] = [row('Apply 3, 1, 1 as N, R, W'), row('Apply 3, 2, 2 as N, R, W')];
   await expect(first).toHaveAttribute('aria-current', 'true');
-  await expect(other.getByRole('cell').nth(3)).toContainText('100%');
+  await expect(other.getByRole('cell').nth(1)).toHaveText('0%');
   await ringside.press('Apply 3, 2, 2 as N, R, W');
   for (const name of ['R', 'W']) {
     await expect(page.getByRole('spinbutton', { name, exact: true })).toHaveValue('2');
   }
   await expect(other).toHaveAttribute('aria-current', 'true');
-  await expect(other).toContainText('runs now');
   await expect(first).not.toHaveAttribute('aria-current', 'true');
-  await expect(other.getByRole('cell').nth(6)).toHaveText('–');
+  await expect(other).not.toContainText('of all reads');
   await runTo(page, 5);
-  await expect(other.getByRole('cell').nth(6)).toHaveText(/\d%/);
+  await expect(other).toContainText(/of all reads: 0.*measured \d/);
 });
 
 test('a key that was not linearizable has a witness of operations', async ({ page }) => {
   const ringside = await openScenario(page, 'R + W > N is not linearizable');
+  await ringside.look('Staleness');
   await expect(strip(page)).toContainText('no operations yet');
   await runTo(page, 13);
   // The verdict is a button that leads to the operations that contradict each other.
@@ -184,18 +184,19 @@ test('a key that was not linearizable has a witness of operations', async ({ pag
   await expect(sessions).toContainText('monotonic reads');
   await operations.last().click();
   await expect(lens(page)).toBeHidden();
-  await show(page, 'Votes');
   await expect(ringside.operation).toContainText('cart');
 
   // The answer that broke the history has a mark, and says so itself.
+  await show(page, 'Speed and steps');
   const marks = page.getByRole('combobox', { name: 'Mark' });
   await expect(marks).toContainText('Non-linearizable answer (1)');
   await ringside.press('Previous mark');
   await expect(page.getByText('Non-linearizable answer at 5.750 s')).toBeVisible();
+  await show(page, 'Votes');
   await expect(ringside.operation).toContainText('Not linearizable');
   await show(page, 'Log');
   const line = ringside.log.getByRole('listitem').filter({ hasText: 'not linearizable' });
-  await expect(line).toContainText('You at D: ok, the value is old');
+  await expect(line).toContainText('The client at D: ok, the value is old');
 });
 
 test('a stale read says so on the operation and in the log', async ({ page }) => {
@@ -218,6 +219,7 @@ test('a stale read says so on the operation and in the log', async ({ page }) =>
   await show(page, 'Log');
   const line = ringside.log.getByRole('listitem').filter({ hasText: 'stale by 1 write' });
   await expect(line).toContainText('ok, the value is one');
+  await show(page, 'Speed and steps');
   await expect(page.getByRole('img', { name: /^Marks: .*1 stale read/ })).toBeVisible();
 });
 
@@ -229,7 +231,7 @@ test('a key opens the view, Escape closes it, and the focus follows', async ({ p
   await expect(shown('Staleness')).toBeFocused();
   await expect(page.getByRole('region', { name: 'The ring' })).toHaveCount(0);
   await expect(page.getByText('No reads yet').first()).toBeVisible();
-  await page.keyboard.press('Tab');
+  await strip(page).getByRole('button', { name: 'Objectives and alerts' }).focus();
   await page.keyboard.press('Escape');
   await expect(shown('Ring')).toBeFocused();
   await expect(page.getByRole('region', { name: 'The ring' })).toBeVisible();
@@ -243,7 +245,8 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
   await ringside.look('Staleness');
   const says = figure(page, 'How fresh is a read?').locator('figcaption');
   await expect(says).toContainText('PBS predicts');
-  await ringside.press('Apply 3, 1, 1 as N, R, W');
+  await ringside.press('Decrease W');
+  await show(page, 'Network');
   const latency = page.getByRole('combobox', { name: 'Latency' });
   await latency.selectOption({ label: 'PBS: WAN' });
   await expect(says).toContainText(/ [1-9]\d(\.\d)?%/);

@@ -1,7 +1,7 @@
 // The explanations of the page's terms: on hover, focus and tap, for the present settings, and within the window.
 import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 const tip = (page) => page.getByRole('tooltip');
 const term = (page, name) => page.locator(`[data-term="${name}"]:visible`);
@@ -40,10 +40,10 @@ test('controls explain their terms with the focus, and keys lead to all others',
   await page.getByRole('button', { name: 'Decrease R' }).focus();
   await page.keyboard.press('Tab');
   await expect(r).toBeFocused();
-  await expect(r).toHaveAccessibleDescription(/to read.*Now 2 of 3/);
+  await expect(r).toHaveAccessibleDescription(/must answer a read.*Now 2 of 3/);
   await page.keyboard.press('Escape');
   await expect(tip(page)).toHaveCount(0);
-  await expect(r).toHaveAccessibleDescription('to read');
+  await expect(r).toHaveAccessibleDescription('must answer a read');
 
   const opener = page.getByRole('button', { name: /^Explain the terms/ });
   await opener.focus();
@@ -54,7 +54,7 @@ test('controls explain their terms with the focus, and keys lead to all others',
     seen.add(await tip(page).locator('strong').innerText());
     await page.keyboard.press('ArrowRight');
   }
-  for (const name of ['Version', 'Quorum lamps', 'Digest', 'Agreement']) expect([...seen]).toContain(name);
+  for (const name of ['Version', 'Quorum lamps', 'Agreement']) expect([...seen]).toContain(name);
   await expectSound(page);
   // They are no stops of the Tab key.
   expect(await page.locator('[data-term][tabindex="0"]').count()).toBe(0);
@@ -76,10 +76,13 @@ test.describe('on a phone', () => {
     await page.getByRole('heading', { name: /on its replicas/ }).tap();
     await expect(tip(page)).toHaveCount(0);
     // The label of a control is explained without using the control.
+    await show(page, 'Load');
     await term(page, 'Popularity').tap();
     await expect(tip(page)).toContainText('Zipf');
     await expect(page.getByRole('combobox', { name: 'Popularity' })).not.toBeFocused();
     // A badge within a node is explained without selecting the node.
+    await page.keyboard.press('Escape');
+    await ringside.look('Ranges');
     await ringside.node('C').locator('.rank').tap();
     await expect(tip(page)).toContainText('Preference list');
     await expect(ringside.node('C')).toHaveAttribute('aria-pressed', 'false');

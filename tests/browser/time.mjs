@@ -11,7 +11,6 @@ export class Time extends Ringside {
     this.run = page.getByRole('combobox', { name: 'Run', exact: true });
     this.stride = page.getByRole('combobox', { name: 'Step by', exact: true });
     this.changes = page.getByRole('list', { name: 'What changed' });
-    this.dialog = page.getByRole('dialog', { name: 'You are about to change the past' });
     this.why = page.getByRole('region', { name: 'Why', exact: true });
     this.toEnd = page.getByRole('button', { name: /^To the furthest moment/ });
   }
@@ -33,6 +32,7 @@ export class Time extends Ringside {
 
   /** Plays until the virtual time is past `second`; by how much, depends on the speed and on the machine. */
   async playTo(second, { speed = '10×' } = {}) {
+    await this.pause();
     await this.setSpeed(speed);
     await this.press('Play');
     // At ten times real time, one poll per second could be ten virtual seconds late.

@@ -71,57 +71,27 @@ test('jumps lead from mark to mark of a kind, and list what changed', async ({ p
   await expect(time.operation).toContainText('failed');
 });
 
-test('the dialog does not open while nothing lies ahead', async ({ page }) => {
+test('commands in the past begin one fork, and none while nothing lies ahead', async ({ page }) => {
   const time = await Time.open(page);
+  const others = page.getByRole('contentinfo').getByRole('button', { name: /^Run \d/ });
   await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
-  await show(page, 'Nodes and links');
-  await time.node('B').click();
-  await time.press('Crash');
-  await expect(time.node('B')).toHaveAccessibleName(/down/);
-  await expect(time.dialog).toBeHidden();
-});
-
-test('a command in the past opens the dialog, which can be cancelled', async ({ page }) => {
-  const time = await Time.open(page);
-  await time.ask('Write', { value: 'blue' });
-  await time.stepToTheEnd();
+  await time.press('Decrease R');
+  await expect(others).toHaveCount(0);
   const last = await time.now();
   await time.scrubTo(0);
   await time.choose('A', 'B');
   await time.press('Crash');
-  await expect(time.dialog).toBeVisible();
-  await expect(time.button('Fork: keep it')).toBeFocused();
-  await page.keyboard.press('Escape');
-  await expect(time.dialog).toBeHidden();
+  for (const letter of 'AB') await expect(time.node(letter)).toHaveAccessibleName(/down/);
+  await expect(page.getByText('Run 1 is kept: its line leads back to it.')).toBeVisible();
+  await expect(others).toHaveText(['Run 1']);
+
+  await others.click();
   await expect(time.node('A')).toHaveAccessibleName(/up/);
-  await time.press('Crash');
-  await time.dialog.getByRole('button', { name: 'Cancel' }).click();
-  await expect(time.dialog).toBeHidden();
+  await expect(others).toHaveText(['Run 2']);
   await show(page, 'Speed and steps');
   await time.toEnd.click();
-  await show(page, 'Log');
-  await expect(time.digest).toHaveText(last.digest);
-});
-
-test('replacing what comes after is one decision for all commands, and final', async ({
-  page,
-}) => {
-  const time = await Time.open(page);
-  await time.ask('Write', { value: 'blue' });
-  await time.stepToTheEnd();
-  await time.scrubTo(0);
-  await time.choose('A', 'B');
-  await time.press('Crash');
-  await time.dialog.getByRole('button', { name: 'Replace what comes after' }).click();
-  for (const letter of 'AB') await expect(time.node(letter)).toHaveAccessibleName(/down/);
-  await expect(time.node('C')).toHaveAccessibleName(/up/);
-  await show(page, 'Speed and steps');
-  await expect(time.toEnd).toContainText('newest');
-  await expect(time.run).toBeHidden();
-  await time.press('Restart');
-  await expect(time.node('A')).toHaveAccessibleName(/up/);
-  await expect(time.dialog).toBeHidden();
+  await expect.poll(() => time.now()).toEqual(last);
 });
 
 test('a fork keeps the original run, and both can be continued', async ({ page }) => {
@@ -131,7 +101,6 @@ test('a fork keeps the original run, and both can be continued', async ({ page }
   await time.scrubTo(1_500_000);
   const fork = await time.now();
   await time.press('Decrease R');
-  await time.dialog.getByRole('button', { name: 'Fork: keep it' }).click();
   await show(page, 'Speed and steps');
   await expect(time.run).toHaveValue('1');
   await expect(time.run).toContainText('Run 2 (forked at 1.5 s)');
@@ -193,12 +162,8 @@ test('the explanation of a stale read in a partition names the link and the time
   await asked.click();
   await expect.poll(() => time.us()).toBeLessThan(before);
   await expect(sentence).toBeVisible();
-  await time.press('Close why');
+  await page.keyboard.press('Escape');
   await expect(time.why).toBeHidden();
-  await show(page, 'Votes');
-  await expect(time.operation.getByRole('button', { name: 'Why?' })).toBeFocused();
-  await show(page, 'Log');
-  await expect(time.log).toBeVisible();
 });
 
 test('a write can be explained from the event log', async ({ page }) => {
@@ -228,6 +193,7 @@ test('steps go by event, by message of the selected operation, and by operation'
   await time.press('Back');
   await show(page, 'Log');
   await expect(time.digest).toHaveText(first.digest);
+  await show(page, 'Votes');
   await expect(asked).toHaveText(first.asked);
 
   await show(page, 'Speed and steps');
@@ -239,6 +205,7 @@ test('steps go by event, by message of the selected operation, and by operation'
     await show(page, 'Log');
     await expect(time.digest).not.toHaveText(digests.at(-1));
     digests.push(await time.digestText());
+    await show(page, 'Votes');
     await expect(asked).toHaveText(first.asked);
   }
   for (let step = 3; step >= 0; step -= 1) {
@@ -279,6 +246,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   await expect.poll(() => time.us()).toBe(0);
   await page.keyboard.press('Shift+ArrowRight');
   await expect(page.getByText(/^Fault at/)).toBeVisible();
+  await expect(time.button('What changed?')).toBeVisible();
   await expect(time.node('E')).toHaveAccessibleName(/down/);
   await page.keyboard.press('Shift+ArrowLeft');
   await expect(page.getByText('There is no mark before this.')).toBeVisible();
@@ -293,7 +261,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   expect(await time.now()).toEqual(stays);
 });
 
-test('axe finds nothing in a jump, an explanation and the dialog', async ({ page }) => {
+test('axe finds nothing in a jump, an explanation and a fork', async ({ page }) => {
   const time = await Time.open(page);
   await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
@@ -307,7 +275,6 @@ test('axe finds nothing in a jump, an explanation and the dialog', async ({ page
   await time.press('To the start');
   await expect(time.node('E')).toHaveAccessibleName(/up/);
   await time.press('Crash');
-  await expect(time.dialog).toBeVisible();
-  await expectNoViolations(page, 'the dialog');
-  await time.dialog.getByRole('button', { name: 'Cancel' }).click();
+  await expect(time.button('Run 1')).toBeVisible();
+  await expectNoViolations(page, 'the fork');
 });

@@ -111,7 +111,6 @@ test.describe('with reduced motion', () => {
   test.use({ reducedMotion: 'reduce' });
 
   test('each step is reached by Next, and nothing moves by itself', async ({ page }) => {
-    await show(page, 'Speed and steps');
     await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto'));
     await page.goto('./#?scenario=versions-d1-d5');
     const told = new Told(page);
@@ -147,7 +146,6 @@ test('the speed decides whether a scenario tells its story, and outlives the vis
 });
 
 test('the view follows the run until the user selects something', async ({ page }) => {
-  await show(page, 'Speed and steps');
   await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto~4'));
   await page.goto('./#?scenario=healthy');
   const told = new Told(page);
@@ -159,7 +157,7 @@ test('the view follows the run until the user selects something', async ({ page 
   await expect(told.operation).toContainText(/(get|put) k\d+/);
   await show(page, 'Another value or key');
   await expect(told.key).toHaveValue('colour');
-  await expect(told.clock.locator('..')).toContainText(/\d m?s later/);
+  await expect(page.getByRole('contentinfo')).toContainText(/\d m?s later/);
   await told.press('Write');
   await show(page, 'Votes');
   await expect(told.operation).toContainText('put colour');
@@ -183,12 +181,12 @@ test('the user can look around, act, and continue the story', async ({ page }) =
   await expect(told.lens('Ring')).toBeVisible();
   await expect(told.button('Pause')).toBeVisible();
   await told.press('Pause');
-  // Back in the past of the story, a request replaces what can be told again, and nobody is asked.
+  // Back in the past of the story, a request replaces what can be told again, without a fork.
   await page.keyboard.press('PageUp');
   expect(await told.caption(2, all.length)).toBe(all[1]);
   await told.press('Write');
   await expect(told.button('Continue the story')).toBeVisible();
-  await expect(told.dialog).toBeHidden();
+  await expect(told.button('Run 1')).toBeHidden();
   await show(page, 'Votes');
   await expect(told.operation).toContainText('put');
   await told.press('Continue the story');

@@ -93,8 +93,6 @@ test('a command is also applied to the twin, at the same instant', async ({ page
   // The setting of the twin stays, and equal values are reported.
   await page.getByRole('spinbutton', { name: 'W', exact: true }).fill('3');
   await page.getByRole('spinbutton', { name: 'W', exact: true }).press('Enter');
-  const dialog = page.getByRole('dialog', { name: 'You are about to change the past' });
-  await dialog.getByRole('button', { name: 'Replace what comes after' }).click();
   await expect(both.view).toContainText('Both have W = 3 now');
 });
 
@@ -107,7 +105,6 @@ test('a fork is compared with the run that it left', async ({ page }) => {
   await expect(ringside.clock).toContainText('0.000');
   await page.getByRole('spinbutton', { name: 'R', exact: true }).fill('1');
   await page.getByRole('spinbutton', { name: 'R', exact: true }).press('Enter');
-  await page.getByRole('button', { name: 'Fork: keep it' }).click();
   await ringside.look('Twins');
   const both = twins(page);
   await both.differsIn.selectOption({ label: 'Run 1' });

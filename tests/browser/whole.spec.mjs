@@ -59,7 +59,6 @@ test('both sides of a partition write: the conflict is found, explained, resolve
   await expect(time.why).toContainText('2 siblings: red | green');
   await expect(time.why).toContainText('each was written by a client that had not read the other');
   await expect(time.why).toContainText(/did not have red .* was cut at 2\.000 s/);
-  await time.press('Close why');
   await show(page, 'Speed and steps');
   await time.toEnd.click();
   await show(page, 'Log');
@@ -77,13 +76,15 @@ test('both sides of a partition write: the conflict is found, explained, resolve
 
   // The checker and the objectives agree: the key was not linearizable, and convergence was slow.
   const strip = page.getByRole('region', { name: 'Objectives and verdict' });
+  await time.look('Staleness');
   await expect(strip).toContainText('not linearizable');
   const convergence = strip.getByRole('listitem').filter({ hasText: 'Convergence' });
   await expect(convergence).toContainText(/warning|page/);
-  await time.look('Staleness');
+  await show(page, 'Promises');
   await expect(page.getByRole('region', { name: 'Verdict on “colour”' })).toContainText(
     'Not linearizable, after',
   );
+  await show(page, 'Objectives and alerts');
   await expect(page.getByRole('list', { name: 'Alerts in force' })).toContainText('Convergence');
 
   // Back to the time before the writes: with W = 2 a write on the smaller side fails.
@@ -91,7 +92,6 @@ test('both sides of a partition write: the conflict is found, explained, resolve
   const resolved = await time.now();
   await time.scrubTo(before - 1_000);
   await time.press('Increase W');
-  await time.dialog.getByRole('button', { name: 'Fork: keep it' }).click();
   await show(page, 'Speed and steps');
   await expect(time.run).toContainText('Run 2');
   await time.ask('Write', { value: 'red', through: here });

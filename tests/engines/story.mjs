@@ -13,9 +13,9 @@ const LENSES = {
   Gossip: /what each node believes[^]*incarnation/,
   Twins: /Differs in[^]*compared up to/,
   Staleness: /Objectives and alerts/,
-  Compare: /QUORUM[^]*Measured/,
+  Compare: /QUORUM[^]*were measured/,
   Ranges: /As seen by/,
-  Ring: /fruit/,
+  Ring: /green pear/,
 };
 
 /** The time that the page has for an answer. */

@@ -4,10 +4,13 @@ mod awaited;
 mod dialogs;
 mod lenses;
 mod panels;
+mod sentences;
 mod view;
 
 use std::rc::Rc;
 
+use ringside_lab::NodeId;
+use ringside_lab::copies::Sentence;
 use ringside_language::{text, translated};
 use yew::prelude::*;
 
@@ -45,9 +48,16 @@ table! {
     }
 }
 
+pub(crate) struct LensViews {
+    /// Renders the open lens.
+    picture: fn(&Engine, &State) -> Html,
+    /// Returns its sentence, if it has one of its own.
+    sentence: fn(&State) -> Option<Sentence>,
+}
+
 table! {
     /// The lenses, except the ring.
-    LENS_VIEWS in lenses: fn(&Engine, &State) -> Html = lenses::open_lens
+    LENS_VIEWS in lenses: LensViews = LensViews { picture: lenses::open_lens, sentence: sentences::of_lens }
 }
 
 table! {
@@ -76,7 +86,7 @@ table! {
         panel: |state, place| html! {
             <LessonPanel place={place.clone()} story={state.story.clone()} now={state.snapshot.frame.now}
                 operation={state.snapshot.frame.operation.as_ref().map(|it| it.request)}
-                is_presented={state.is_presented} />
+                newcomer={NodeId(state.snapshot.frame.nodes.len() as u16)} is_presented={state.is_presented} />
         },
         list: || html! { <RunsDialog /> },
     }

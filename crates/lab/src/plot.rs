@@ -121,7 +121,7 @@ const NOTHING: &str = "\u{2013}";
 
 impl Plot {
     /// Builds a plot of lines only.
-    pub const fn of_lines(across: Axis, up: Axis, lines: Vec<Line>) -> Self {
+    pub fn of_lines(across: Axis, up: Axis, lines: Vec<Line>) -> Self {
         let (band, limits, points) = (Vec::new(), Vec::new(), Vec::new());
         Self { across, up, lines, band, limits, points, cursor: None }
     }

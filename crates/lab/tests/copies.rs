@@ -2,6 +2,7 @@
 
 use ringside_lab::copies::{CopiesFrame, CopyFrame};
 use ringside_lab::pace::Stride;
+use ringside_lab::scenario::Load;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{BuiltIn, Command, EntryKind, Focus, Instant, Lab, Operation};
@@ -42,6 +43,17 @@ fn play(lab: &mut Lab, opening: &mut Opening, reads: u64) -> f64 {
         }
     }
     real_ms
+}
+
+#[test]
+fn a_read_that_the_journal_has_forgotten_marks_no_copies_as_its_own() {
+    let (mut lab, mut opening) = (opened(), Opening::default());
+    play(&mut lab, &mut opening, 1);
+    assert!(!copies(&lab).is_forecast);
+    let load = Load { on: true, rate: 1_000.0, ..lab.load().clone() };
+    lab.command(Command::Load(load)).expect("it is possible");
+    lab.advance_to(Instant::from_us(10_000_000));
+    assert!(copies(&lab).is_forecast);
 }
 
 #[test]

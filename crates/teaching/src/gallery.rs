@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use ringside_lab::BuiltIn;
 use ringside_lab::ScenarioError;
-use ringside_lab::story::{Moment, Telling, ToldStep, View};
+use ringside_lab::story::{Moment, View};
 
 /// The cards of one theme.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -35,11 +35,6 @@ impl Card {
     /// Returns the scenario, or `None` if there is none of this name. A test ensures that there is.
     pub fn built_in(&self) -> Option<BuiltIn> {
         BuiltIn::find(&self.scenario)
-    }
-
-    /// Finds the step that shows what the card says, or returns `None` if the run did not come to it.
-    pub fn step<'a>(&self, telling: &'a Telling) -> Option<&'a ToldStep> {
-        telling.steps.iter().rev().find(|told| told.step.when == self.when)
     }
 }
 

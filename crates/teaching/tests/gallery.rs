@@ -3,6 +3,9 @@
 //! The stories are told by `stories.rs`, which fails if the moment of a step does not come.
 
 use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::path::Path;
+use std::{env, fs};
 
 use ringside_lab::story::Moment;
 use ringside_teaching::gallery::{Card, themes};
@@ -32,4 +35,46 @@ fn each_card_has_one_short_sentence_and_a_scenario_of_its_own() {
     }
     let names: BTreeSet<&String> = cards.iter().map(|card| &card.scenario).collect();
     assert_eq!(names.len(), cards.len(), "a scenario is in the gallery once");
+}
+
+/// The text before the cards in the manual.
+const HEAD: &str = "\
+<!-- Written by a test in crates/teaching/tests/gallery.rs from crates/teaching/gallery.json. -->
+
+# Gallery
+
+The runs worth knowing, by theme. Each picture is the page's own export of the run, at the moment that its sentence is about.
+
+On the page *Runs* shows the same cards, and each of them plays its story. `ringside tell NAME` prints the
+story, and [Stories](stories.md) describes its format.
+";
+
+#[test]
+fn the_manual_lists_each_card_with_its_picture() {
+    let mut text = HEAD.to_owned();
+    for theme in themes().unwrap() {
+        write!(text, "\n## {}\n\n| the moment | what one sees |\n|---|---|\n", theme.name).unwrap();
+        for card in &theme.cards {
+            let (name, shows) = (&card.scenario, &card.shows);
+            let title = card.built_in().unwrap().scenario().unwrap().title;
+            writeln!(
+                text,
+                "| <img src=\"../static/gallery/{name}.svg\" alt=\"\" width=\"320\"> \
+                 | **{title}**<br>{shows}<br>`ringside tell {name}` |"
+            )
+            .unwrap();
+        }
+    }
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let manual = root.join("docs/gallery.md");
+    if env::var_os("RINGSIDE_BLESS").is_some() {
+        fs::write(&manual, &text).unwrap();
+    }
+    assert_eq!(fs::read_to_string(manual).unwrap(), text, "RINGSIDE_BLESS=1 writes it");
+
+    let files = fs::read_dir(root.join("static/gallery")).unwrap();
+    let files: BTreeSet<_> =
+        files.map(|it| it.unwrap().file_name().into_string().unwrap()).collect();
+    let wanted = cards().into_iter().map(|card| format!("{}.svg", card.scenario)).collect();
+    assert_eq!(files, wanted, "`cargo xtask picture` writes them");
 }

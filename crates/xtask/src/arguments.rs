@@ -23,7 +23,7 @@ pub(crate) enum Task {
     Swarm(SwarmOptions),
     /// Run the benchmarks and print the size of the bundle.
     Bench(BenchOptions),
-    /// Take the picture of the page for the README.
+    /// Take the README's film, the gallery's pictures and the preview of links from the page.
     Picture,
     /// Write the notices of the libraries that are a part of the page or of `ringside`.
     Licences,

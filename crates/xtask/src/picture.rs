@@ -1,4 +1,4 @@
-//! `cargo xtask picture`: the picture of the page in the README.
+//! `cargo xtask picture`: the film in the README, the pictures of the gallery and the preview of links.
 
 use anyhow::Result;
 
@@ -8,20 +8,23 @@ use crate::node;
 use crate::programs::CHROMIUM;
 use crate::site;
 
-/// The picture, by its path from the root.
-const PICTURE: &str = "docs/ringside.gif";
+/// The scripts, each with the path from the root that it writes.
+const SCRIPTS: [(&str, &str); 2] =
+    [("picture/film.mjs", "docs/ringside.gif"), ("picture/gallery.mjs", "static")];
 
-/// Builds the page and films its first seconds.
+/// Builds the page, and takes all pictures of it.
 pub(crate) fn picture(context: &Context) -> Result<()> {
     let project = &context.project;
     node::ensure()?;
     let chromium = CHROMIUM.ensure(project)?;
     node::install_packages(project)?;
     site::build(context)?;
-    Invocation::new(project, "node")
-        .arg("picture/film.mjs")
-        .arg(project.path(PICTURE))
-        .in_folder(project, "tests")
-        .env(CHROMIUM.variable, chromium)
-        .run("The message above says which step on the page failed.")
+    SCRIPTS.into_iter().try_for_each(|(script, path)| {
+        Invocation::new(project, "node")
+            .arg(script)
+            .arg(project.path(path))
+            .in_folder(project, "tests")
+            .env(CHROMIUM.variable, &chromium)
+            .run("The message above says which step on the page failed.")
+    })
 }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::components::export::DropTarget;
 use crate::components::invariants::FindDialog;
 use crate::components::shell::Help;
-use crate::components::time::{PastDialog, StepAnnouncer};
+use crate::components::time::StepAnnouncer;
 use crate::components::widgets::Explainer;
 use crate::state::State;
 
@@ -14,7 +14,6 @@ pub(super) fn dialogs(state: &State) -> Html {
     html! {
         <>
             <Explainer snapshot={state.snapshot.clone()} />
-            <PastDialog asking={state.time.asking.clone()} />
             <FindDialog state={state.find.clone()} selected={state.key.clone()} />
             <Help shortcuts={state.shortcuts} />
             <DropTarget />

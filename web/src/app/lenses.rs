@@ -63,7 +63,8 @@ pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {
 fn staleness(engine: &Engine, state: &State) -> Html {
     let snapshot = &state.snapshot;
     html! {
-        <>
+        <StalenessLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
+            quorum={snapshot.frame.quorum} read_out_ms={state.read_out_ms} theme={state.theme} playing={state.playing}>
             if state.embedding.is_none() && CONTROL_VIEWS.get().is_none() {
                 { awaited(state, Part::Controls) }
             } else if state.embedding.is_none() {
@@ -73,9 +74,7 @@ fn staleness(engine: &Engine, state: &State) -> Html {
                     </button>
                 </StalenessStrip>
             }
-            <StalenessLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
-                quorum={snapshot.frame.quorum} read_out_ms={state.read_out_ms} theme={state.theme} playing={state.playing} />
-        </>
+        </StalenessLens>
     }
 }
 

@@ -38,7 +38,7 @@ pub(super) fn view(engine: &Engine, state: &State, notices: Html) -> Html {
         <div {class}>
             { bar(engine, state, notices, menu(MAIN_MENU, text!("Menu"), entries)) }
             <main>
-                { sentence(engine, state, story.unwrap_or_default()) }
+                { caption(engine, state, story.unwrap_or_default()) }
                 { side(engine, state) }
                 <LensTabs lens={state.lens} />
                 <div id={LENS_BODY} class="lens-body" role="tabpanel" tabindex="-1" aria-labelledby={state.lens.tab_id()}>
@@ -55,7 +55,7 @@ fn embedded(engine: &Engine, state: &State, embedding: Embedding, notices: Html)
     html! {
         <main class={classes!("embedded", (embedding != Embedding::Acting).then_some("is-watched"))}>
             <h1 class="visually-hidden">{ "Ringside" }</h1>
-            { sentence(engine, state, Html::default()) }
+            { caption(engine, state, Html::default()) }
             <div class="lens-body">{ picture(engine, state) }</div>
             if embedding == Embedding::Screen {
                 <output class="visually-hidden" aria-label={text!("Digest")}>{ &state.snapshot.frame.digest }</output>
@@ -74,11 +74,16 @@ fn embedded(engine: &Engine, state: &State, embedding: Embedding, notices: Html)
     }
 }
 
+fn caption(engine: &Engine, state: &State, story_bar: Html) -> Html {
+    let of_lens = LENS_VIEWS.get().and_then(|views| (views.sentence)(state));
+    sentence(engine, state, of_lens.as_ref().unwrap_or(&state.snapshot.copies.sentence), story_bar)
+}
+
 /// Renders the ring, or the lens that has taken its place, once that is loaded.
 fn picture(engine: &Engine, state: &State) -> Html {
     match LENS_VIEWS.get() {
         _ if state.lens == Lens::Ring => copies(engine, state),
-        Some(lens) => lens(engine, state),
+        Some(views) => (views.picture)(engine, state),
         None => awaited(state, Part::Lenses),
     }
 }

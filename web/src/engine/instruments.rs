@@ -8,7 +8,7 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
-use crate::state::playbook::rows;
+use crate::state::compare::rows;
 use crate::state::staleness::{Close, InstrumentReadings, KeyVerdict, Subscription};
 
 /// The least real time between two readings while time runs.

@@ -13,7 +13,7 @@ use ringside_teaching::lesson::{
 use wasm_bindgen_futures::spawn_local;
 use yew::Callback;
 
-use super::Engine;
+use super::{Engine, Refusal};
 use crate::parts::table;
 use crate::state::lens::Lens;
 use crate::state::lesson::{LessonPlace, Section};
@@ -131,9 +131,21 @@ impl Engine {
         }
     }
 
-    /// Has time stop at the end of a challenge, or no longer.
-    pub(crate) fn stop_at(&self, end: Option<Instant>) {
-        self.0.player.borrow_mut().end = end;
+    /// Holds the run to the length and the commands of a lesson's challenge, or with `None` releases it.
+    pub(crate) fn hold_to(&self, lesson: Option<Arc<Lesson>>) {
+        self.0.player.borrow_mut().end =
+            lesson.as_ref().map(|it| Instant::ZERO + it.challenge.lasts);
+        self.0.refusal.replace(lesson.map(|lesson| -> Refusal {
+            Box::new(move |command| {
+                let words = || {
+                    text!(
+                        "\u{201c}{command}\u{201d} is not allowed here",
+                        command = command.words()
+                    )
+                };
+                (!lesson.challenge.allows(command)).then(words)
+            })
+        }));
     }
 
     /// Answers a question of the story that is told: another run goes on from here, while this one stands still.

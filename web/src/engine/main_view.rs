@@ -31,7 +31,7 @@ impl Engine {
     pub(crate) fn request(&self, command: Option<Command>) {
         let Some(command) = command else { return };
         self.act(command);
-        if self.0.player.borrow().is_automatic() && self.0.pending.borrow().is_empty() {
+        if self.0.player.borrow().is_automatic() {
             self.dispatch(Action::Play(true));
         }
     }

@@ -75,13 +75,16 @@ pub(crate) struct Engine(Rc<Inner>);
 /// The animation frame callback, with the browser's clock in milliseconds.
 type OnFrame = Closure<dyn FnMut(f64)>;
 
+/// Returns the reason why a command is not allowed, or `None` if it is.
+type Refusal = Box<dyn Fn(&Command) -> Option<String>>;
+
 struct Inner {
     player: RefCell<Player>,
     dispatcher: RefCell<Option<UseReducerDispatcher<State>>>,
     on_frame: RefCell<Option<OnFrame>>,
     requested: Cell<bool>,
-    /// The commands on a past moment that the user has not decided about.
-    pending: RefCell<Vec<Command>>,
+    /// The rule of the challenge that is open, if any.
+    refusal: RefCell<Option<Refusal>>,
     /// The siblings that are being resolved.
     resolution: RefCell<Option<Resolving>>,
     /// The timer of the verdict that is due while time stands still.
@@ -107,7 +110,7 @@ impl Engine {
             dispatcher: RefCell::new(None),
             on_frame: RefCell::new(None),
             requested: Cell::new(false),
-            pending: RefCell::default(),
+            refusal: RefCell::default(),
             resolution: RefCell::default(),
             verdict: RefCell::new(None),
             finder: RefCell::new(None),
@@ -129,20 +132,22 @@ impl Engine {
         self.dispatch(Action::Say(notice));
     }
 
-    /// Runs a command; a refusal is shown as a notice. On a past moment, a dialog asks first whether to
-    /// discard the future or fork.
+    /// Runs a command; a refusal is shown as a notice. On a past moment it begins a fork.
     pub(crate) fn act(&self, command: Command) {
         if Embedding::read(&address::parameters()) == Some(Embedding::ReadOnly) {
             return self.say(Notice::done(text!(
                 "This run is here to be watched. Open it in Ringside to act on it."
             )));
         }
+        self.dispatch(Action::CloseNodeMenu);
+        if let Some(reason) = self.refusal(&command) {
+            self.refuse_resolution(&reason);
+            return self.say(Notice::refused(reason));
+        }
         self.finish();
         self.leave_story();
-        self.dispatch(Action::CloseNodeMenu);
-        if self.must_ask() {
-            self.ask(command);
-            return;
+        if self.has_future() {
+            return self.act_on_fork(command);
         }
         let was_in_the_past = self.0.player.borrow().timeline.is_in_the_past();
         let is_beside = self.0.player.borrow().is_beside_own(&command);
@@ -154,12 +159,25 @@ impl Engine {
         if is_done && self.0.player.borrow().is_at_first_answer() {
             self.dispatch(Action::Play(true));
         }
-        self.tell(vec![result]);
+        self.tell(result);
         if is_beside && is_done {
             self.say(Notice::done(text!(
                 "Your last put is still on its way: this one can\u{2019}t replace it."
             )));
         }
+    }
+
+    /// Returns the reason why the challenge that is open has no place for a command now, if any.
+    fn refusal(&self, command: &Command) -> Option<String> {
+        let player = self.0.player.borrow();
+        let is_over = player.end.is_some_and(|end| player.timeline.now() >= end);
+        let refused = self.0.refusal.borrow().as_ref()?(command);
+        refused.or_else(|| {
+            is_over.then(|| {
+                text!("The challenge is judged up to here. Go back on the line of time to act.")
+                    .to_owned()
+            })
+        })
     }
 
     /// Runs a command after a delay, or at once if there is none.
@@ -171,21 +189,19 @@ impl Engine {
         self.act(Command::Plan(Planned { at, command: Box::new(command) }));
     }
 
-    /// Reports the results of commands.
-    fn tell(&self, results: Vec<Result<Option<RequestId>, CommandError>>) {
-        for result in results {
-            match result {
-                Ok(Some(request)) => {
-                    self.note_resolution(request);
-                    self.dispatch(Action::FollowOwn);
-                    let value = self.operation(request).and_then(|operation| operation.value);
-                    value.into_iter().for_each(|value| self.dispatch(Action::HasPut(value)));
-                }
-                Ok(None) => {}
-                Err(error) => {
-                    self.refuse_resolution(&error.to_string());
-                    self.say(Notice::refused(error.to_string()));
-                }
+    /// Reports the result of a command.
+    fn tell(&self, result: Result<Option<RequestId>, CommandError>) {
+        match result {
+            Ok(Some(request)) => {
+                self.note_resolution(request);
+                self.dispatch(Action::FollowOwn);
+                let value = self.operation(request).and_then(|operation| operation.value);
+                value.into_iter().for_each(|value| self.dispatch(Action::HasPut(value)));
+            }
+            Ok(None) => {}
+            Err(error) => {
+                self.refuse_resolution(&error.to_string());
+                self.say(Notice::refused(error.to_string()));
             }
         }
         self.keep();

@@ -13,12 +13,12 @@ use yew::{hook, use_effect_with, use_memo};
 use super::Engine;
 use crate::graphics::charts::times_ms;
 use crate::state::prediction::Prediction;
-use crate::state::{Action, playbook};
+use crate::state::{Action, compare};
 
 /// Trials of the curve: its uncertainty is then a tenth of a percentage point.
 const CURVE_TRIALS: u32 = 1_000_000;
 
-/// Trials of a row of the playbook: its uncertainty is then a third of a percentage point.
+/// Trials of a row of Compare: its uncertainty is then a third of a percentage point.
 const ROW_TRIALS: u32 = 100_000;
 
 /// The seed of all predictions: two settings then share all draws that they have in common, and the
@@ -35,6 +35,8 @@ struct Worker {
 #[derive(Default)]
 struct Asked {
     curve: Cell<u32>,
+    /// The N, R and W of the latest curve.
+    curve_of: Cell<Option<Quorum>>,
     rows: Cell<u32>,
     /// The N, R and W of the rows of the latest order.
     quorums: RefCell<Vec<Quorum>>,
@@ -46,7 +48,9 @@ impl Asked {
         let Answer { order, part, outcome } = answer;
         let outcome = outcome.map(Rc::new);
         match part {
-            Part::Curve if order == self.curve.get() => Some(Prediction::Curve(outcome)),
+            Part::Curve if order == self.curve.get() => {
+                Some(Prediction::Curve(self.curve_of.get(), outcome))
+            }
             Part::Row(place) if order == self.rows.get() => {
                 let quorum = self.quorums.borrow().get(place as usize).copied()?;
                 Some(Prediction::Row(quorum, outcome))
@@ -77,6 +81,7 @@ impl Worker {
     fn ask_curve(&self, wars: &Wars) {
         let number = self.asked.curve.get().wrapping_add(1);
         self.asked.curve.set(number);
+        self.asked.curve_of.set(Quorum::new(wars.n(), wars.r(), wars.w()).ok());
         let quorum = (wars.n(), wars.r(), wars.w());
         let job = job(wars, quorum, times_ms(), CURVE_TRIALS);
         self.bridge.send(Order::Curve(number, Box::new(job)));
@@ -126,7 +131,7 @@ pub(crate) fn use_predictions(
         use_effect_with((engine.clone(), wars), move |(engine, wars)| match wars {
             None => {}
             Some(Err(reason)) => {
-                let prediction = Prediction::Curve(Err(reason.clone()));
+                let prediction = Prediction::Curve(None, Err(reason.clone()));
                 engine.dispatch(Action::Predicted(prediction));
             }
             Some(Ok(wars)) => {
@@ -136,7 +141,7 @@ pub(crate) fn use_predictions(
         });
     }
     // The rows differ in N, R and W alone, but consistency levels take the place of the model's own R and W.
-    let rows = playbook::rows(in_force);
+    let rows = compare::rows(in_force);
     let shared = conditions.as_ref().map(|wars| {
         let levels = Some(wars.levels()).filter(|levels| *levels != Levels::default());
         let levels = levels.map(|levels| (levels, wars.n(), wars.r(), wars.w()));

@@ -3,6 +3,9 @@
 /// The shortest time between two snapshots.
 const SHORTEST_MS: f64 = 100.0;
 
+/// The shortest time between two snapshots while the run is too fast for single messages.
+const HURRIED_MS: f64 = 250.0;
+
 /// The number of new journal entries from which snapshots come at the longest interval: more would be
 /// unreadable, and rendering them would take the time that the dots need.
 const MANY_ENTRIES: u64 = 300;
@@ -28,12 +31,13 @@ pub(super) struct SnapshotRate {
 
 impl SnapshotRate {
     /// Whether a frame at `now_ms`, with `written` journal entries so far, is to bring a snapshot.
-    pub(super) fn is_due(&mut self, now_ms: f64, written: u64) -> bool {
+    pub(super) fn is_due(&mut self, now_ms: f64, written: u64, is_hurried: bool) -> bool {
         let gap = (now_ms - self.last_frame).clamp(0.0, LONGEST_MS);
         self.last_frame = now_ms;
         self.stride += (gap - self.stride) * 0.1;
         let crowded = written.abs_diff(self.last_written) > MANY_ENTRIES;
-        let shortest = if crowded { LONGEST_MS } else { SHORTEST_MS };
+        let usual = if is_hurried { HURRIED_MS } else { SHORTEST_MS };
+        let shortest = if crowded { LONGEST_MS } else { usual };
         let interval = (self.stride * FRAMES).clamp(shortest, LONGEST_MS);
         let due = now_ms - self.last_snapshot >= interval;
         if due {
@@ -51,8 +55,9 @@ mod tests {
     fn snapshots(frame_ms: f64, entries: u64) -> usize {
         let mut rhythm = SnapshotRate::default();
         let frames = (10_000.0 / frame_ms) as u32;
-        let is_due =
-            |frame: &u32| rhythm.is_due(f64::from(*frame) * frame_ms, u64::from(*frame) * entries);
+        let is_due = |frame: &u32| {
+            rhythm.is_due(f64::from(*frame) * frame_ms, u64::from(*frame) * entries, false)
+        };
         (1..=frames).filter(is_due).count()
     }
 

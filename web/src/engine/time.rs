@@ -12,7 +12,7 @@ use super::{Engine, clock_ms};
 use crate::browser::preferences;
 use crate::format;
 use crate::state::speed::SpeedChoice;
-use crate::state::time::{Asking, Decision, Stride, TimeAction, Why};
+use crate::state::time::{Stride, TimeAction, Why};
 use crate::state::{Action, Notice};
 
 impl Engine {
@@ -211,60 +211,28 @@ impl Engine {
     }
 
     /// Whether a command would discard a future that could be missed. That of a story can be told again.
-    pub(super) fn must_ask(&self) -> bool {
+    pub(super) fn has_future(&self) -> bool {
         let player = self.0.player.borrow();
         player.timeline.is_in_the_past() && !player.is_as_told()
     }
 
-    /// Keeps a command until the user decides about the future. Commands that come together are decided
-    /// together.
-    pub(super) fn ask(&self, command: Command) {
-        let is_first = {
-            let mut pending = self.0.pending.borrow_mut();
-            pending.push(command);
-            pending.len() == 1
+    /// Runs a command on a fork, and keeps the run as it was.
+    pub(super) fn act_on_fork(&self, command: Command) {
+        let (kept, dropped) = {
+            let runs = &self.0.player.borrow().runs;
+            (runs.name().short(), runs.leaves())
         };
-        if !is_first {
-            return;
+        let result = self.0.player.borrow_mut().fork(command);
+        if result.is_ok() {
+            self.turn();
+            let mut words =
+                text!("This is another future. {kept} is kept: its line leads back to it.");
+            words.extend(
+                dropped.map(|it| format!(" {}", text!("{run} makes room.", run = it.short()))),
+            );
+            self.say(Notice::done(words));
         }
-        let asking = self.0.player.borrow().asking();
-        self.0.player.borrow_mut().stop();
-        self.dispatch(Action::Play(false));
-        self.change(TimeAction::Ask(Some(asking)));
-    }
-
-    /// Carries out the decision about the pending commands. Time continues if it ran before.
-    pub(crate) fn decide(&self, decision: Decision, asking: &Asking) {
-        let commands = self.0.pending.take();
-        self.change(TimeAction::Ask(None));
-        if commands.is_empty() {
-            return;
-        }
-        match decision {
-            Decision::Cancel => self.drop_resolution(),
-            Decision::Replace => {
-                let results = {
-                    let mut player = self.0.player.borrow_mut();
-                    commands.into_iter().map(|command| player.command(command)).collect()
-                };
-                self.turn();
-                self.tell(results);
-            }
-            Decision::Fork => {
-                let results = self.0.player.borrow_mut().fork(commands);
-                self.turn();
-                if results.iter().any(Result::is_ok) {
-                    let fork = text!("Run {number}", number = asking.next);
-                    let kept = asking.run.short();
-                    self.say(Notice::done(text!(
-                        "You are in {fork} now. {kept} is kept as it was: choose it under “Run” to \
-                         go back to it."
-                    )));
-                }
-                self.tell(results);
-            }
-        }
-        self.dispatch(Action::Play(asking.playing));
+        self.tell(result);
     }
 
     /// Clears summaries and explanations of a discarded future or of another run.
@@ -345,17 +313,5 @@ impl Player {
     fn waiting_for(&self) -> Option<RequestId> {
         let cluster = self.timeline.lab().cluster();
         self.selected().filter(|request| cluster.deadline(*request).is_some())
-    }
-
-    /// Returns the dialog for a command on a past moment.
-    fn asking(&self) -> Asking {
-        Asking {
-            now: self.timeline.now(),
-            furthest: self.timeline.furthest(),
-            run: self.runs.name(),
-            next: self.runs.next(),
-            leaves: self.runs.leaves(),
-            playing: self.is_playing(),
-        }
     }
 }

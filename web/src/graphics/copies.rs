@@ -38,6 +38,13 @@ pub(crate) struct Spot {
     pub(crate) is_crowded: bool,
 }
 
+/// The place of a client.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Seat {
+    pub(crate) centre: Point,
+    pub(crate) radius: f64,
+}
+
 /// The ring in one piece or several, with its nodes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Arrangement {
@@ -46,6 +53,10 @@ pub(crate) struct Arrangement {
     pub(crate) track: String,
     /// The lines between the pieces, as an SVG path.
     pub(crate) gaps: String,
+    /// The height of the gap between two pieces.
+    gap_y: f64,
+    /// The client in the middle, or one on each side of a cut.
+    pub(crate) seats: Vec<Seat>,
 }
 
 impl Arrangement {
@@ -71,7 +82,10 @@ impl Arrangement {
                 .extend([format!("M{start}A{RING} {RING} 0 0 1 {half}A{RING} {RING} 0 0 1 {end}")]);
             match groups.len() {
                 1 => {}
-                2 => placed.gaps = format!("M-280 {}H280", Point::polar(to, RING).y.round()),
+                2 => {
+                    placed.gap_y = Point::polar(to, RING).y.round();
+                    placed.gaps = format!("M-280 {}H280", placed.gap_y);
+                }
                 _ => {
                     let [near, far] = [100.0, 250.0].map(|radius| pair(Point::polar(to, radius)));
                     placed.gaps.extend([format!("M{near}L{far}")]);
@@ -100,7 +114,35 @@ impl Arrangement {
             }
             from = to;
         }
+        placed.seats.push(Seat { centre: Point::default(), radius: CLIENT });
         placed
+    }
+
+    /// Gives each of two pieces a client: between its nodes if there is room, or else in a corner.
+    pub(crate) fn with_two_clients(mut self) -> Self {
+        const RADIUS: f64 = 48.0;
+        let seat = |side: f64| {
+            let y = side * (side * self.gap_y + RADIUS + 8.0).max(0.0);
+            let is_free = self
+                .spots
+                .iter()
+                .all(|it| it.centre.distance(Point { x: 0.0, y }) > it.radius + RADIUS + 10.0);
+            let is_inside = y.abs() + RADIUS < RING + APART;
+            let centre = if is_free && is_inside {
+                Point { x: 0.0, y }
+            } else {
+                Point { x: 272.0, y: side * 208.0 }
+            };
+            Seat { centre, radius: RADIUS }
+        };
+        self.seats = vec![seat(-1.0), seat(1.0)];
+        self
+    }
+
+    /// Returns the index of the seat from which a node is asked.
+    pub(crate) fn seat_of(&self, node: NodeId) -> usize {
+        let is_below = self.spot(node).is_some_and(|it| it.anchor.y > self.gap_y);
+        usize::from(is_below && self.seats.len() > 1)
     }
 
     pub(crate) fn spot(&self, node: NodeId) -> Option<&Spot> {
@@ -109,11 +151,14 @@ impl Arrangement {
 
     /// Returns the way of a message from edge to edge, or `None` if a node is not in the picture.
     pub(crate) fn way(&self, from: Endpoint, to: Endpoint) -> Option<Way> {
-        let disc = |end| match end {
-            Endpoint::Client(_) => Some((Point::default(), CLIENT)),
-            Endpoint::Node(node) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
+        let disc = |end, other| match (end, other) {
+            (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
+            (_, Endpoint::Node(node)) => {
+                self.seats.get(self.seat_of(node)).map(|it| (it.centre, it.radius))
+            }
+            _ => None,
         };
-        let (start, end) = (disc(from)?, disc(to)?);
+        let (start, end) = (disc(from, to)?, disc(to, from)?);
         let mut bend = start.0.towards(end.0, 0.5);
         if matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
             // It goes around the client, and beside what comes the other way.
@@ -205,6 +250,23 @@ mod tests {
                         .all(|step| way.at(f64::from(step) / 20.0).distance(Point::default())
                             > CLIENT)
                 );
+            }
+        }
+    }
+
+    #[test]
+    fn each_side_of_a_cut_has_a_client_that_covers_no_node() {
+        for count in 2..=10 {
+            for first in 1..count {
+                let sides = [nodes(0..first), nodes(first..count)];
+                let ring = Arrangement::new(&sides, &nodes(0..count)).with_two_clients();
+                for spot in &ring.spots {
+                    assert_eq!(ring.seat_of(spot.node), usize::from(spot.node.0 >= first));
+                    let is_apart =
+                        |it: &Seat| it.centre.distance(spot.centre) > it.radius + spot.radius;
+                    assert!(ring.seats.iter().all(is_apart), "{first} of {count} nodes");
+                }
+                assert!(ring.seats[0].centre.y < ring.gap_y && ring.gap_y < ring.seats[1].centre.y);
             }
         }
     }

@@ -72,6 +72,9 @@ pub(crate) struct ValueMark {
 }
 
 impl Hue {
+    /// All values, in the order of their declaration.
+    pub(crate) const ALL: [Self; 8] = [Blue, Red, Green, Yellow, Orange, Violet, Pink, Teal];
+
     /// Returns the class whose custom properties are the colour and the ink on it.
     pub(crate) const fn class(self) -> &'static str {
         match self {
@@ -115,7 +118,9 @@ impl ValueMark {
             return Self { hue, outline, letters };
         }
         let mixed = mix(&lower);
-        let (hue, outline) = (NAMED[mixed % 8].1, NAMED[mixed / 8 % 8].2);
+        // Red warns, so only the word gets it.
+        let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
+        let (hue, outline) = (hues[mixed % hues.len()], NAMED[mixed / 8 % 8].2);
         let hue = SYNONYMS.into_iter().find(|it| it.0 == word).map_or(hue, |it| it.1);
         Self { hue, outline, letters }
     }
@@ -184,6 +189,7 @@ mod tests {
                 texts.map(|it| ValueMark::of(&it)).map(|it| (it.hue as u8, it.outline as u8));
             looks.collect::<BTreeSet<_>>().len()
         };
+        assert!((0..100).all(|it| ValueMark::of(&format!("v{it}")).hue != Red));
         // Values of the load are numbered.
         assert!(looks(&mut (100..200).map(|it| format!("v{it}"))) > 40);
         for odd in ["", "   ", "\u{1f511}", "42", "a\u{301}1", "\u{5d0}\u{5d1}7"] {

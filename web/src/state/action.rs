@@ -60,6 +60,8 @@ pub(crate) enum Action {
     HasPut(String),
     /// Sets the person who asks.
     SetPerson(Person),
+    /// Lets the client on the other side of a cut ask, or the user again.
+    Cross(bool),
     /// Sets the node that requests go through.
     SetThrough(Option<NodeId>),
     /// Sets the time to live of the next value.

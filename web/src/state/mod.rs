@@ -121,6 +121,8 @@ pub(crate) struct State {
     pub(crate) value: ValueField,
     /// The person who asks next.
     pub(crate) person: Person,
+    /// Whether the other person asks while the network is cut in two, on their side of it.
+    is_across: bool,
     /// The node that the next operation goes through, or `None` for any.
     pub(crate) through: Option<NodeId>,
     /// The time to live of the next value that is put, or `None` for the settings' own.
@@ -215,6 +217,7 @@ impl State {
             key_before: None,
             value: ValueField::default(),
             person: Person::You,
+            is_across: false,
             through: None,
             ttl: None,
             lens: preferences.lens,
@@ -283,7 +286,9 @@ impl State {
     /// Returns the contents of the form for client requests.
     pub(crate) fn request_form(&self) -> RequestForm {
         let (key, value) = (self.key.clone(), self.value.text.clone());
-        RequestForm { key, value, person: self.person, through: self.through, ttl: self.ttl }
+        let across = self.node_across();
+        let person = if across.is_some() { Person::Other } else { self.person };
+        RequestForm { key, value, person, through: across.or(self.through), ttl: self.ttl }
     }
 
     /// Returns the command that cuts the selected nodes off from the others, or splits the replicas of the selected
@@ -469,8 +474,9 @@ impl State {
             Action::SetValue(value) => self.value = ValueField::typed(value),
             Action::ProposeValue(value) => self.value = ValueField::proposed(value),
             Action::HasPut(value) => self.value.put(&value),
-            Action::SetPerson(person) => self.person = person,
-            Action::SetThrough(through) => self.through = through,
+            Action::SetPerson(person) => (self.person, self.is_across) = (person, false),
+            Action::SetThrough(through) => (self.through, self.is_across) = (through, false),
+            Action::Cross(is_across) => self.is_across = is_across,
             Action::SetTtl(ttl) => self.ttl = ttl,
             Action::Adopt(params) => self.adopt(params),
             Action::Look(lens) => (self.lens, self.chosen_lens) = (lens, lens),
@@ -514,9 +520,7 @@ impl State {
             Action::Diagram(action) => self.diagram.apply(action),
             Action::Twins(action) => self.twins.apply(action),
             Action::Say(notice) => self.notice = Some(Rc::new(notice)),
-            Action::Dismiss(notice) => {
-                self.notice = self.notice.take().filter(|shown| !Rc::ptr_eq(shown, &notice));
-            }
+            Action::Dismiss(notice) => _ = self.notice.take_if(|shown| Rc::ptr_eq(shown, &notice)),
             Action::Arrived { part, is_missing } => self.parts.note(part, is_missing),
         }
     }

@@ -3,6 +3,31 @@
 use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
 
+use super::State;
+use crate::graphics::ring::Cuts;
+
+impl State {
+    /// Returns the sides of a clean cut, that of the key's first replica first; empty if there is no such cut.
+    pub(crate) fn sides(&self) -> Vec<Vec<NodeId>> {
+        let frame = &self.snapshot.frame;
+        let mut sides = Cuts::new(self.snapshot.dial.members(), &frame.cuts).sides;
+        let first = frame.key.as_ref().and_then(|key| key.replicas.first());
+        let own = sides.iter().position(|side| first.is_some_and(|it| side.contains(&it.node)));
+        sides.rotate_left(own.unwrap_or_default());
+        sides
+    }
+
+    /// Returns the node that the other person asks, if the user has crossed a cut in two to act for them.
+    pub(crate) fn node_across(&self) -> Option<NodeId> {
+        let sides = self.is_across.then(|| self.sides())?;
+        let [_, side] = sides.as_slice() else { return None };
+        let frame = &self.snapshot.frame;
+        let replicas = frame.key.iter().flat_map(|key| &key.replicas).map(|it| it.node);
+        let mut nodes = replicas.filter(|it| side.contains(it)).chain(side.iter().copied());
+        nodes.find(|it| frame.nodes[it.index()].up).or(side.first().copied())
+    }
+}
+
 /// Returns the nodes that a partition cuts off from the others: the selected ones or, if none is selected, those that
 /// split the replicas of the selected key. Empty if one side would be empty.
 ///

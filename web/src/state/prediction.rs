@@ -1,4 +1,4 @@
-//! Predictions of PBS: the staleness curve and the rows of the playbook.
+//! Predictions of PBS: the staleness curve and the rows of Compare.
 
 use std::rc::Rc;
 
@@ -13,16 +13,18 @@ pub(crate) type Outcome = Result<Rc<Forecast>, String>;
 pub(crate) struct Predictions {
     /// The staleness curve; `None` before it is requested.
     pub(crate) curve: Option<Outcome>,
-    /// The rows of the playbook.
+    /// The N, R and W of the curve, once it is there.
+    curve_of: Option<Quorum>,
+    /// The rows of Compare.
     rows: Vec<(Quorum, Outcome)>,
 }
 
 /// One result of the prediction worker.
 #[derive(Clone, Debug)]
 pub(crate) enum Prediction {
-    /// The staleness curve.
-    Curve(Outcome),
-    /// A row of the playbook.
+    /// The staleness curve, with its N, R and W if they are known.
+    Curve(Option<Quorum>, Outcome),
+    /// A row of Compare.
     Row(Quorum, Outcome),
 }
 
@@ -30,7 +32,9 @@ impl Predictions {
     /// Stores a result in the place of the previous one.
     pub(crate) fn store(&mut self, prediction: Prediction) {
         match prediction {
-            Prediction::Curve(outcome) => self.curve = Some(outcome),
+            Prediction::Curve(quorum, outcome) => {
+                (self.curve_of, self.curve) = (quorum, Some(outcome));
+            }
             Prediction::Row(quorum, outcome) => {
                 self.rows.retain(|(other, _)| *other != quorum);
                 self.rows.push((quorum, outcome));
@@ -43,8 +47,11 @@ impl Predictions {
         self.curve.as_ref()?.as_deref().ok()
     }
 
-    /// Returns the forecast of a row, or `None` if there is none.
+    /// Returns the forecast of a row, or `None` if there is none. That of the curve has more trials, and goes first.
     pub(crate) fn row(&self, quorum: Quorum) -> Option<&Forecast> {
+        if self.curve_of == Some(quorum) {
+            return self.curve();
+        }
         let (_, outcome) = self.rows.iter().find(|(other, _)| *other == quorum)?;
         outcome.as_deref().ok()
     }

@@ -11,6 +11,7 @@ use super::{Notice, Snapshot, State};
 impl State {
     /// Shows a snapshot, with a notice if a command of the schedule has been refused since the previous one.
     pub(super) fn show(&mut self, snapshot: Rc<Snapshot>) {
+        self.is_across &= !snapshot.frame.cuts.is_empty();
         let refusal = snapshot.refusal.as_ref();
         if let Some(refusal) = refusal.filter(|it| Some(*it) != self.snapshot.refusal.as_ref()) {
             self.notice = Some(Rc::new(notice(refusal)));

@@ -40,14 +40,14 @@ pub(crate) struct Close {
     pub(crate) by_quorum: Vec<QuorumFigures>,
     /// The time since which latencies, load and settings are the present ones.
     pub(crate) by_quorum_since: Instant,
-    /// The promise to reads under each N, R and W of the playbook.
+    /// The promise to reads under each N, R and W of Compare.
     pub(crate) promises: Vec<(Quorum, Promise)>,
     /// The model parameters that PBS derives from the run, or the reason why it can't.
     pub(crate) model_parameters: Result<ModelParameters, String>,
 }
 
 impl Close {
-    /// Returns what reads are promised under an N, R and W, or `None` if the playbook has no such row.
+    /// Returns what reads are promised under an N, R and W, or `None` if Compare has no such row.
     pub(crate) fn promise(&self, quorum: Quorum) -> Option<&Promise> {
         self.promises.iter().find(|(other, _)| *other == quorum).map(|(_, promise)| promise)
     }

@@ -7,8 +7,6 @@ use ringside_lab::timeline::{Mark, MarkKind};
 use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_language::text;
 
-use crate::state::timeline_position::RunName;
-
 /// The unit of a step in time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Stride {
@@ -68,33 +66,6 @@ pub(crate) struct JumpSummary {
     pub(crate) keys: Option<[String; 2]>,
 }
 
-/// The dialog shown before a command is applied to a past moment.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Asking {
-    /// The current moment.
-    pub(crate) now: Instant,
-    /// The furthest moment that the run has reached.
-    pub(crate) furthest: Instant,
-    pub(crate) run: RunName,
-    /// The number that a fork would have.
-    pub(crate) next: u32,
-    /// The kept run that a fork would discard.
-    pub(crate) leaves: Option<RunName>,
-    /// Whether time was running.
-    pub(crate) playing: bool,
-}
-
-/// The answer to the dialog.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Decision {
-    /// Discard the future.
-    Replace,
-    /// Keep the future as a run of its own, and fork.
-    Fork,
-    /// Cancel the command.
-    Cancel,
-}
-
 /// An explanation of an operation's outcome.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Why {
@@ -117,8 +88,6 @@ pub(crate) struct TimeState {
     pub(crate) seeking: Option<Seeking>,
     /// The summary of the last jump.
     pub(crate) jump: Option<Rc<JumpSummary>>,
-    /// The dialog shown before a command is applied to a past moment.
-    pub(crate) asking: Option<Rc<Asking>>,
     /// The explanation that is open.
     pub(crate) why: Option<Rc<Why>>,
     /// The nodes that the pointed-at sentence names.
@@ -136,8 +105,6 @@ pub(crate) enum TimeAction {
     Seek(Option<Seeking>),
     /// Shows or hides the summary of a jump.
     Jumped(Option<JumpSummary>),
-    /// Shows or closes the dialog about the past.
-    Ask(Option<Asking>),
     /// Shows or closes an explanation.
     Explain(Option<Why>),
     /// Highlights the nodes of a sentence, or none.
@@ -163,7 +130,6 @@ impl TimeState {
                 self.seeking = None;
                 self.jump = jump.map(Rc::new);
             }
-            TimeAction::Ask(asking) => self.asking = asking.map(Rc::new),
             TimeAction::Explain(why) => {
                 self.why = why.map(Rc::new);
                 self.highlighted = Rc::default();

@@ -24,7 +24,9 @@ pub(crate) struct TimelinePosition {
     pub(crate) ticks: Rc<Ticks>,
     /// Its operations and changes.
     pub(crate) line: Rc<Vec<Column>>,
-    /// The number of these that lie behind the present moment.
+    /// The indices of the columns at which an alert began or ended.
+    pub(crate) alerts: Vec<usize>,
+    /// The number of columns that lie behind the present moment.
     pub(crate) behind: usize,
     /// The run and its forks, in the order in which they began.
     pub(crate) runs: Rc<Vec<RunName>>,

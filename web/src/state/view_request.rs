@@ -78,7 +78,7 @@ impl State {
             hidden: self.hidden,
             picked: self.picked,
             view: self.ring.view,
-            person: self.person,
+            person: self.request_form().person,
             merkle: self.merkle,
             pair: self.gossip.pair,
             diagram: self.diagram,

@@ -35,7 +35,7 @@ pub(crate) struct Job {
 pub(crate) enum Part {
     /// The line of the staleness curve.
     Curve,
-    /// A row of the playbook, as the index of its job in the order.
+    /// A row of Compare, as the index of its job in the order.
     Row(u32),
 }
 
@@ -45,7 +45,7 @@ pub(crate) enum Order {
     /// The job of the staleness curve, with the number of the order, which the answer repeats. The job
     /// replaces an unfinished one.
     Curve(u32, Box<Job>),
-    /// The jobs of the playbook's rows, with the number of the order, which the answers repeat. The jobs
+    /// The jobs of the rows of Compare, with the number of the order, which the answers repeat. The jobs
     /// replace unfinished ones, and wait while a curve is being computed.
     Rows(u32, Vec<Job>),
 }

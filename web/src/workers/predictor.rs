@@ -12,7 +12,7 @@ use super::job::{Answer, Order, Part, Work};
 pub(crate) struct Predictor {
     /// The curve's job, and whether an answer of it was already posted.
     curve: Option<(Work, bool)>,
-    /// The unfinished jobs of the playbook's rows, in their order.
+    /// The unfinished jobs of the rows of Compare, in their order.
     rows: VecDeque<Work>,
     /// The receiver of the answers.
     asker: Option<HandlerId>,

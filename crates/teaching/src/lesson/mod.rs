@@ -196,7 +196,7 @@ impl Challenge {
     }
 
     /// Whether a command may be used. What the page adds by itself always may.
-    fn allows(&self, command: &Command) -> bool {
+    pub fn allows(&self, command: &Command) -> bool {
         let is_allowed = |name: &str| self.allowed.iter().any(|it| it == name);
         match command {
             Command::Inform { .. } | Command::Cancel(_) => true,

@@ -21,7 +21,8 @@ pub(super) fn single(context: &Context, program: &Path) -> Result<String> {
     let text = |path: &str| project::read(&context.project.path(path));
     let mut document = Document::read(&context.project, FOLDER)?;
     let mut contents = BTreeMap::new();
-    for (from, name) in &document.copied {
+    // A file has no link to preview.
+    for (from, name) in document.copied.iter().filter(|(_, name)| name != "preview.png") {
         let from = context.project.path(from);
         let found = if from.is_dir() { files(&from)? } else { vec![from.clone()] };
         for file in found {

@@ -49,8 +49,8 @@ const LAB: Layered = Layered {
     root: "lib",
     layers: &[
         &["words"],
-        &["plot"],
         &["axis", "scenario"],
+        &["plot"],
         &["run"],
         &["observers"],
         &["lab"],

@@ -51,7 +51,10 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     let latencies = || points.iter().map(|it| it.at);
     let slowest = latencies().fold(LEAST_MS, f64::max);
     let fastest = latencies().fold(slowest, f64::min);
-    let across = Axis::decades(text!("p99 of a read and a write"), fastest, slowest);
+    let mut across = Axis::ms(text!("p99 of a read and a write"), slowest);
+    across.from =
+        across.ticks.iter().map(|it| it.value).filter(|it| *it < fastest).fold(0.0, f64::max);
+    across.ticks.retain(|it| it.value >= across.from);
     let up =
         Axis::shares(text!("stale reads"), points.iter().map(|it| it.value).fold(0.0, f64::max));
     let points = vec![Points { name: String::new(), stroke: Stroke::Solid, points }];

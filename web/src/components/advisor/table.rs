@@ -13,6 +13,9 @@ use crate::engine::Engine;
 use crate::format;
 use crate::state::advisor::{AdvisorAction, AdvisorState, quorum};
 
+/// The number of the best choices that are in sight on a laptop, above the one in force.
+const FIRST_ROWS: usize = 4;
+
 /// Renders the choices, best first. A press on a row selects it.
 pub(super) fn choices(
     engine: &Engine,
@@ -32,7 +35,7 @@ pub(super) fn choices(
     let engine = engine.clone();
     html! {
         <ChoiceTable heads={heads(advice)} rows={advice.rows.iter().filter_map(row).collect::<Vec<_>>()} {in_force}
-            selected={state.selected(advice).and_then(quorum)}
+            first={FIRST_ROWS} selected={state.selected(advice).and_then(quorum)}
             on_press={move |quorum| engine.advise(AdvisorAction::Select(quorum))} />
     }
 }

@@ -16,7 +16,7 @@ use crate::browser::{files, styles};
 use crate::components::export::report;
 use crate::engine::{AdviceFormat, Engine, use_run};
 use crate::format::thousands;
-use crate::state::advisor::{AdvisorPlace, AdvisorState, quorum};
+use crate::state::advisor::{AdvisorPlace, AdvisorState, Field, quorum};
 use crate::state::staleness::InstrumentReadings;
 use crate::state::theme::Theme;
 
@@ -60,7 +60,10 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
                 </p>
             }
             { latencies(&state, readings) }
-            { form(&state) }
+            <details class="advisor-cluster">
+                <summary>{ text!("My cluster and objective: {objective}", objective = state.text(Field::Objective)) }</summary>
+                { form(&state) }
+            </details>
             { advice }
         </div>
     }

@@ -8,9 +8,6 @@ use yew::prelude::*;
 use super::columns::{Cell, Head, sizes};
 use crate::state::compare::level_names;
 
-/// The number of rows that are shown at first, beside the one in force and the selected one.
-const FIRST_ROWS: usize = 9;
-
 /// A choice with its figures.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ChoiceRow {
@@ -25,6 +22,9 @@ pub(crate) struct ChoiceRow {
 pub(crate) struct Props {
     pub(crate) heads: Vec<Head>,
     pub(crate) rows: Vec<ChoiceRow>,
+    /// The number of rows that are shown at first, beside the one in force and the selected one.
+    #[prop_or(usize::MAX)]
+    pub(crate) first: usize,
     /// The N, R and W in force.
     pub(crate) in_force: Quorum,
     /// The selected row, if a press selects a row and does not apply it.
@@ -52,7 +52,7 @@ pub(crate) fn ChoiceTable(props: &Props) -> Html {
     }
     let is_shown = |(place, row): &(usize, &ChoiceRow)| {
         let is_marked = row.quorum == props.in_force || Some(row.quorum) == props.selected;
-        *shows_all || *place < FIRST_ROWS || is_marked
+        *shows_all || *place < props.first || is_marked
     };
     let shown: Vec<Html> =
         rows.into_iter().enumerate().filter(is_shown).map(|(_, it)| row(props, it)).collect();

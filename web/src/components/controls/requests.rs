@@ -60,9 +60,7 @@ pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
                     { send(Verb::Get, text!("Read" in "button"), 'E') }
                 </span>
             </div>
-            if !unusual.is_empty() {
-                <small class="requests-next">{ unusual.join(" \u{b7} ") }</small>
-            }
+            <small class="requests-next">{ unusual.join(" \u{b7} ") }</small>
             <div class="answer">
                 if let Some(answer) = answer {
                     { answered(&engine, answer) }

@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use ringside_lab::copies::{Answer, CopiesFrame, CopyFrame};
 use ringside_lab::words::shortened;
-use ringside_lab::{Endpoint, NodeId};
+use ringside_lab::{ClientId, Endpoint, NodeId};
 use ringside_language::text;
 use yew::prelude::*;
 
 use super::node_look::NodeLook;
 use crate::components::widgets::Picture;
 use crate::format;
-use crate::graphics::copies::{Arrangement, CLIENT, COPY, HEIGHT, Spot, WIDTH, pair};
+use crate::graphics::copies::{Arrangement, CLIENT, COPY, HEIGHT, Seat, Spot, WIDTH, pair};
 use crate::graphics::ring::Point;
 use crate::graphics::values::ValueMark;
 
@@ -31,8 +31,12 @@ pub(super) struct Props {
     pub(super) cut: Option<String>,
     /// The single links that are cut or clogged.
     pub(super) links: Vec<(NodeId, NodeId)>,
+    /// These links in words.
+    pub(super) link_words: Vec<String>,
     /// The key, if the run has others.
     pub(super) key_name: Option<String>,
+    /// The index of the seat from which the next request goes.
+    pub(super) acting: usize,
 }
 
 pub(super) fn view_box() -> String {
@@ -42,7 +46,7 @@ pub(super) fn view_box() -> String {
 /// The ring with its nodes, and the client.
 #[component]
 pub(super) fn Drawing(props: &Props) -> Html {
-    let Props { ring, copies, nodes, cut, links, key_name } = props;
+    let Props { ring, copies, nodes, cut, links, link_words, key_name, .. } = props;
     let asked =
         copies.answer.as_ref().and_then(|it| it.coordinator).filter(|_| !copies.is_forecast);
     let way = |(from, to): &(NodeId, NodeId)| {
@@ -53,10 +57,13 @@ pub(super) fn Drawing(props: &Props) -> Html {
         inside.map(|it| format!("M{}L{}", pair(it.anchor), pair(it.centre))).collect();
     let node =
         |look: &NodeLook| Some(node(props, ring.spot(look.id)?, look, asked == Some(look.id)));
+    let link_line = |(words, line): (&String, u8)| {
+        label("soft", -320.0, 246.0 - 22.0 * f64::from(line), shortened(words, 28))
+    };
     let name = text!(
         "A ring of {nodes} nodes. {cut}",
         nodes = ring.spots.len(),
-        cut = cut.as_deref().unwrap_or_default()
+        cut = cut.iter().chain(link_words).map(String::as_str).collect::<Vec<_>>().join(" ")
     );
     html! {
         <svg class={classes!("copies-drawing", copies.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
@@ -67,10 +74,11 @@ pub(super) fn Drawing(props: &Props) -> Html {
             }
             { path("severed is-link", links.iter().filter_map(way).collect()) }
             if let Some(spot) = asked.and_then(|it| ring.spot(it)) {
-                { path("wire is-used", format!("M0 0L{}", pair(spot.centre))) }
+                { path("wire is-used", format!("M{}L{}", pair(ring.seats[ring.seat_of(spot.node)].centre), pair(spot.centre))) }
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
-            { client(copies.answer.as_ref(), ring.spots.iter().all(|it| it.anchor == it.centre)) }
+            <g>{ for (0..ring.seats.len()).map(|seat| client(props, seat)) }</g>
+            <g class="is-right">{ for link_words.iter().zip(0..).map(link_line) }</g>
             if let Some(key) = key_name {
                 <g class="is-right">
                     { label("soft", -320.0, -240.0, text!("key {key}", key = shortened(&format::client_text(key), 16))) }
@@ -108,16 +116,35 @@ fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
                         <path class="half is-read" pathLength="18.02" d="M0-53A53 53 0 0 1 0 53" />
                     }
                     <circle class="disc is-large" r={COPY.to_string()} />
-                    { values(&copy.versions.iter().map(|it| it.value.clone()).collect::<Vec<_>>(), -10.0, LETTERS_MAX) }
+                    { held(copy) }
                 </g>
             } else {
                 <circle class="disc" r={format!("{:.1}", spot.radius)} />
             }
             if copy.is_some() || props.nodes.len() <= NAMED_MAX {
-                { beside(spot, notes(props, look, copy, is_asked)) }
+                { beside(spot, &notes(props, look, copy, is_asked)) }
             }
         </g>
     }
+}
+
+/// Renders what a copy holds. A long value has only its mark here, and its words below the node's name.
+fn held(copy: &CopyFrame) -> Html {
+    match long_value(copy) {
+        Some(value) => {
+            html! { <g><g key={value} class="held">{ mark(Some(value), 0.0, 0.0, 36.0) }</g></g> }
+        }
+        None => values(
+            &copy.versions.iter().map(|it| it.value.clone()).collect::<Vec<_>>(),
+            -10.0,
+            LETTERS_MAX,
+        ),
+    }
+}
+
+fn long_value(copy: &CopyFrame) -> Option<&str> {
+    let [only] = copy.versions.as_slice() else { return None };
+    only.value.as_deref().filter(|it| it.chars().count() > LETTERS_MAX)
 }
 
 /// Lists the words below a node's name.
@@ -127,10 +154,7 @@ fn notes(props: &Props, look: &NodeLook, copy: Option<&CopyFrame>, is_asked: boo
         notes.extend(is_asked.then(|| text!("passes it on").to_owned()));
         return notes;
     };
-    if let [only] = copy.versions.as_slice() {
-        let long = only.value.as_deref().filter(|it| it.chars().count() > LETTERS_MAX);
-        notes.extend(long.map(|it| shortened(&format::client_text(it), 14)));
-    }
+    notes.extend(long_value(copy).map(|it| shortened(&format::client_text(it), 14)));
     if props.copies.copies.len() <= WORDED_MAX && !props.copies.is_forecast {
         notes.extend(copy.is_written.then(|| text!("written").to_owned()));
         notes.extend(copy.is_read.then(|| text!("read" in "a copy").to_owned()));
@@ -139,8 +163,10 @@ fn notes(props: &Props, look: &NodeLook, copy: Option<&CopyFrame>, is_asked: boo
 }
 
 /// Renders a node's name and notes outside the ring.
-fn beside(spot: &Spot, notes: Vec<String>) -> Html {
+fn beside(spot: &Spot, notes: &[String]) -> Html {
     const LINE: f64 = 21.0;
+    /// The width of a letter where they are largest, on a phone.
+    const LETTER: f64 = 9.5;
     let (anchor, name) = (spot.anchor, spot.node.to_string());
     if spot.is_crowded {
         let outside = Point::default().towards(anchor, 1.17);
@@ -148,6 +174,8 @@ fn beside(spot: &Spot, notes: Vec<String>) -> Html {
     }
     let (class, side) = if anchor.x < -1.0 { ("is-left", -1.0) } else { ("is-right", 1.0) };
     let x = side * (spot.radius + if spot.is_large { 20.0 } else { 9.0 });
+    let room = ((WIDTH / 2.0 - (anchor.x + x).abs()) / LETTER) as usize;
+    let notes: Vec<String> = notes.iter().flat_map(|note| wrapped(note, room)).collect();
     // The further up or down a node is, the further its words keep out of the ring's way.
     let block = LINE * notes.len() as f64;
     let first = (anchor.y * 0.14 - block / 2.0)
@@ -158,6 +186,15 @@ fn beside(spot: &Spot, notes: Vec<String>) -> Html {
             { label("name", x, first, name) }
             { for notes.into_iter().zip(1..).map(|(note, line)| label("soft", x, first + LINE * f64::from(line), note)) }
         </g>
+    }
+}
+
+/// Breaks a note into two lines at its last space that fits, if it has more than `room` letters.
+fn wrapped(note: &str, room: usize) -> Vec<String> {
+    let spaces = note.char_indices().take(room + 1).filter(|(_, letter)| *letter == ' ');
+    match spaces.last().filter(|_| note.chars().count() > room) {
+        Some((at, _)) => vec![note[..at].to_owned(), note[at + 1..].to_owned()],
+        None => vec![note.to_owned()],
     }
 }
 
@@ -178,7 +215,7 @@ fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
         // A new element for a new value, so that its arrival is animated.
         <g><g key={word.clone()} class="held">
             { for values.iter().zip(0..3).map(placed) }
-            { label("word", 0.0, y + 29.0, word) }
+            { label(if word.chars().count() > LETTERS_MAX { "long" } else { "word" }, 0.0, y + 29.0, word) }
         </g></g>
     }
 }
@@ -192,8 +229,20 @@ fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
     html! { <path class={classes!("shape", class)} {d} transform={format!("translate({corner}) scale({})", size / 16.0)} /> }
 }
 
-/// Renders the client with its answer, and if there is room the value that it has missed.
-fn client(answer: Option<&Answer>, has_room: bool) -> Html {
+/// Returns the index of the seat whose client gets an answer.
+fn seat_of(ring: &Arrangement, answer: &Answer) -> usize {
+    let client = ClientId::of(answer.request);
+    let own = usize::from(client == ClientId::OTHER).min(ring.seats.len() - 1);
+    answer.coordinator.or(client.node()).map_or(own, |node| ring.seat_of(node))
+}
+
+/// Renders the client on a seat with its answer, and if there is room the value that it has missed.
+fn client(Props { ring, copies, acting, .. }: &Props, seat: usize) -> Html {
+    let answer = copies.answer.as_ref().filter(|it| seat_of(ring, it) == seat);
+    let is_alone = ring.seats.len() == 1;
+    let has_room = is_alone && ring.spots.iter().all(|it| it.anchor == it.centre);
+    let who = if seat == 0 { text!("you") } else { text!("other" in "person") };
+    let Seat { centre, radius } = ring.seats[seat];
     let missed = answer.and_then(|it| it.missed.as_ref()).filter(|_| has_room).map(|missed| {
         let word = missed
             .value
@@ -209,14 +258,19 @@ fn client(answer: Option<&Answer>, has_room: bool) -> Html {
             </>
         }
     });
+    let class = classes!(
+        "client",
+        answer.is_some_and(|it| it.is_warning).then_some("is-warning"),
+        (!is_alone && seat == *acting).then_some("is-marked"),
+    );
     html! {
-        <g class={classes!("client", answer.is_some_and(|it| it.is_warning).then_some("is-warning"))}>
+        <g {class} transform={format!("translate({}) scale({:.2})", pair(centre), radius / CLIENT)}>
             <circle class="disc is-large" r={CLIENT.to_string()} />
             if let Some(Answer { verb: Some(verb), values: Some(found), .. }) = answer {
                 { label("soft", 0.0, -27.0, (*verb).to_owned()) }
-                { values(found, 0.0, LETTERS_MAX) }
+                { values(found, 0.0, LETTERS_MAX + 2) }
             } else {
-                { label("word", 0.0, 0.0, answer.map_or(text!("you"), |it| it.verb.unwrap_or(it.who)).to_owned()) }
+                { label("word", 0.0, 0.0, answer.map_or(who, |it| it.verb.unwrap_or(it.who)).to_owned()) }
             }
             { missed }
         </g>

@@ -5,7 +5,6 @@ use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_language::text;
 
 use crate::components::ring::{node_name, node_state, suspected_by};
-use crate::graphics::ring::Cuts;
 use crate::state::{Snapshot, State};
 
 /// The look of a node, apart from its copy. It changes seldom, so that the drawing does too.
@@ -51,9 +50,9 @@ fn behind(snapshot: &Snapshot, node: NodeId) -> u32 {
 }
 
 /// Returns the nodes that stand together: the sides of a cut, or else the data centres.
-pub(super) fn groups(frame: &Frame, members: &[NodeId], cuts: &Cuts) -> Vec<Vec<NodeId>> {
-    if !cuts.sides.is_empty() {
-        return cuts.sides.clone();
+pub(super) fn groups(frame: &Frame, members: &[NodeId], sides: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
+    if !sides.is_empty() {
+        return sides.to_vec();
     }
     let centre = |node: &NodeId| frame.placement.as_ref().map_or(0, |it| it.centre(*node));
     let last = members.iter().map(centre).max().unwrap_or_default();

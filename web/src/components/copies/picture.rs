@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Command;
-use ringside_lab::frame::NodeFrame;
+use ringside_lab::frame::{Frame, NodeFrame};
+use ringside_lab::sorted::sort_by;
+use ringside_lab::{Command, NodeId};
 use ringside_language::text;
 use web_sys::Element;
 use yew::prelude::*;
@@ -12,9 +13,10 @@ use super::drawing::{Drawing, path, view_box};
 use super::menu::NodeMenu;
 use super::messages::Messages;
 use super::node_look::{groups, look, name};
+use crate::components::ring::clogged;
 use crate::engine::{Engine, use_run};
 use crate::format;
-use crate::graphics::copies::{Arrangement, CLIENT, HEIGHT, WIDTH, over, pair};
+use crate::graphics::copies::{Arrangement, HEIGHT, WIDTH, over, pair};
 use crate::graphics::ring::{Cuts, Point};
 use crate::state::embedding::Embedding;
 use crate::state::layout::SidePanel;
@@ -27,13 +29,17 @@ const CUT_MIN: f64 = 120.0;
 pub(crate) fn copies(engine: &Engine, state: &State) -> Html {
     let snapshot = &state.snapshot;
     let (frame, members) = (&snapshot.frame, snapshot.dial.members());
-    let cuts = Cuts::new(members, &frame.cuts);
+    let sides = state.sides();
     let holders: Vec<_> = snapshot.copies.copies.iter().map(|it| it.node).collect();
-    let ring = Rc::new(Arrangement::new(&groups(frame, members, &cuts), &holders));
-    let sides: Vec<String> = cuts.sides.iter().map(|side| format::first_few(side, 8)).collect();
+    let ring = Arrangement::new(&groups(frame, members, &sides), &holders);
+    let ring = Rc::new(if sides.len() == 2 { ring.with_two_clients() } else { ring });
+    let acting = usize::from(state.node_across().is_some());
+    let mut sides: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
+    sort_by(&mut sides, Ord::cmp);
     let cut = (!sides.is_empty()).then(|| text!("It is cut: {sides}.", sides = sides.join(" | ")));
     let links: Vec<_> =
         frame.cuts.iter().filter(|_| cut.is_none()).chain(&frame.clogs).copied().collect();
+    let link_words = link_words(frame, members, cut.is_some());
     let has_others = snapshot.lens.ring().is_some_and(|it| it.frame.held > 1);
     let key_name = frame.key.as_ref().filter(|_| has_others).map(|it| it.key.clone());
     let nodes: Vec<_> = frame.nodes.iter().map(|node| look(state, node)).collect();
@@ -42,18 +48,29 @@ pub(crate) fn copies(engine: &Engine, state: &State) -> Html {
         snapshot.copies.answer.as_ref().map(|it| it.request).filter(|_| state.embedding.is_none());
     let menu =
         state.node_menu.and_then(|id| Some((frame.nodes.get(id.index())?, ring.spot(id)?.centre)));
+    let over_seat = |seat: usize| over(ring.seats[seat].centre, ring.seats[seat].radius);
+    let cross = if acting == 0 {
+        text!("Ask on the other side of the cut")
+    } else {
+        text!("Ask on your own side again")
+    };
     html! {
         <section class="copies" aria-label={text!("The ring")}>
             <div class="copies-box">
-                <Drawing ring={ring.clone()} copies={snapshot.copies.clone()} {nodes} {cut} {links} {key_name} />
+                <Drawing ring={ring.clone()} copies={snapshot.copies.clone()} {nodes} {cut} {links} {link_words}
+                    {key_name} {acting} />
                 if !is_watched {
                     <Ground ring={ring.clone()} />
                 }
                 <div>{ for frame.nodes.iter().filter_map(|node| handle(engine, state, &ring, node, is_watched)) }</div>
                 if let Some(request) = asked {
-                    <button type="button" class="over handle" style={over(Point::default(), CLIENT)}
+                    <button type="button" class="over handle" style={over_seat(acting)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={engine.on(move |engine| engine.why(request))} />
+                }
+                if ring.seats.len() == 2 && !is_watched {
+                    <button type="button" class="over handle" style={over_seat(1 - acting)} aria-label={cross} title={cross}
+                        onclick={engine.sends(Action::Cross(acting == 0))} />
                 }
                 <Messages ring={ring.clone()} playing={state.playing} />
             </div>
@@ -62,6 +79,13 @@ pub(crate) fn copies(engine: &Engine, state: &State) -> Html {
             }
         </section>
     }
+}
+
+/// Names the links that are clogged, and those that are cut unless the ring is `in_pieces`.
+fn link_words(frame: &Frame, members: &[NodeId], in_pieces: bool) -> Vec<String> {
+    let cuts = Cuts::new(members, &frame.cuts).words().filter(|_| !in_pieces);
+    let clogs = (!frame.clogs.is_empty()).then(|| clogged(&frame.clogs));
+    cuts.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clogs).collect()
 }
 
 /// Renders the button over a node. It opens the node's menu; with Shift, or beside the panel of faults, it selects the node.

@@ -128,25 +128,27 @@ fn buttons(engine: &Engine, event: Option<&Description>) -> Html {
         <>
             { step(text!("Previous event on the lane"), "◀", Step::Before, false) }
             { step(text!("Next event on the lane"), "▶", Step::After, false) }
-            { step(text!("Other end of the message"), "⤢", Step::Across, !has_message) }
-            <button type="button" disabled={request.is_none()} onclick={on_event(|engine, event| {
-                if let Some(request) = event.request {
-                    engine.select(request);
-                }
-            })}>{ text!("Select operation") }</button>
-            <button type="button" disabled={request.is_none()} onclick={on_event(|engine, event| {
-                if let Some(request) = event.request {
-                    engine.why(request);
-                }
-            })}>{ text!("Why?") }</button>
-            <button type="button" disabled={event.is_none()} title={text!("Go to the time of this event")}
-                onclick={on_event(|engine, event| engine.to_entry(event.number, event.at))}>
-                { text!("Go there") }
-            </button>
-            <button type="button" class="quiet" disabled={event.is_none()} aria-label={text!("Deselect event")}
-                onclick={on_event(|engine, _| engine.diagram(DiagramAction::Choose(None)))}>
-                { text!("Deselect") }
-            </button>
+            if event.is_some() {
+                { step(text!("Other end of the message"), "⤢", Step::Across, !has_message) }
+                <button type="button" disabled={request.is_none()} onclick={on_event(|engine, event| {
+                    if let Some(request) = event.request {
+                        engine.select(request);
+                    }
+                })}>{ text!("Select operation") }</button>
+                <button type="button" disabled={request.is_none()} onclick={on_event(|engine, event| {
+                    if let Some(request) = event.request {
+                        engine.why(request);
+                    }
+                })}>{ text!("Why?") }</button>
+                <button type="button" title={text!("Go to the time of this event")}
+                    onclick={on_event(|engine, event| engine.to_entry(event.number, event.at))}>
+                    { text!("Go there") }
+                </button>
+                <button type="button" class="quiet" aria-label={text!("Deselect event")}
+                    onclick={on_event(|engine, _| engine.diagram(DiagramAction::Choose(None)))}>
+                    { text!("Deselect") }
+                </button>
+            }
         </>
     }
 }

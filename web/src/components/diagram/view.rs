@@ -55,8 +55,11 @@ pub(crate) fn DiagramLens(props: &Props) -> Html {
             <p class="diagram-note">{ note(frame) }</p>
             <EventCard event={frame.chosen.clone()} parts={frame.parts} clocks={frame.clocks.clone()}
                 gone={frame.chosen_is_gone} explains={*explains} />
-            <Signs />
-            <Legend hidden={*hidden} {on_toggle} />
+            <details class="diagram-legend">
+                <summary>{ text!("Signs") }</summary>
+                <Signs />
+                <Legend hidden={*hidden} {on_toggle} />
+            </details>
         </section>
     }
 }

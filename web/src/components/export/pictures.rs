@@ -92,7 +92,7 @@ struct Subject {
     element: Element,
 }
 
-/// Lists the elements of which there can be a picture: the lens as a whole, and each of its charts.
+/// Lists the elements of which there can be a picture: the lens as a whole, its picture alone, and each of its charts.
 fn shown(lens: Lens) -> Vec<Subject> {
     let document = gloo::utils::document();
     let find = |selector: &str| document.query_selector(selector).ok().flatten();
@@ -107,6 +107,14 @@ fn shown(lens: Lens) -> Vec<Subject> {
         title: lens.title().to_owned(),
         element,
     });
+    let alone =
+        find(&format!("#{LENS_BODY} :is(.versions-graph, .trees, .curve canvas)")).map(|element| {
+            Subject {
+                name: format!("{} picture", lens.name()),
+                title: text!("The picture alone").to_owned(),
+                element,
+            }
+        });
     let figures = document.query_selector_all(&format!("#{LENS_BODY} figure.chart")).ok();
     let figures = figures.iter().flat_map(|list| {
         (0..list.length()).filter_map(|place| list.item(place)?.dyn_into::<Element>().ok())
@@ -116,5 +124,5 @@ fn shown(lens: Lens) -> Vec<Subject> {
         let name = format!("Chart: {title}");
         Some(Subject { name, title: text!("Chart: {title}"), element })
     });
-    whole.into_iter().chain(titled).collect()
+    whole.into_iter().chain(alone).chain(titled).collect()
 }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::NodeId;
 use ringside_lab::gossip::Beliefs;
-use ringside_language::{count, text};
+use ringside_language::text;
 use yew::prelude::*;
 
 use super::belief::BeliefKind;
@@ -57,9 +57,7 @@ pub(crate) fn GossipLens(props: &Props) -> Html {
     });
     html! {
         <section class="gossip lens-view" aria-labelledby="gossip-heading">
-            <header class="lens-head">
-                <h2 id="gossip-heading">{ text!("Gossip: what each node believes about the others") }</h2>
-            </header>
+            <h2 id="gossip-heading" class="visually-hidden">{ text!("Gossip: what each node believes about the others") }</h2>
             <div class="lens-room" tabindex="0" role="group" aria-label={text!("Beliefs")}>
                 { body.unwrap_or_default() }
             </div>
@@ -81,16 +79,6 @@ fn listed(beliefs: &Beliefs, errors_only: bool) -> Vec<usize> {
 }
 
 fn head(engine: &Engine, beliefs: &Beliefs, errors_only: bool) -> Html {
-    let (all, wrong) = beliefs.counted();
-    let sentence = if !beliefs.on {
-        text!("Gossip is off: no node learns which nodes join, leave or are down, and each believes that all others are up.")
-            .to_owned()
-    } else if wrong == 0 {
-        count!(all, "All # belief are true.", "All # beliefs are true.")
-    } else {
-        let beliefs = count!(all, "# belief", "# beliefs");
-        count!(wrong, "# of {beliefs} is wrong.", "# of {beliefs} are wrong.")
-    };
     let on_switch = {
         let engine = engine.clone();
         Callback::from(move |_: MouseEvent| engine.set(|settings| settings.gossip.on = true))
@@ -103,8 +91,10 @@ fn head(engine: &Engine, beliefs: &Beliefs, errors_only: bool) -> Html {
     };
     html! {
         <div class="lens-lead">
-            <p class="lens-sentence" role="status">{ sentence }</p>
             if !beliefs.on {
+                <p class="lens-sentence">
+                    { text!("Gossip is off: no node learns which nodes join, leave or are down, and each believes that all others are up.") }
+                </p>
                 <button type="button" class="primary" onclick={on_switch}>
                     { text!("Switch gossip on") }
                 </button>

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Instant;
+use ringside_lab::{Command, NodeId};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Grading, Judged};
 use yew::prelude::*;
@@ -10,13 +10,17 @@ use yew::prelude::*;
 use super::panel::{NEXT_ID, Taught};
 use crate::components::export::copy_link;
 use crate::components::widgets::{Picture, icon};
-use crate::engine::use_run;
+use crate::engine::{Engine, use_run};
 use crate::format;
+use crate::state::Action;
+use crate::state::layout::SidePanel;
 
 /// The lesson.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) lesson: Taught,
+    /// The node that would join next.
+    pub(super) newcomer: NodeId,
 }
 
 /// The task and its criteria. The run is judged before its link is copied.
@@ -24,10 +28,10 @@ pub(super) struct Props {
 pub(super) fn Challenge(props: &Props) -> Html {
     let engine = use_run();
     let Taught(lesson) = &props.lesson;
-    use_effect_with((engine.clone(), Instant::ZERO + lesson.challenge.lasts), |(engine, end)| {
-        engine.stop_at(Some(*end));
+    use_effect_with((engine.clone(), props.lesson.clone()), |(engine, Taught(lesson))| {
+        engine.hold_to(Some(lesson.clone()));
         let engine = engine.clone();
-        move || engine.stop_at(None)
+        move || engine.hold_to(None)
     });
     let grade = use_state(|| None::<Rc<Result<Grading, String>>>);
     let judge = |copies: bool| {
@@ -45,6 +49,7 @@ pub(super) fn Challenge(props: &Props) -> Html {
     html! {
         <div class="lesson-body">
             <p>{ translated(text.get("challenge")) }</p>
+            <div class="run-buttons">{ tools(&engine, &lesson.challenge.allowed, props.newcomer) }</div>
             if grade.is_none() {
                 <ul class="lesson-goals">
                     { for lesson.challenge.goals.iter().map(|goal| html! {
@@ -64,6 +69,31 @@ pub(super) fn Challenge(props: &Props) -> Html {
                 <button type="button" onclick={judge(true)}>{ text!("Check and copy the link") }</button>
             </div>
         </div>
+    }
+}
+
+/// Renders the ways to the allowed commands that the main view lacks.
+fn tools(engine: &Engine, allowed: &[String], newcomer: NodeId) -> Html {
+    let has = |names: &[&str]| allowed.iter().any(|it| names.contains(&it.as_str()));
+    let panel = |panel: SidePanel| {
+        html! {
+            <button type="button" onclick={engine.sends(Action::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>
+        }
+    };
+    html! {
+        <>
+            if has(&["join"]) {
+                <button type="button" onclick={engine.on(move |engine| engine.act(Command::Join(newcomer)))}>
+                    { text!("Join {nodes}", nodes = newcomer) }
+                </button>
+            }
+            if has(&["leave", "remove", "clock", "slow"]) {
+                { panel(SidePanel::Faults) }
+            }
+            if has(&["settings", "coordinator"]) {
+                { panel(SidePanel::Mechanisms) }
+            }
+        </>
     }
 }
 

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use ringside_lab::{Instant, RequestId};
+use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Lesson, Question, Text};
 use yew::prelude::*;
@@ -35,6 +35,8 @@ pub(crate) struct Props {
     pub(crate) now: Instant,
     /// The operation that is shown, if any.
     pub(crate) operation: Option<RequestId>,
+    /// The node that would join next.
+    pub(crate) newcomer: NodeId,
     /// Whether a second window shows the run, and this one has the notes.
     pub(crate) is_presented: bool,
 }
@@ -73,7 +75,9 @@ pub(crate) fn LessonPanel(props: &Props) -> Html {
             }
         }
         Section::Rules => html! { <Rules place={place.clone()} lesson={Taught(lesson.clone())} /> },
-        Section::Challenge => html! { <Challenge lesson={Taught(lesson.clone())} /> },
+        Section::Challenge => {
+            html! { <Challenge lesson={Taught(lesson.clone())} newcomer={props.newcomer} /> }
+        }
     };
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">

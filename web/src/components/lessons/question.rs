@@ -7,6 +7,10 @@ use yew::prelude::*;
 
 use super::panel::NEXT_ID;
 use super::progress::{Act, Progress, Stage};
+use crate::components::shell::CHOICES;
+
+/// The element id of the form, to which the choices belong although they stand under the question.
+const FORM: &str = "lesson-form";
 
 /// Renders a question.
 pub(super) fn question(
@@ -34,8 +38,13 @@ pub(super) fn question(
         Stage::Choose => text!("See what happens"),
         Stage::Await | Stage::Explain => text!("Skip to the outcome"),
     };
+    let choices = html! {
+        <div class="lesson-choices" role="radiogroup" aria-labelledby="lesson-question">
+            { for (0..question.choices.len()).map(|index| choice(text, question, index, stage, progress, &act)) }
+        </div>
+    };
     html! {
-        <form class="lesson-body" onsubmit={on_submit}>
+        <form id={FORM} class="lesson-body" onsubmit={on_submit}>
             <p class="lesson-number">{ number }</p>
             // Until the run goes on, it stands above the picture.
             <h3 id="lesson-question" class={(stage != Stage::Await).then_some("visually-hidden")}>{ translated(text.get(&question.id)) }</h3>
@@ -44,9 +53,9 @@ pub(super) fn question(
                     { text!("Think first. Say what you expect, or write it down, before you see the choices.") }
                 </p>
             } else {
-                <div class="lesson-choices" role="radiogroup" aria-labelledby="lesson-question">
-                    { for (0..question.choices.len()).map(|index| choice(text, question, index, stage, progress, &act)) }
-                </div>
+                if let Some(under_question) = gloo::utils::document().get_element_by_id(CHOICES) {
+                    { create_portal(choices, under_question) }
+                }
                 { hands(text, question, stage, progress, &act) }
             }
             <div class="lesson-buttons">
@@ -68,7 +77,7 @@ fn choice(
     let is_picked = progress.picked == Some(index);
     html! {
         <label class={classes!("lesson-choice", is_picked.then_some("is-picked"))}>
-            <input type="radio" name="lesson-choice" checked={is_picked} disabled={stage != Stage::Choose}
+            <input type="radio" form={FORM} name="lesson-choice" checked={is_picked} disabled={stage != Stage::Choose}
                 onchange={on_pick} />
             <span>{ translated(text.get(&question.choices[index].id)) }</span>
         </label>

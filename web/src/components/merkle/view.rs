@@ -39,16 +39,16 @@ pub(crate) fn MerkleLens(props: &Props) -> Html {
         html! {
             <>
                 { lead(&engine, frame) }
-                <Chooser frame={frame.clone()} state={*state} />
+                if frame.settings.on || !frame.lines.is_empty() {
+                    <Chooser frame={frame.clone()} state={*state} />
+                }
                 { shown }
             </>
         }
     });
     html! {
         <section class="merkle lens-view" aria-labelledby="merkle-heading">
-            <header class="lens-head">
-                <h2 id="merkle-heading">{ text!("Merkle trees of two replicas") }</h2>
-            </header>
+            <h2 id="merkle-heading" class="visually-hidden">{ text!("Merkle trees of two replicas") }</h2>
             <div class="lens-room" tabindex="0" role="group" aria-label={text!("Exchange")}>
                 { body.unwrap_or_default() }
             </div>

@@ -7,7 +7,7 @@ use ringside_lab::{NodeId, Status};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::graphics::ring::{Dial, owner_class};
+use crate::graphics::ring::Dial;
 
 /// The nodes, and their selection.
 #[derive(PartialEq, Properties)]
@@ -32,7 +32,7 @@ pub(crate) fn DepartedNodes(props: &Props) -> Html {
         let state = if node.up { text!("up") } else { text!("down") };
         html! {
             <li key={id.0}>
-                <button type="button" class={classes!("gone-node", owner_class(id))}
+                <button type="button" class="gone-node"
                     aria-pressed={props.chosen.contains(&id).to_string()}
                     aria-label={text!("Node {id}, {how}, {state}")}
                     title={text!("No longer in the ring")} onclick={props.on_toggle.reform(move |_| id)}>

@@ -25,3 +25,4 @@ pub(crate) use legend::Legend;
 pub(crate) use node_button::{state as node_state, suspected_by};
 pub(crate) use node_name::node_name;
 pub(crate) use stage::Stage;
+pub(crate) use stage_tags::clogged;

@@ -14,7 +14,7 @@ use super::placement::centre_mark;
 use super::viewpoint::ViewpointStatus;
 use crate::components::widgets::{Picture, icon};
 use crate::format;
-use crate::graphics::ring::{Point, owner_class};
+use crate::graphics::ring::Point;
 use crate::state::glossary::Term;
 
 /// The node, and its state in the picture.
@@ -70,7 +70,6 @@ pub(crate) fn NodeButton(props: &Props) -> Html {
     let (state_class, state) = state(node);
     let class = classes!(
         "node",
-        owner_class(id),
         state_class,
         (node.coordinating > 0).then_some("is-coordinating"),
         props.highlighted.then_some("is-highlighted"),

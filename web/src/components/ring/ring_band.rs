@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Token;
+use ringside_lab::{NodeId, Token};
 use yew::prelude::*;
 
-use crate::graphics::ring::{LetterSize, OwnerArcs, SVG, View, band, owner_class};
+use crate::graphics::ring::{LetterSize, OwnerArcs, SVG, View, band};
 
 /// The tokens to draw.
 #[derive(PartialEq, Properties)]
@@ -15,9 +15,11 @@ pub(crate) struct Props {
     /// The visible part of the ring.
     pub(crate) view: View,
     pub(crate) letters: LetterSize,
+    /// The nodes whose arcs stand out.
+    pub(crate) marked: Rc<Vec<NodeId>>,
 }
 
-/// The arcs in the colours of their owners, with the letter of the owner where there is room. It is drawn once
+/// The arcs with the letter of their owner where there is room. It is drawn once
 /// per ring and visible part, however often the picture changes.
 #[component]
 pub(crate) fn RingBand(props: &Props) -> Html {
@@ -25,19 +27,19 @@ pub(crate) fn RingBand(props: &Props) -> Html {
     let shown = use_memo(drawn, |(tokens, view, letters)| band(tokens, *view, *letters));
     html! {
         <g class={classes!("band", shown.with_gaps.then_some("with-gaps"))}>
-            { for shown.owners.iter().map(owner) }
+            { for shown.owners.iter().map(|arcs| owner(arcs, props.marked.contains(&arcs.node))) }
         </g>
     }
 }
 
-fn owner(arcs: &OwnerArcs) -> Html {
+fn owner(arcs: &OwnerArcs, is_marked: bool) -> Html {
     let name = arcs.node.to_string();
     let letter = |place: &crate::graphics::ring::Point| {
         let (x, y) = (format!("{:.1}", place.x * SVG), format!("{:.1}", place.y * SVG));
         html! { <text {x} {y}>{ &name }</text> }
     };
     html! {
-        <g key={name.clone()} class={owner_class(arcs.node)}>
+        <g key={name.clone()} class={is_marked.then_some("is-marked")}>
             <path d={arcs.path.clone()} />
             { for arcs.letters.iter().map(letter) }
         </g>

@@ -145,13 +145,15 @@ fn dial_of(
     let radius = dial.node_radius() * view.zoom();
     let size =
         format!("--node:{:.3};--zoom:{};--thin:{:.4}", radius * 2.0, view.zoom(), view.thin());
+    let owner = || Rc::new(list.iter().take(1).copied().collect());
+    let marked = if props.chosen.is_empty() { owner() } else { props.chosen.clone() };
     let crowd = (radius < 0.1).then_some("is-crowded");
     let broken = !cuts.links.is_empty() || !frame.clogs.is_empty();
     html! {
         <div class={classes!("dial", crowd)} style={size}>
             <svg class="dial-still" viewBox={view.view_box()} role="img"
                 aria-label={described(&props.snapshot, picture, list)}>
-                <RingBand tokens={tokens.clone()} {view} letters={props.letters} />
+                <RingBand tokens={tokens.clone()} {view} letters={props.letters} {marked} />
                 <FetchLanes picture={picture.clone()} dial={dial.clone()} {view} />
                 if broken {
                     <CutLines cuts={cuts.clone()} clogs={frame.clogs.clone()} dial={dial.clone()} />

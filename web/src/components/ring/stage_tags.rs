@@ -58,7 +58,8 @@ pub(crate) fn StageTags(props: &Props) -> Html {
     }
 }
 
-fn clogged(clogs: &[(NodeId, NodeId)]) -> String {
+/// Names the clogged links, or counts them if they are many.
+pub(crate) fn clogged(clogs: &[(NodeId, NodeId)]) -> String {
     if clogs.len() > LISTED_CLOGS {
         return text!("clogged: {number} links", number = clogs.len());
     }

@@ -98,7 +98,7 @@ impl Card {
             <li key={name} class="gallery-card">
                 if self.has_picture {
                     // The sentence says what the picture shows.
-                    <img loading="lazy" src={file_address(&picture).unwrap_or(picture)} width="320" height="216" alt="" />
+                    <img loading="lazy" src={file_address(&picture).unwrap_or(picture)} width="330" height="260" alt="" />
                 }
                 <h4><a {href} {onclick}>{ &self.title }</a></h4>
                 <p>{ &self.note }</p>

@@ -26,7 +26,7 @@ pub(crate) fn bar(engine: &Engine, state: &State, notices: Html, menu: Html) -> 
         engine.on(|engine| engine.with_part(&COPY_LINK, |engine, copy| copy(engine.clone())));
     html! {
         <header class="bar">
-            <h1>
+            <h1 aria-label="Ringside">
                 <button type="button" title={text!("Play the first run again")} onclick={engine.on(Engine::begin_again)}>
                     { "Ringside" }
                 </button>

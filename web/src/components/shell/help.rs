@@ -1,5 +1,7 @@
 //! The help: a dialog that lists the keys, and names the version.
 
+use std::cell::Cell;
+
 use ringside_lab::formats;
 use ringside_language::text;
 use ringside_planning::sweep;
@@ -27,6 +29,11 @@ pub(crate) struct Props {
 /// The id of the dialog.
 const HELP_ID: &str = "help";
 
+thread_local! {
+    /// Whether the help was asked for before its part of the page had arrived.
+    static IS_AWAITED: Cell<bool> = const { Cell::new(false) };
+}
+
 /// The file with the notices of libraries.
 const LICENCES: &str = "licences.txt";
 
@@ -34,6 +41,11 @@ const LICENCES: &str = "licences.txt";
 #[component]
 pub(crate) fn Help(props: &Props) -> Html {
     let engine = use_run();
+    use_effect_with((), |()| {
+        if IS_AWAITED.take() {
+            show_help();
+        }
+    });
     let Shortcuts { on, remote } = props.shortcuts;
     let set = |shortcuts: Shortcuts| {
         let engine = engine.clone();
@@ -117,8 +129,9 @@ fn dialog() -> Option<HtmlDialogElement> {
     gloo::utils::document().get_element_by_id(HELP_ID)?.dyn_into().ok()
 }
 
-/// Opens the help.
+/// Opens the help, at once or when it has arrived.
 pub(crate) fn show_help() {
+    IS_AWAITED.set(dialog().is_none());
     if let Some(dialog) = dialog().filter(|dialog| !dialog.open()) {
         // This fails only for a dialog that is open or not on the page.
         let _ = dialog.show_modal();

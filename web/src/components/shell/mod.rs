@@ -15,5 +15,5 @@ pub(crate) use lens_tabs::{LENS_BODY, LensTabs, back_to_ring, toggle_lens};
 pub(crate) use menus::{MAIN_MENU, MainMenu, menu};
 pub(crate) use notice_bar::NoticeBar;
 pub(crate) use run_panel::RunPanel;
-pub(crate) use sentence::sentence;
+pub(crate) use sentence::{CHOICES, sentence};
 pub(crate) use side_panel::PanelFrame;

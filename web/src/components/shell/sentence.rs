@@ -1,19 +1,25 @@
 //! The sentence above the picture: a question, a caption, or what the picture shows.
 
+use ringside_lab::copies::Sentence;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_language::{text, translated};
 use yew::prelude::*;
 
 use crate::engine::Engine;
-use crate::state::State;
 use crate::state::embedding::Embedding;
+use crate::state::layout::SidePanel;
 use crate::state::lens::Lens;
 use crate::state::partition::is_unnoticed;
 use crate::state::slide::Slide;
 use crate::state::story::Phase;
+use crate::state::{Action, State};
 
-/// Renders the sentence, with the act that it offers. `story_bar` is the way through a story, if one is told.
-pub(crate) fn sentence(engine: &Engine, state: &State, story_bar: Html) -> Html {
+/// The element id of the place under a question, into which a lesson renders its choices.
+pub(crate) const CHOICES: &str = "caption-choices";
+
+/// Renders the sentence, with the act that it offers. `shown` is what the picture shows, and `story_bar` the way through a
+/// story, if one is told.
+pub(crate) fn sentence(engine: &Engine, state: &State, shown: &Sentence, story_bar: Html) -> Html {
     // A load would talk over everything else.
     let is_busy =
         state.playing && state.story.is_none() && state.follows() && state.snapshot.frame.load.on;
@@ -24,9 +30,10 @@ pub(crate) fn sentence(engine: &Engine, state: &State, story_bar: Html) -> Html 
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
             <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if is_busy { "off" } else { "polite" }}>{ words(state) }</div>
+                aria-live={if is_busy { "off" } else { "polite" }}>{ words(state, shown) }</div>
             <div class="caption-acts">
                 { story_bar }
+                <div id={CHOICES} />
                 if matches!(state.embedding, None | Some(Embedding::Acting)) && !state.is_taught() {
                     { offer(engine, state) }
                 }
@@ -35,7 +42,7 @@ pub(crate) fn sentence(engine: &Engine, state: &State, story_bar: Html) -> Html 
     }
 }
 
-fn words(state: &State) -> Html {
+fn words(state: &State, shown: &Sentence) -> Html {
     if let Some(slide) = &state.slide {
         return question(slide, state.embedding == Some(Embedding::Screen));
     }
@@ -60,16 +67,12 @@ fn words(state: &State) -> Html {
                     step = story.shown.unwrap_or_default() + 1,
                     steps = story.steps()
                 );
-                return html! { <p><span class="visually-hidden">{ place }{ ": " }</span>{ translated(&step.step.caption) }</p> };
+                return html! { <p><span class="visually-hidden">{ format!("{place}: ") }</span>{ translated(&step.step.caption) }</p> };
             }
             _ => return html! { <p>{ translated(&state.scenario.title) }</p> },
         }
     }
-    if !matches!(state.lens, Lens::Ring | Lens::Diagram | Lens::Versions) {
-        return html! { <p>{ state.lens.words() }</p> };
-    }
-    let sentence = &state.snapshot.copies.sentence;
-    html! { <p><b>{ &sentence.point }</b>{ " " }{ &sentence.detail }</p> }
+    html! { <p><b>{ &shown.point }</b>{ " " }{ &shown.detail }</p> }
 }
 
 /// Renders a question with its last sentence large, and for a room its choices with the hands for each.
@@ -102,12 +105,20 @@ fn question(slide: &Slide, has_choices: bool) -> Html {
 fn offer(engine: &Engine, state: &State) -> Html {
     let snapshot = &state.snapshot;
     let is_stale = snapshot.copies.answer.as_ref().is_some_and(|it| it.missed.is_some());
+    // The panel that has the whole summary of a jump names its place too.
+    let has_no_panel = state.embedding.is_none() && state.panel != Some(SidePanel::Time);
+    let jump = state.time.jump.as_ref().filter(|it| has_no_panel && !it.place.is_empty());
     let r = snapshot.frame.quorum.r();
     html! {
-        if snapshot.opening == Some(OpeningStage::Answered) && is_stale {
+        if state.lens == Lens::Ring && snapshot.opening == Some(OpeningStage::Answered) && is_stale {
             <span>{ text!("What if one more copy had to answer?") }</span>
             <button type="button" class="primary" onclick={engine.on(Engine::go_on_in_opening)}>
                 { format!("R {r} \u{2192} {}", r + 1) }
+            </button>
+        } else if let Some(jump) = jump {
+            <span role="status">{ &jump.place }</span>
+            <button type="button" class="link" onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Time)))}>
+                { text!("What changed?") }
             </button>
         } else if is_unnoticed(&snapshot.frame) && state.following().is_some() {
             <span>{ text!("Nothing stands in yet.") }</span>

@@ -52,7 +52,7 @@ pub(super) fn Curve(props: &Props) -> Html {
     let empty = match &predictions.curve {
         Some(Err(reason)) => {
             text!(
-                "PBS can’t predict this run: {reason}. No read has been seen yet: press Put, then Get."
+                "PBS can’t predict this run: {reason}. No read has been seen yet: press Write, then Read."
             )
         }
         _ => text!("PBS is predicting\u{2026}").to_owned(),

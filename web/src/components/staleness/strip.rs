@@ -43,6 +43,9 @@ pub(crate) fn StalenessStrip(props: &Props) -> Html {
                 <VerdictButton verdict={verdict.clone()} />
                 { children.clone() }
             </div>
+            <small class="strip-window">
+                { text!("Objectives count the last {window}, without the second that is under way.", window = format::span_ms(board.window_ms)) }
+            </small>
             <p class="visually-hidden" role="status">{ not_met(board) }</p>
         </section>
     }

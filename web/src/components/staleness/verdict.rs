@@ -9,6 +9,8 @@ use crate::components::shell::back_to_ring;
 use crate::components::widgets::{Panel, Picture, icon};
 use crate::engine::use_run;
 use crate::format;
+use crate::state::Action;
+use crate::state::layout::SidePanel;
 use crate::state::staleness::KeyVerdict;
 
 /// The props of `VerdictPanel`.
@@ -26,6 +28,7 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
     let on_select = use_callback(engine.clone(), |request: RequestId, engine| {
         engine.select(request);
         // The steps of an operation are listed beside the ring.
+        engine.dispatch(Action::ShowPanel(Some(SidePanel::Operation)));
         back_to_ring(engine);
     });
     let on_breach = use_callback(engine, |breach: Breach, engine| {
@@ -40,7 +43,7 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
         }
         KeyVerdict::Unused(key) => {
             let words = text!(
-                "No operations on this key yet: press Put or Get, or select a key of the load \
+                "No operations on this key yet: press Write or Read, or select a key of the load \
                  (k0, k1…)."
             );
             (Some(key), empty(words))

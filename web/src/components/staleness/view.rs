@@ -30,12 +30,14 @@ pub(crate) struct Props {
     pub(crate) theme: Theme,
     /// Whether time runs.
     pub(crate) playing: bool,
+    /// The strip of objectives above the curve.
+    pub(crate) children: Html,
 }
 
-/// The curve, the playbook and the charts.
+/// The curve and the charts.
 #[component]
 pub(crate) fn StalenessLens(props: &Props) -> Html {
-    let Props { readings, predictions, quorum, read_out_ms, theme, playing } = props;
+    let Props { readings, predictions, quorum, read_out_ms, theme, playing, children } = props;
     let engine = use_run();
     let model_parameters = readings.close.as_ref().map(|close| &close.model_parameters);
     use_predictions(&engine, model_parameters, *quorum);
@@ -49,6 +51,7 @@ pub(crate) fn StalenessLens(props: &Props) -> Html {
     html! {
         <section class="staleness lens-view" aria-labelledby="staleness-heading" onkeydown={on_key}>
             <h2 id="staleness-heading" class="visually-hidden">{ text!("Staleness, predicted and measured") }</h2>
+            { children.clone() }
             <div class="staleness-body">
                 <Curve readings={readings.clone()} predictions={predictions.clone()} read_out_ms={*read_out_ms}
                     quorum={*quorum} theme={*theme} />

@@ -3,10 +3,10 @@
 
 mod bar;
 mod clock;
+mod columns;
 mod jump_summary;
 mod line;
 mod marks;
-mod past_dialog;
 mod scrubber;
 mod speed_control;
 mod step_announcer;
@@ -17,7 +17,6 @@ mod why;
 pub(crate) use bar::TimeBar;
 pub(crate) use line::time_line;
 pub(crate) use marks::MarkJumps;
-pub(crate) use past_dialog::PastDialog;
 pub(crate) use step_announcer::StepAnnouncer;
 pub(crate) use transport::Transport;
 pub(crate) use why::WhyPanel;

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::figures::stale_share;
 use crate::components::widgets::client_text;
 use crate::format;
-use crate::graphics::ring::{Dial, SVG, owner_class};
+use crate::graphics::ring::{Dial, SVG};
 use crate::state::twins::{Side, TwinsFrame};
 
 /// The props of `SideColumn`.
@@ -76,7 +76,7 @@ fn node(node: &NodeFrame, key: Option<&KeyFrame>, dial: &Dial) -> Html {
     let (low, size) = (-radius, 2.0 * radius);
     let number = |value: f64| format!("{value:.0}");
     html! {
-        <g class={classes!("twins-node", owner_class(node.id), (!node.up).then_some("is-down"))}
+        <g class={classes!("twins-node", (!node.up).then_some("is-down"))}
             transform={format!("translate({x:.0} {y:.0})")}>
             if let Some(same) = same {
                 <circle class={if same { "twins-replica" } else { "twins-replica is-other" }}

@@ -20,7 +20,7 @@ pub(crate) fn KindMark(props: &Props) -> Html {
     let style = MessageStyle::of(props.kind);
     let filled = if style.filled { "filled" } else { "hollow" };
     html! {
-        <svg class={classes!("kind-mark", format!("kind-{}", style.family.colour()), filled)}
+        <svg class={classes!("kind-mark", filled)}
             viewBox="0 0 16 16" aria-hidden="true" focusable="false">
             <path d={path(style.shape)} />
         </svg>

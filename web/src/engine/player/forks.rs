@@ -64,11 +64,6 @@ impl Forks {
         self.names[self.shown]
     }
 
-    /// The number of the next fork.
-    pub(in crate::engine) const fn next(&self) -> u32 {
-        self.next
-    }
-
     /// The run that one more fork would discard: the oldest kept one.
     pub(in crate::engine) fn leaves(&self) -> Option<RunName> {
         let oldest = (0..self.names.len()).find(|place| *place != self.shown);

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::merkle::{ExchangeFrame, ExchangeLine};
+use ringside_lab::{Command, Focus, Lab, NodeId};
 
 use super::lens_run::{LensRun, RunView};
 use crate::state::lens::LensFrame;
@@ -20,19 +21,39 @@ impl LensRun for MerkleRun {
         let range = merkle.range;
         let show =
             |line: &ExchangeLine| -> Option<ExchangeFrame> { lab.exchange(line.exchange, range) };
+        let running: Vec<NodeId> =
+            lab.cluster().nodes().filter(|it| it.up).map(|it| it.id).collect();
         let shown = match merkle.watched {
-            Watched::Newest => lines.first().and_then(show),
+            Watched::Newest => lines
+                .first()
+                .map_or_else(|| first_trees(lab, run.request.focus.key.as_deref(), range), show),
             Watched::NewestTelling => lines.iter().find(|line| line.differing > 0).and_then(show),
             Watched::Exchange(exchange) => lab.exchange(exchange, range),
             Watched::Standing(ends) => lab.standing_trees(ends, range),
         };
-        let nodes = lab.cluster().nodes().filter(|node| node.up);
         LensFrame::Merkle(Rc::new(MerkleFrame {
             settings: lab.cluster().settings().anti_entropy,
             lines,
             shown,
-            running: nodes.map(|node| node.id).collect(),
+            running,
             now: lab.now(),
         }))
     }
+}
+
+/// Returns the trees of two replicas of a key as they stand before any exchange: of two that differ, if there are such.
+fn first_trees(lab: &Lab, key: Option<&str>, range: Option<usize>) -> Option<ExchangeFrame> {
+    let key = lab.frame(&Focus { key: key.map(str::to_owned), operation: None }).key?;
+    let (first, others) = key.replicas.split_first()?;
+    let other = others.iter().find(|it| it.versions != first.versions).or(others.first())?;
+    let trees = |lab: &Lab| lab.standing_trees([first.node, other.node], range);
+    let mut settings = lab.cluster().settings().clone();
+    if settings.anti_entropy.on {
+        return trees(lab);
+    }
+    // Nodes keep trees only for anti-entropy, so a copy of the run switches it on.
+    settings.anti_entropy.on = true;
+    let mut copy = lab.clone();
+    copy.command(Command::Settings(Box::new(settings))).ok()?;
+    trees(&copy)
 }

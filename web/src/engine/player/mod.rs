@@ -223,18 +223,14 @@ impl Player {
         }
     }
 
-    /// Runs commands on a fork of the run; the run as it was is kept. If all commands are refused, there is
-    /// no fork.
-    pub(super) fn fork(
-        &mut self,
-        commands: Vec<Command>,
-    ) -> Vec<Result<Option<RequestId>, CommandError>> {
+    /// Runs a command on a fork of the run; the run as it was is kept. If the command is refused, there is no fork.
+    pub(super) fn fork(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let (left, at) = (self.timeline.clone(), self.timeline.now());
-        let results: Vec<_> = commands.into_iter().map(|it| self.command(it)).collect();
-        if results.iter().any(Result::is_ok) {
+        let result = self.command(command);
+        if result.is_ok() {
             self.runs.fork(left, at);
         }
-        results
+        result
     }
 
     /// Shows a kept run at the moment at which it was left.
@@ -399,8 +395,8 @@ impl Player {
             (functions.search_story)(self, clock);
             return None;
         }
-        let written = self.timeline.lab().written();
-        let is_due = self.snapshot_rate.is_due(now_ms, written);
+        let (written, is_flowing) = (self.timeline.lab().written(), self.is_flowing());
+        let is_due = self.snapshot_rate.is_due(now_ms, written, is_flowing);
         if is_due && self.playing && self.work_ms > SHARED_FRAME_MS {
             // The panels get a frame of their own. The run makes up for it in the next one.
             self.lenses.ring.paints_flow(true);

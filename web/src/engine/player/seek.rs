@@ -12,6 +12,7 @@ use ringside_language::text;
 
 use super::{Clock, Player};
 use crate::format;
+use crate::state::layout::SidePanel;
 use crate::state::time::{JumpSummary, Seeking};
 use crate::state::timeline_position::{Ticks, TimelinePosition};
 
@@ -284,7 +285,7 @@ impl Player {
         let furthest = self.timeline.furthest();
         let marks = self.timeline.marks();
         let seen = (furthest, marks.len(), self.timeline.marks().next_back().map(|it| it.number));
-        if self.ticked != Some(seen) {
+        if self.ticked != Some(seen) && self.request.panel == Some(SidePanel::Time) {
             self.ticked = Some(seen);
             let ticks = Ticks::new(marks, furthest);
             if *self.ticks != ticks {
@@ -292,7 +293,11 @@ impl Player {
             }
         }
         let (line, written) = (self.timeline.line(), self.timeline.lab().written());
+        let alerts = self.timeline.marks().filter(|mark| mark.kind == MarkKind::Alert);
+        let column =
+            |mark: &Mark| line.partition_point(|it| it.entry <= mark.number).saturating_sub(1);
         TimelinePosition {
+            alerts: alerts.map(column).collect(),
             behind: line.partition_point(|column| column.entry < written),
             line: Rc::new(line.to_vec()),
             furthest,
@@ -431,11 +436,11 @@ mod tests {
         let mut player = player(4);
         let digest = player.timeline.lab().digest();
         player.timeline.seek(seconds(1));
-        let refused = player.fork(vec![Command::Restart(NodeId(1))]);
-        assert!(refused[0].is_err() && player.position().runs.len() == 1);
+        let refused = player.fork(Command::Restart(NodeId(1)));
+        assert!(refused.is_err() && player.position().runs.len() == 1);
         assert!(player.timeline.is_in_the_past(), "nothing is discarded");
-        let done = player.fork(vec![Command::Crash(NodeId(1)), Command::Crash(NodeId(2))]);
-        assert!(done.iter().all(Result::is_ok) && player.position().shown == 1);
+        let done = player.fork(Command::Crash(NodeId(1)));
+        assert!(done.is_ok() && player.position().shown == 1);
         player.timeline.advance_to(seconds(4));
         assert_ne!(player.timeline.lab().digest(), digest);
         player.switch(0);

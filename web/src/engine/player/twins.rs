@@ -289,8 +289,8 @@ mod tests {
         let mut player = player();
         player.timeline.seek(at(10));
         player.timeline.seek(at(4));
-        let done = player.fork(vec![Command::Quorum { n: 3, r: 1, w: 1 }]);
-        assert!(done.iter().all(Result::is_ok));
+        let done = player.fork(Command::Quorum { n: 3, r: 1, w: 1 });
+        assert!(done.is_ok());
         let course = player.position();
         assert_eq!((course.runs.len(), course.shown), (2, 1));
         player.lenses.twins.compare(Some(CompareWith::Run(course.runs[0].number)));

@@ -44,10 +44,10 @@ pub(crate) struct OverTime {
 }
 
 /// The hint of a chart that needs reads.
-const NO_READS: Label = label!("No reads yet: switch on the load or press Get.");
+const NO_READS: Label = label!("No reads yet: switch on the load or press Read.");
 
 /// The hint of a chart that needs writes.
-const NO_WRITES: Label = label!("No writes yet: switch on the load or press Put.");
+const NO_WRITES: Label = label!("No writes yet: switch on the load or press Write.");
 
 /// The hint of a chart that needs operations.
 const NO_OPERATIONS: Label = label!("No operations yet: switch on the load, or Put and Get.");

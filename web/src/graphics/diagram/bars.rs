@@ -2,22 +2,21 @@
 
 use std::collections::BTreeMap;
 
+use ringside_lab::Endpoint;
 use ringside_lab::diagram::{Bar, BarEnd};
-use ringside_lab::{Endpoint, Operation};
 
 use super::highlight::Emphasis;
 use super::picture::{Align, Paint, Picture, Stroke, Words};
 use super::scale::Scale;
 use super::scene::Subject;
 use crate::format;
-use crate::graphics::kinds::Family;
 
 /// The shapes of all bars, grouped by how they are drawn.
 #[derive(Default)]
 struct Gathered {
     grounds: Vec<[f64; 4]>,
-    fills: BTreeMap<(Emphasis, bool), Vec<[f64; 4]>>,
-    edges: BTreeMap<(Emphasis, bool), Vec<[f64; 4]>>,
+    fills: BTreeMap<Emphasis, Vec<[f64; 4]>>,
+    edges: BTreeMap<Emphasis, Vec<[f64; 4]>>,
     crosses: BTreeMap<Emphasis, Vec<[f64; 4]>>,
     words: Vec<Words>,
 }
@@ -77,11 +76,10 @@ fn height(scale: &Scale, bar: &Bar) -> f64 {
 impl Gathered {
     fn take(&mut self, subject: &Subject<'_>, bar: &Bar, area: [f64; 4], emphasis: Emphasis) {
         let [left, top, width, height] = area;
-        let reads = bar.operation == Operation::Get;
         self.grounds.push(area);
-        self.fills.entry((emphasis, reads)).or_default().push(area);
+        self.fills.entry(emphasis).or_default().push(area);
         let (right, bottom) = (left + width, top + height);
-        let edges = self.edges.entry((emphasis, reads)).or_default();
+        let edges = self.edges.entry(emphasis).or_default();
         edges.extend([
             [left, top, right, top],
             [left, bottom, right, bottom],
@@ -100,13 +98,14 @@ impl Gathered {
         }
         let size = (height - 1.0).min(subject.size_px);
         let start = left.max(subject.scale.left) + 4.0;
-        let letters =
-            bar.key.chars().count() + if bar.operation == Operation::Delete { 7 } else { 4 };
+        let mut text = format!("{} {}", bar.operation, format::client_text(&bar.key));
+        text.extend(bar.value.as_ref().map(|it| format!(": {}", format::client_text(it.as_str()))));
+        let letters = text.chars().count();
         // Beside much larger letters nobody could read them.
         let least = (subject.size_px * 0.6).max(8.5);
         if size >= least && right - start > size * 0.58 * letters as f64 {
             self.words.push(Words {
-                text: format!("{} {}", bar.operation, format::client_text(&bar.key)),
+                text,
                 x: start,
                 y: f64::midpoint(top, bottom),
                 align: Align::Start,
@@ -118,14 +117,13 @@ impl Gathered {
     }
 
     fn draw(self, picture: &mut Picture) {
-        let paint = |reads| Paint::Family(if reads { Family::Read } else { Family::Write });
         picture.fill(Paint::Ground, 1.0, self.grounds);
-        for ((emphasis, reads), areas) in self.fills {
-            picture.fill(paint(reads), 0.22 * emphasis.alpha(), areas);
+        for (emphasis, areas) in self.fills {
+            picture.fill(Paint::Soft, 0.14 * emphasis.alpha(), areas);
         }
-        for ((emphasis, reads), edges) in self.edges {
+        for (emphasis, edges) in self.edges {
             let width = if emphasis == Emphasis::Strong { 2.5 } else { 1.25 };
-            let stroke = Stroke::solid(paint(reads), width);
+            let stroke = Stroke::solid(emphasis.paint(), width);
             picture.lines(Stroke { alpha: emphasis.alpha(), ..stroke }, edges);
         }
         for (emphasis, crosses) in self.crosses {

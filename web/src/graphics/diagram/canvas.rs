@@ -4,11 +4,12 @@ use std::f64::consts::TAU;
 
 use js_sys::Array;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 
 use super::palette::Palette;
 use super::picture::{Align, Item, Paint, Picture, Stroke, Words};
 use super::scale::Room;
+use crate::graphics::values::{Hue, Outline};
 
 /// The diagram's canvas with its context, colours and size.
 #[derive(Debug)]
@@ -92,12 +93,9 @@ impl Screen {
                 }
             }
             Item::Marks(style, alpha, half, places) => {
-                let colour = self.palette.colour(Paint::Family(style.family));
+                let colour = self.palette.colour(Paint::Soft);
                 let ground = self.palette.colour(Paint::Ground);
-                self.take(Stroke {
-                    alpha: *alpha,
-                    ..Stroke::solid(Paint::Family(style.family), 1.5)
-                });
+                self.take(Stroke { alpha: *alpha, ..Stroke::solid(Paint::Soft, 1.5) });
                 context.set_fill_style_str(if style.filled { colour } else { ground });
                 for [x, y] in places {
                     context.begin_path();
@@ -121,8 +119,23 @@ impl Screen {
                     context.stroke();
                 }
             }
+            Item::Value(hue, outline, size, middle) => self.value(*hue, *outline, *size, *middle),
             Item::Words(words) => self.words(words),
         }
+    }
+
+    fn value(&self, hue: Hue, outline: Outline, size: f64, [x, y]: [f64; 2]) {
+        let context = &self.context;
+        let Ok(path) = Path2d::new_with_path_string(outline.path()) else { return };
+        context.save();
+        self.take(Stroke::solid(Paint::Ink, 1.1));
+        context.set_fill_style_str(self.palette.colour(Paint::Value(hue)));
+        let scale = size / 16.0;
+        // A finite matrix is always accepted.
+        let _ = context.transform(scale, 0.0, 0.0, scale, x - size / 2.0, y - size / 2.0);
+        context.fill_with_path_2d(&path);
+        context.stroke_with_path(&path);
+        context.restore();
     }
 
     fn take(&self, stroke: Stroke) {

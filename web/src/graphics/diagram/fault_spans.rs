@@ -81,9 +81,9 @@ const fn colours(kind: FaultKind) -> (Paint, Paint, f64) {
     match kind {
         FaultKind::Down => (Paint::Sunken, Paint::Ink, 0.45),
         FaultKind::Paused => (Paint::Sunken, Paint::Soft, 0.55),
-        FaultKind::Slow => (Paint::WarmSoft, Paint::Soft, 0.4),
+        FaultKind::Slow => (Paint::Sunken, Paint::Soft, 0.4),
         FaultKind::Cut => (Paint::BadSoft, Paint::Bad, 0.42),
-        FaultKind::Clogged => (Paint::WarmSoft, Paint::Warn, 0.5),
+        FaultKind::Clogged => (Paint::Sunken, Paint::Bad, 0.5),
         FaultKind::Lossy => (Paint::BadSoft, Paint::Bad, 0.4),
     }
 }

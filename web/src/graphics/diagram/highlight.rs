@@ -6,6 +6,8 @@ use ringside_lab::RequestId;
 use ringside_lab::diagram::{Bar, Causality, Diagram, FaultSpan, Message};
 use ringside_lab::explain::Explanation;
 
+use super::picture::Paint;
+
 /// The strength with which an item is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Emphasis {
@@ -20,6 +22,11 @@ pub(crate) enum Emphasis {
 }
 
 impl Emphasis {
+    /// Returns the colour of lines.
+    pub(super) fn paint(self) -> Paint {
+        if self > Self::Plain { Paint::Ink } else { Paint::Soft }
+    }
+
     /// Returns the opacity, from 0 to 1.
     pub(crate) const fn alpha(self) -> f64 {
         match self {

@@ -2,6 +2,7 @@
 
 use ringside_lab::diagram::Diagram;
 use ringside_lab::{ClientId, Endpoint, Instant, NodeId};
+use ringside_language::text;
 
 use crate::format;
 
@@ -60,5 +61,16 @@ pub(crate) fn host_name(end: Endpoint) -> String {
     match end {
         Endpoint::Node(node) => node.to_string(),
         Endpoint::Client(client) => format::client_name(client),
+    }
+}
+
+/// Names a lane in as few letters as its margin has room for.
+pub(super) fn lane_name(end: Endpoint) -> String {
+    match end {
+        Endpoint::Client(ClientId::OTHER) => text!("other" in "person").to_owned(),
+        Endpoint::Client(client) if let Some(node) = client.node() => {
+            text!("client {number}", number = node)
+        }
+        _ => host_name(end),
     }
 }

@@ -4,6 +4,7 @@ use ringside_lab::sorted::{sort_by, sort_by_key};
 use std::collections::BTreeMap;
 
 use ringside_lab::diagram::{Fate, Message, PathPoint};
+use ringside_lab::{MessageKind, Operation};
 use ringside_language::{count, text};
 
 use super::highlight::Emphasis;
@@ -11,6 +12,7 @@ use super::picture::{Item, Paint, Picture, Stroke};
 use super::scene::Subject;
 use crate::format;
 use crate::graphics::kinds::{Family, MessageStyle};
+use crate::graphics::values::ValueMark;
 
 /// The greatest number of lines that are drawn one by one. Above it, lines that lie close together are
 /// bundled.
@@ -168,14 +170,14 @@ pub(super) fn path(
 #[derive(Default)]
 struct Gathered {
     strokes: BTreeMap<(Emphasis, u8, u8), Vec<[f64; 4]>>,
-    /// Arrowheads: in the colours of the lines, but solid.
-    solid: BTreeMap<(Emphasis, u8), Vec<[f64; 4]>>,
-    waits: BTreeMap<(Emphasis, u8, u8), Vec<[f64; 4]>>,
-    marks: Vec<(MessageStyle, Emphasis, [f64; 2])>,
+    /// Arrowheads: solid, whatever their lines are.
+    solid: BTreeMap<Emphasis, Vec<[f64; 4]>>,
+    waits: BTreeMap<(Emphasis, u8), Vec<[f64; 4]>>,
+    marks: Vec<Item>,
     crosses: BTreeMap<Emphasis, Vec<[f64; 4]>>,
-    open: BTreeMap<(Emphasis, u8), Vec<[f64; 2]>>,
+    open: BTreeMap<Emphasis, Vec<[f64; 2]>>,
     /// The ends of messages in flight if lines have no arrowheads: small squares.
-    ends: BTreeMap<(Emphasis, u8), Vec<[f64; 4]>>,
+    ends: BTreeMap<Emphasis, Vec<[f64; 4]>>,
     pauses: BTreeMap<Emphasis, Vec<[f64; 4]>>,
 }
 
@@ -191,13 +193,20 @@ pub(super) fn draw(picture: &mut Picture, subject: &Subject<'_>, lines: &[Line])
     let detail = (few(MOST_MARKS), few(MOST_HEADS));
     for line in lines {
         let path = path(subject, line, &mut spots);
-        gathered.take(&subject.diagram.messages[line.place], line, &path, detail);
+        gathered.take(subject, line, &path, detail);
     }
     gathered.draw(picture);
 }
 
 impl Gathered {
-    fn take(&mut self, message: &Message, line: &Line, path: &[[f64; 2]], detail: (bool, bool)) {
+    fn take(
+        &mut self,
+        subject: &Subject<'_>,
+        line: &Line,
+        path: &[[f64; 2]],
+        detail: (bool, bool),
+    ) {
+        let message = &subject.diagram.messages[line.place];
         let style = MessageStyle::of(message.kind);
         let family = style.family as u8;
         let (marks, heads) = (
@@ -211,7 +220,7 @@ impl Gathered {
         for two in path.windows(2) {
             let segment = |aside: f64| [two[0][0] + aside, two[0][1], two[1][0] + aside, two[1][1]];
             if level(two) && path.len() > 2 {
-                self.waits.entry((line.emphasis, family, width)).or_default().push(segment(0.0));
+                self.waits.entry((line.emphasis, width)).or_default().push(segment(0.0));
             } else {
                 let strokes = self.strokes.entry((line.emphasis, family, width)).or_default();
                 strokes.extend((0..side_by_side).map(|aside| segment(f64::from(aside))));
@@ -224,15 +233,15 @@ impl Gathered {
                 self.pauses.entry(line.emphasis).or_default().extend(pause(*last));
             }
             Fate::Open if heads => {
-                self.open.entry((line.emphasis, family)).or_default().push(*last);
+                self.open.entry(line.emphasis).or_default().push(*last);
             }
             Fate::Open => {
                 let [x, y] = *last;
                 let end = [x - 1.5, y - 1.5, 3.0, 3.0];
-                self.ends.entry((line.emphasis, family)).or_default().push(end);
+                self.ends.entry(line.emphasis).or_default().push(end);
             }
             Fate::Delivered(_) if heads => {
-                self.solid.entry((line.emphasis, family)).or_default().extend(head(*before, *last));
+                self.solid.entry(line.emphasis).or_default().extend(head(*before, *last));
             }
             Fate::Delivered(_) => {}
         }
@@ -241,7 +250,10 @@ impl Gathered {
             let two = if path.len() > 2 { [path[0], path[1]] } else { [*before, *last] };
             let between = |one: f64, other: f64| one + (other - one) * 0.45;
             let place = [between(two[0][0], two[1][0]), between(two[0][1], two[1][1])];
-            self.marks.push((style, line.emphasis, place));
+            self.marks.push(match carried(subject, message).map(ValueMark::of) {
+                Some(mark) => Item::Value(mark.hue, mark.outline, subject.size_px * 1.25, place),
+                None => Item::Marks(style, line.emphasis.alpha(), 3.8, vec![place]),
+            });
         }
     }
 
@@ -252,7 +264,7 @@ impl Gathered {
             let width = f64::from(width) / 4.0;
             picture.lines(
                 Stroke {
-                    paint: Paint::Family(family),
+                    paint: emphasis.paint(),
                     width,
                     alpha: emphasis.alpha(),
                     dash: dash(family),
@@ -260,26 +272,26 @@ impl Gathered {
                 lines,
             );
         }
-        for ((emphasis, place, width), lines) in self.waits {
-            let paint = Paint::Family(family(place));
+        for ((emphasis, width), lines) in self.waits {
+            let paint = emphasis.paint();
             let width = if width == THINNEST { 1.0 } else { 2.0 };
             picture
                 .lines(Stroke { paint, width, alpha: emphasis.alpha(), dash: &[1.5, 3.0] }, lines);
         }
-        for ((emphasis, place), lines) in self.solid {
-            let paint = Paint::Family(family(place));
+        for (emphasis, lines) in self.solid {
+            let paint = emphasis.paint();
             picture.lines(Stroke { alpha: emphasis.alpha(), ..Stroke::solid(paint, 1.5) }, lines);
         }
-        for ((emphasis, place), places) in self.open {
-            let paint = Paint::Family(family(place));
+        for (emphasis, places) in self.open {
+            let paint = emphasis.paint();
             picture.rings(
                 Stroke { alpha: emphasis.alpha(), ..Stroke::solid(paint, 1.75) },
                 3.5,
                 places,
             );
         }
-        for ((emphasis, place), squares) in self.ends {
-            picture.fill(Paint::Family(family(place)), emphasis.alpha(), squares);
+        for (emphasis, squares) in self.ends {
+            picture.fill(emphasis.paint(), emphasis.alpha(), squares);
         }
         for (emphasis, lines) in self.crosses {
             picture.lines(
@@ -291,10 +303,20 @@ impl Gathered {
             picture
                 .lines(Stroke { alpha: emphasis.alpha(), ..Stroke::solid(Paint::Ink, 2.5) }, lines);
         }
-        for (style, emphasis, place) in self.marks {
-            picture.items.push(Item::Marks(style, emphasis.alpha(), 3.8, vec![place]));
-        }
+        picture.items.extend(self.marks);
     }
+}
+
+/// Returns the value of a put on its way to the copies, or the one that a get brings back.
+fn carried<'a>(subject: &Subject<'a>, message: &Message) -> Option<&'a str> {
+    let operation = match message.kind {
+        MessageKind::Request | MessageKind::Write | MessageKind::Hint => Operation::Put,
+        MessageKind::Reply => Operation::Get,
+        _ => return None,
+    };
+    let mut bars = subject.diagram.bars.iter().rev();
+    let bar = bars.find(|bar| bar.request == message.cause && bar.value.is_some())?;
+    Some(bar.value.as_ref().filter(|_| bar.operation == operation)?.as_str())
 }
 
 /// Returns a line's width in quarters of a pixel. Answers are thin, highlighted lines are thick, and a

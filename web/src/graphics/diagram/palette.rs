@@ -4,7 +4,7 @@ use web_sys::Element;
 
 use super::picture::Paint;
 use crate::graphics::css_number;
-use crate::graphics::kinds::Family;
+use crate::graphics::values::Hue;
 
 /// The diagram's colours and font, as CSS writes them.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -13,23 +13,13 @@ pub(crate) struct Palette {
     pub(crate) face: String,
     /// The size of words, in CSS pixels.
     pub(crate) size_px: f64,
-    others: [String; 10],
-    families: [String; Family::ALL.len()],
+    paints: [String; PAINTS.len()],
+    values: [String; Hue::ALL.len()],
 }
 
-/// The custom properties of the colours that belong to no family.
-const OTHERS: [&str; 10] = [
-    "--surface",
-    "--ink",
-    "--ink-soft",
-    "--rule",
-    "--sunken",
-    "--accent",
-    "--bad",
-    "--bad-soft",
-    "--warn",
-    "--warm-soft",
-];
+/// The custom properties of the colours that are not those of values.
+const PAINTS: [&str; 8] =
+    ["--page", "--ink", "--ink-soft", "--rule", "--hover", "--accent", "--bad", "--bad-soft"];
 
 /// The size of words if the page sets none.
 const USUAL_SIZE_PX: f64 = 12.0;
@@ -52,15 +42,15 @@ impl Palette {
         Self {
             face: read("font-family"),
             size_px: USUAL_SIZE_PX,
-            others: OTHERS.map(&read),
-            families: Family::ALL.map(|family| read(&format!("--kind-{}", family.colour()))),
+            paints: PAINTS.map(&read),
+            values: Hue::ALL.map(|hue| read(&format!("--{}", hue.class()))),
         }
     }
 
     /// Returns a colour as CSS writes it.
     pub(crate) fn colour(&self, paint: Paint) -> &str {
         let place = match paint {
-            Paint::Family(family) => return &self.families[family as usize],
+            Paint::Value(hue) => return &self.values[hue as usize],
             Paint::Ground => 0,
             Paint::Ink => 1,
             Paint::Soft => 2,
@@ -69,9 +59,7 @@ impl Palette {
             Paint::Accent => 5,
             Paint::Bad => 6,
             Paint::BadSoft => 7,
-            Paint::Warn => 8,
-            Paint::WarmSoft => 9,
         };
-        &self.others[place]
+        &self.paints[place]
     }
 }

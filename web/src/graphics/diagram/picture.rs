@@ -1,12 +1,11 @@
 //! A picture as plain data: items in the order in which they are drawn, in CSS pixels.
 
-use crate::graphics::kinds::{Family, MessageStyle};
+use crate::graphics::kinds::MessageStyle;
+use crate::graphics::values::{Hue, Outline};
 
 /// A colour, named by its purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Paint {
-    /// A family of messages.
-    Family(Family),
     /// The background.
     Ground,
     /// Words and other items that must stand out.
@@ -23,10 +22,8 @@ pub(crate) enum Paint {
     Bad,
     /// The background of nodes that are cut off or whose links lose messages.
     BadSoft,
-    /// The pattern of clogged links.
-    Warn,
-    /// The background of slow nodes and clogged links.
-    WarmSoft,
+    /// A value.
+    Value(Hue),
 }
 
 /// The style of a line.
@@ -89,6 +86,8 @@ pub(crate) enum Item {
     Marks(MessageStyle, f64, f64, Vec<[f64; 2]>),
     /// Circles of one radius, by their middle.
     Rings(Stroke, f64, Vec<[f64; 2]>),
+    /// The mark of a value, with its size and its middle.
+    Value(Hue, Outline, f64, [f64; 2]),
     /// Words.
     Words(Words),
 }

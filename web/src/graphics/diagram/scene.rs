@@ -5,7 +5,7 @@ use ringside_lab::{Endpoint, Instant, NodeId, RequestId};
 use ringside_language::{count, number, text};
 
 use super::highlight::Highlight;
-use super::lanes::{Lanes, host_name};
+use super::lanes::{Lanes, lane_name};
 use super::lines::{in_view, thin};
 use super::picture::{Align, Paint, Picture, Stroke, Words};
 use super::scale::Scale;
@@ -218,7 +218,7 @@ fn names(picture: &mut Picture, subject: &Subject<'_>) {
         }
         let is_node = matches!(end, Endpoint::Node(_));
         picture.words(Words {
-            text: host_name(end),
+            text: lane_name(end),
             x: scale.left - 10.0,
             y,
             align: Align::End,

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::palette::Palette;
-use super::picture::{Align, Item, Picture, Stroke, Words};
+use super::picture::{Align, Item, Paint, Picture, Stroke, Words};
 use crate::graphics::svg::escaped;
 
 /// Writes a picture as SVG, with the page's colours.
@@ -53,8 +53,8 @@ fn write_item(text: &mut String, item: &Item, palette: &Palette) {
             );
         }
         Item::Marks(style, alpha, half, places) => {
-            let colour = escaped(palette.colour(super::picture::Paint::Family(style.family)));
-            let ground = escaped(palette.colour(super::picture::Paint::Ground));
+            let colour = escaped(palette.colour(Paint::Soft));
+            let ground = escaped(palette.colour(Paint::Ground));
             let fill = if style.filled { &colour } else { &ground };
             let attributes = format!(
                 "fill=\"{fill}\" stroke=\"{colour}\" stroke-width=\"1.5\" opacity=\"{}\"",
@@ -82,6 +82,16 @@ fn write_item(text: &mut String, item: &Item, palette: &Palette) {
                 let stroke = stroked(*stroke, palette);
                 _ = writeln!(text, "<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"{stroke}/>");
             }
+        }
+        Item::Value(hue, outline, size, [x, y]) => {
+            let [fill, edge] =
+                [Paint::Value(*hue), Paint::Ink].map(|it| escaped(palette.colour(it)));
+            let [left, top, scale] = [x - size / 2.0, y - size / 2.0, size / 16.0].map(round);
+            let d = outline.path();
+            _ = writeln!(
+                text,
+                "<path d=\"{d}\" fill=\"{fill}\" stroke=\"{edge}\" transform=\"translate({left} {top}) scale({scale})\"/>"
+            );
         }
         Item::Words(words) => write_words(text, words, palette),
     }

@@ -127,5 +127,5 @@ fn the_svg_has_all_items_of_the_picture_and_only_finite_numbers() {
         |item: &&Item| matches!(item, Item::Lines(stroke, _) if !stroke.dash.is_empty());
     let dashes = picture.items.iter().filter(has_dashes).count();
     assert_eq!(text.matches("stroke-dasharray").count(), dashes);
-    assert!(dashes > 2 && text.contains("[--kind-read]") && text.contains("[--accent]"));
+    assert!(dashes > 2 && text.contains("[--ink-soft]") && text.contains("[--accent]"));
 }

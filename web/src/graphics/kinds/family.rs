@@ -54,20 +54,6 @@ impl Family {
         }
     }
 
-    /// Returns the name of the family's class and, after `--kind-`, of the custom property with its colour.
-    pub(crate) const fn colour(self) -> &'static str {
-        match self {
-            Self::Client => "client",
-            Self::Write => "write",
-            Self::Read => "read",
-            Self::Repair => "repair",
-            Self::Hints => "hints",
-            Self::Gossip => "gossip",
-            Self::Merkle => "merkle",
-            Self::Streams => "streams",
-        }
-    }
-
     /// Whether the family's dots are small and without a tail, because there are too many of them.
     pub(crate) const fn is_quiet(self) -> bool {
         matches!(self, Self::Gossip)

@@ -14,7 +14,8 @@ pub(super) struct Colours {
     pub(super) accent: String,
     /// The weight of lines and dots, as a factor.
     pub(super) weight: f64,
-    families: [String; Family::ALL.len()],
+    /// The colour of the dots of which there are many.
+    quiet: String,
 }
 
 impl Colours {
@@ -31,16 +32,16 @@ impl Colours {
             style.get_property_value(name).map(|text| text.trim().to_owned()).unwrap_or_default()
         };
         Self {
-            ground: read("--stage"),
+            ground: read("--page"),
             ink: read("--ink"),
             accent: read("--accent"),
             weight: css_number(&read("--line-weight")).unwrap_or(1.0),
-            families: Family::ALL.map(|family| read(&format!("--kind-{}", family.colour()))),
+            quiet: read("--edge"),
         }
     }
 
     /// Returns the colour of a family.
     pub(super) fn family(&self, family: Family) -> &str {
-        &self.families[family as usize]
+        if family.is_quiet() { &self.quiet } else { &self.ink }
     }
 }

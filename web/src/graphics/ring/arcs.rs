@@ -166,16 +166,6 @@ fn push_sector(path: &mut String, start: f64, end: f64) {
     );
 }
 
-/// The number of hues in the palette; more nodes must share them.
-const HUES: usize = 7;
-
-/// Returns the CSS classes of a node's colour: a hue, and a strength that changes after each round of hues.
-///
-/// Colour is never the only cue: every node also shows its letter.
-pub(crate) fn owner_class(node: NodeId) -> String {
-    format!("owner-{} strength-{}", node.index() % HUES, node.index() / HUES % 3)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -255,12 +245,5 @@ mod tests {
             assert_eq!(owner.node, node);
             assert!(end > start);
         }
-    }
-
-    #[test]
-    fn twenty_one_nodes_have_distinct_classes() {
-        let classes: Vec<String> = (0..21).map(|node| owner_class(NodeId(node))).collect();
-        let distinct: std::collections::BTreeSet<&String> = classes.iter().collect();
-        assert_eq!(distinct.len(), classes.len());
     }
 }

@@ -19,6 +19,9 @@ impl Cuts {
     /// Gathers directed cut links into pairs and sides. `members` must be sorted; links of any other node are
     /// ignored.
     pub(crate) fn new(members: &[NodeId], cut: &[(NodeId, NodeId)]) -> Self {
+        if cut.is_empty() {
+            return Self::default();
+        }
         let count = members.len();
         let place = |node: &NodeId| members.binary_search(node).ok();
         let mut blocked = vec![false; count * count];

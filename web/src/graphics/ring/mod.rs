@@ -10,7 +10,7 @@ mod marks;
 mod view;
 mod walk;
 
-pub(crate) use arcs::{LetterSize, OwnerArcs, band, owner_class};
+pub(crate) use arcs::{LetterSize, OwnerArcs, band};
 pub(crate) use cuts::Cuts;
 pub(crate) use dial::{Curve, Dial, Point};
 pub(crate) use marks::{KEYS, fetch_paths, fetch_place, push_key};

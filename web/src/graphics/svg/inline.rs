@@ -1,12 +1,12 @@
 //! A standalone copy of an SVG of the page, with its computed styles inlined.
 
 use wasm_bindgen::JsCast;
-use web_sys::{Element, XmlSerializer};
+use web_sys::{CssStyleDeclaration, Element, XmlSerializer};
 
 use super::{read, style_of};
 
-/// The CSS properties that affect a picture.
-const STYLES: [&str; 22] = [
+/// The CSS properties that affect a picture and are inherited.
+const INHERITED: [&str; 16] = [
     "fill",
     "fill-opacity",
     "stroke",
@@ -17,25 +17,30 @@ const STYLES: [&str; 22] = [
     "stroke-linecap",
     "stroke-linejoin",
     "paint-order",
-    "opacity",
     "visibility",
-    "display",
     "font-family",
     "font-size",
     "font-weight",
     "letter-spacing",
     "text-anchor",
-    "dominant-baseline",
-    "transform",
-    "transform-origin",
-    "transform-box",
+];
+
+/// The other ones, each with the value that need not be written.
+const OWN: [(&str, &str); 7] = [
+    ("vector-effect", "none"),
+    ("opacity", "1"),
+    ("display", "inline"),
+    ("dominant-baseline", "auto"),
+    ("transform", "none"),
+    ("transform-origin", "0px 0px"),
+    ("transform-box", "view-box"),
 ];
 
 /// Serialises an SVG of the page with its styles inlined, at the place and in the size that are given in
 /// pixels. Returns `None` if the browser refuses.
 pub(super) fn serialised(element: &Element, [x, y, width, height]: [f64; 4]) -> Option<String> {
     let copy: Element = element.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
-    inline(element, &copy);
+    inline(element, &copy, None);
     let numbers = [("x", x), ("y", y), ("width", width), ("height", height)];
     for (name, value) in numbers {
         copy.set_attribute(name, &format!("{value:.2}")).ok()?;
@@ -43,12 +48,17 @@ pub(super) fn serialised(element: &Element, [x, y, width, height]: [f64; 4]) -> 
     XmlSerializer::new().ok()?.serialize_to_string(&copy).ok()
 }
 
-/// Copies the computed styles of an element and of all its descendants into their copies' `style` attributes.
-fn inline(element: &Element, copy: &Element) {
-    if let Some(style) = style_of(element) {
-        let declared = STYLES.into_iter().filter_map(|name| {
-            let value = read(&style, name);
-            (!value.is_empty()).then(|| format!("{name}:{value}"))
+/// Copies the computed styles of an element and of all its descendants into their copies' `style` attributes, without
+/// those that it has from its `parent`.
+fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration>) {
+    let style = style_of(element);
+    if let Some(style) = &style {
+        let inherited =
+            INHERITED.map(|name| (name, parent.map(|it| read(it, name)).unwrap_or_default()));
+        let own = OWN.map(|(name, usual)| (name, usual.to_owned()));
+        let declared = inherited.into_iter().chain(own).filter_map(|(name, usual)| {
+            let value = read(style, name);
+            (!value.is_empty() && value != usual).then(|| format!("{name}:{value}"))
         });
         let declared: Vec<String> = declared.collect();
         // Setting an attribute fails only for an invalid attribute name.
@@ -58,7 +68,7 @@ fn inline(element: &Element, copy: &Element) {
     let (children, copies) = (element.children(), copy.children());
     for place in 0..children.length() {
         if let (Some(child), Some(copy)) = (children.item(place), copies.item(place)) {
-            inline(&child, &copy);
+            inline(&child, &copy, style.as_ref());
         }
     }
 }

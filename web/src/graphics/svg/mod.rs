@@ -22,7 +22,7 @@ const DENSITY: f64 = 2.0;
 pub(crate) fn svg(element: &Element) -> String {
     let bounds = element.get_bounding_client_rect();
     let (width, height) = (bounds.width().max(1.0), bounds.height().max(1.0));
-    let ground = style_of(element).map_or_else(String::new, |style| read(&style, "--surface"));
+    let ground = style_of(element).map_or_else(String::new, |style| read(&style, "--page"));
     let mut drawing = Drawing { bounds, text: String::new() };
     drawing.element(element);
     format!(

@@ -69,7 +69,12 @@ impl Lab {
             .and_then(|it| self.last_write(it));
         let answer = operation.map(|it| words::answer(it, last.as_ref()));
         let change = self.change_after(operation);
-        let Some(operation) = operation.filter(|_| change.is_none()) else {
+        // The marks come from the journal, which keeps only the latest entries.
+        let first = self.journal(0..u64::MAX).next();
+        let is_kept = |it: &&OperationFrame| {
+            first.is_some_and(|first| first.number == 0 || first.at < it.invoked)
+        };
+        let Some(operation) = operation.filter(|_| change.is_none()).filter(is_kept) else {
             self.forecast(frame, &mut copies);
             let sentence = words::of_cluster(frame, change);
             return CopiesFrame { copies, is_forecast: true, answer, sentence };

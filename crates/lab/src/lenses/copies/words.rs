@@ -46,7 +46,8 @@ pub struct Answer {
 }
 
 impl Sentence {
-    fn new(point: impl Into<String>, detail: impl Into<String>) -> Self {
+    /// Creates a sentence from its two lines.
+    pub fn new(point: impl Into<String>, detail: impl Into<String>) -> Self {
         Self { point: point.into(), detail: detail.into() }
     }
 }

@@ -4,8 +4,8 @@
 use ringside_sorted::SortedMap;
 use std::sync::Arc;
 
-use ringside_sim::Endpoint;
-use ringside_store::{Instant, NodeId, Operation, RequestId};
+use ringside_sim::{Endpoint, Outcome};
+use ringside_store::{Instant, NodeId, Operation, RequestId, Response, Value};
 
 /// The number of bars side by side on a lane; more bars cover each other.
 pub(super) const ROWS: usize = 3;
@@ -21,6 +21,8 @@ pub struct Bar {
     pub operation: Operation,
     /// The key.
     pub key: Arc<str>,
+    /// At a client: the value of a put, or the only one that a get has returned.
+    pub value: Option<Value>,
     /// The time of its beginning here.
     pub from: Instant,
     /// Its end here.
@@ -71,6 +73,23 @@ impl Bars {
         bar.row = row as u8;
         self.open.insert((bar.request, bar.host), self.all.len());
         self.all.push(bar);
+    }
+
+    /// Ends the bar of a client with its outcome.
+    pub(super) fn answer(
+        &mut self,
+        request: RequestId,
+        host: Endpoint,
+        outcome: &Outcome,
+        at: Instant,
+    ) {
+        if let Outcome::Answered(Response::Found { siblings, .. }) = outcome
+            && siblings.values().count() == 1
+            && let Some(place) = self.open.get(&(request, host))
+        {
+            self.all[*place].value = siblings.values().next().cloned();
+        }
+        self.end(request, host, if outcome.is_ok() { BarEnd::Ok(at) } else { BarEnd::Failed(at) });
     }
 
     /// Ends a bar, if its beginning is known.

@@ -101,13 +101,14 @@ impl Builder {
     fn observe(&mut self, entry: &Entry) {
         let at = entry.at;
         let (kind, host, message) = match &entry.kind {
-            EntryKind::Invoked { request, operation, key, .. } => {
+            EntryKind::Invoked { request, operation, key, value, .. } => {
                 let host = Endpoint::Client(ClientId::of(*request));
                 self.bars.begin(Bar {
                     host,
                     request: *request,
                     operation: *operation,
                     key: key.name().into(),
+                    value: value.clone(),
                     from: at,
                     end: BarEnd::Open,
                     row: 0,
@@ -117,8 +118,7 @@ impl Builder {
             }
             EntryKind::Returned { request, outcome } => {
                 let host = Endpoint::Client(ClientId::of(*request));
-                let end = if outcome.is_ok() { BarEnd::Ok(at) } else { BarEnd::Failed(at) };
-                self.bars.end(*request, host, end);
+                self.bars.answer(*request, host, outcome, at);
                 (EventKind::Returned, Some(host), None)
             }
             EntryKind::Sent { message, arrives } => {
@@ -256,6 +256,7 @@ impl Builder {
                     request: *request,
                     operation: *operation,
                     key: key.name().into(),
+                    value: None,
                     from: entry.at,
                     end: BarEnd::Open,
                     row: 0,

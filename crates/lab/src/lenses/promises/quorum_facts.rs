@@ -2,6 +2,7 @@
 
 use ringside_language::label;
 use ringside_staleness::pbs::{Prediction, Wars, k_staleness};
+use ringside_store::Quorum;
 use serde::{Deserialize, Serialize};
 
 use crate::scenario::ScenarioError;

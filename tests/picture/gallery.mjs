@@ -1,0 +1,69 @@
+// The pictures of the gallery and the preview of links: `cargo xtask picture` runs this with the folder to write to.
+//
+//   node picture/gallery.mjs FOLDER
+//
+// Each card's story is turned to its step, and the page exports what it shows.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { expect } from '@playwright/test';
+import { headless } from '../browser/headless.mjs';
+import { Ringside, show } from '../browser/ringside.mjs';
+
+const [folder] = process.argv.slice(2);
+if (!folder) throw new Error('Name the folder to write to.');
+
+const read = (path) => JSON.parse(readFileSync(new URL(`../../crates/${path}`, import.meta.url), 'utf8'));
+
+/** The views with a picture that can be read on a card, and its name in the dialog. Any other card shows the ring. */
+const SUBJECTS = {
+  versions: ['Versions', 'The picture alone'],
+  merkle: ['Merkle', 'The picture alone'],
+  staleness: ['Staleness', 'The picture alone'],
+  ranges: ['Ranges', 'Ranges'],
+};
+
+async function exportCard(page, card) {
+  const { steps } = read(`lab/scenarios/${card.scenario}/story.json`);
+  const step = steps.findLastIndex((it) => isDeepStrictEqual(it.when, card.when));
+  const lens = card.view ?? steps.slice(0, step + 1).findLast((it) => it.look?.lens)?.look.lens;
+  const [view, subject] = SUBJECTS[lens] ?? ['Ring', 'Ring'];
+  const ringside = new Ringside(page);
+  await page.goto(`./#?scenario=${card.scenario}`);
+  await expect(ringside.button('Next step')).toBeEnabled({ timeout: 30_000 });
+  while (!(await ringside.sentence.textContent()).includes(`Step ${step + 1} of`)) {
+    const before = await ringside.sentence.textContent();
+    await ringside.press('Next step');
+    await expect(ringside.sentence).not.toHaveText(before, { timeout: 30_000 });
+  }
+  await ringside.look(view);
+  if (view === 'Staleness') {
+    // At the moment of a single read, few others have been measured.
+    await ringside.press('Measure 1,000 reads');
+    await expect(page.getByRole('contentinfo')).toContainText(/% of \d\s\d+/, { timeout: 30_000 });
+    await expect(page.getByText(/1\s000\s000/)).toBeAttached({ timeout: 60_000 });
+    await page.locator('.curve canvas').scrollIntoViewIfNeeded();
+    await page.waitForTimeout(500);
+  }
+  await show(page, 'This run');
+  await ringside.press('Export');
+  await page.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: subject });
+  const download = page.waitForEvent('download');
+  await ringside.press('Save as SVG');
+  await (await download).saveAs(join(folder, 'gallery', `${card.scenario}.svg`));
+}
+
+await headless(async (browser, baseURL) => {
+  const open = (width, height) =>
+    browser.newPage({ viewport: { width, height }, colorScheme: 'light', reducedMotion: 'reduce', baseURL });
+  for (const card of read('teaching/gallery.json').flatMap((theme) => theme.cards)) {
+    // A phone has the letters that a card needs.
+    const page = await open(420, 800);
+    await exportCard(page, card);
+    await page.close();
+  }
+  const page = await open(1200, 630);
+  await page.goto('./');
+  await expect(new Ringside(page).sentence).toContainText('the old value');
+  await page.screenshot({ path: join(folder, 'preview.png') });
+});

@@ -1,0 +1,97 @@
+//! The marks on the line of time: a value's shape for a write, a dot for a read, a red stroke for an old one.
+
+use std::rc::Rc;
+
+use ringside_lab::timeline::Column;
+use ringside_language::text;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::components::widgets::{Picture, icon, value_mark};
+use crate::engine::use_run;
+use crate::format;
+
+/// The distances from the top of the marks of writes and of reads, in pixels.
+const HIGH: u8 = 7;
+const LOW: u8 = 32;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) line: Rc<Vec<Column>>,
+    /// The number of columns that lie behind the present moment.
+    pub(super) behind: usize,
+    /// The indices of the columns with an alert.
+    pub(super) alerts: Vec<usize>,
+}
+
+/// The marks, under a slider that leads from one to the next.
+#[component]
+pub(super) fn Columns(Props { line, behind, alerts }: &Props) -> Html {
+    let engine = use_run();
+    let columns = line.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let place = event.target_unchecked_into::<HtmlInputElement>().value_as_number() as usize;
+        engine.go_to(place.checked_sub(1).and_then(|index| columns.get(index)).cloned());
+    });
+    let here = behind.checked_sub(1).and_then(|index| line.get(index));
+    html! {
+        <div style={format!("--columns:{};--behind:{behind}", line.len() + 1)}>
+            <div class="line-columns" aria-hidden="true">
+                <svg viewBox={format!("-1.5 0 {} 54", line.len() + 1)} preserveAspectRatio="none">
+                    <path d={strokes(line, LOW, |it| (it.reads > 0 && it.stale + it.failed == 0).then_some(0.0))} />
+                    <path d={strokes(line, HIGH, |it| (it.writes > 0 && it.reads == 0 && !has_value(it)).then_some(0.0))} />
+                    <path class="is-stale" d={strokes(line, LOW, stale_height)} />
+                </svg>
+                { for line.iter().enumerate().filter_map(|(index, it)| signs(it, index, alerts.contains(&index))) }
+            </div>
+            <input type="range" aria-label={text!("Operations")} min="0" max={line.len().to_string()}
+                value={behind.to_string()} {oninput}
+                aria-valuetext={here.map_or_else(|| text!("Start" in "of the run").to_owned(), spoken)} />
+        </div>
+    }
+}
+
+/// Returns one path with a stroke for each column that has a height. An element for each would cost a fifth of a frame's work.
+fn strokes(line: &[Column], from: u8, height: fn(&Column) -> Option<f64>) -> String {
+    let stroke = |(index, column)| Some(format!("M{index} {from}v-{:.1}", height(column)?));
+    line.iter().enumerate().filter_map(stroke).collect()
+}
+
+/// Returns the height of a column's red stroke, which grows with the share of its reads that were stale.
+fn stale_height(column: &Column) -> Option<f64> {
+    (column.stale > 0).then(|| 2.0 + 14.0 * column.stale as f64 / column.reads as f64)
+}
+
+/// Whether a column shows the value of its write. The last value of many would say nothing.
+const fn has_value(column: &Column) -> bool {
+    column.writes == 1 && column.events <= 2
+}
+
+/// Renders what a column has beside its reads, or returns `None` if it has nothing.
+fn signs(column: &Column, index: usize, has_alert: bool) -> Option<Html> {
+    let has_value = has_value(column);
+    let has_failure = column.failed > 0 && column.stale == 0;
+    let is_plain =
+        !(has_value || has_failure || has_alert || column.has_fault) && column.quorum.is_none();
+    (!is_plain).then(|| html! {
+        <span key={column.entry} style={format!("--index:{index}")}
+            class={classes!(has_failure.then_some("has-failure"), column.has_fault.then_some("has-fault"))}>
+            if has_value {
+                { column.value.as_ref().map_or_else(|| icon(Picture::Tombstone), |it| value_mark(it.as_str())) }
+            }
+            if has_alert {
+                <small class="line-alert">{ "!" }</small>
+            } else if let Some(quorum) = column.quorum {
+                <small>{ format!("R {} W {}", quorum.r(), quorum.w()) }</small>
+            }
+        </span>
+    })
+}
+
+fn spoken(column: &Column) -> String {
+    let Column { reads, stale, writes, failed, .. } = column;
+    text!(
+        "{at}. Reads: {reads}, old: {stale}, writes: {writes}, failed: {failed}.",
+        at = format::moment(column.at)
+    )
+}
