@@ -145,6 +145,11 @@ impl Cluster {
                 self.hosts[node.index()].last_observed.hints = 0;
                 observations.push(before, at, ObservationKind::Wiped(*node));
             }
+            // It may start with the ring that it had, and be the node in whose view the cluster is seen.
+            Intervention::Join(node) => {
+                self.hosts[node.index()].last_observed.ring = None;
+                return;
+            }
             Intervention::Crash(_) | Intervention::Restart(_) | Intervention::Quorum(_) => {}
             _ => return,
         }

@@ -70,6 +70,20 @@ impl Model {
     }
 }
 
+#[test]
+fn the_ring_is_observed_when_a_removed_node_joins_and_is_the_first_that_is_up() {
+    let (seed, settings) = (32_793_207_736_907_482, mechanisms(true));
+    let mut cluster = start(Config { seed, settings, ..config() });
+    cluster.watch();
+    cluster.crash(NodeId(0)).unwrap();
+    cluster.crash(NodeId(1)).unwrap();
+    run_for(&mut cluster, 28);
+    cluster.remove(NodeId(2), None).unwrap();
+    cluster.wipe(NodeId(2)).unwrap();
+    cluster.join(NodeId(2)).unwrap();
+    Model::default().update(&mut cluster).unwrap();
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(48))]
 
