@@ -36,6 +36,7 @@ pub mod export;
 mod lab;
 mod lenses;
 mod observers;
+pub mod orders;
 pub mod plot;
 mod run;
 pub mod scenario;
@@ -60,7 +61,7 @@ pub use ringside_store::{
     Detection, Duration, HeartbeatStats, Instant, Level, Levels, NodeId, Operation, PayloadSize,
     Placement, Quorum, RequestId, Response, Settings, Status, Token, settings,
 };
-pub use run::{CommandError, LinkError, Refusal, clean_link, formats};
+pub use run::{CommandError, LinkError, Refusal, address, clean_link, formats};
 pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Person, Planned, Scenario, ScenarioError, UserRequest,
 };

@@ -23,6 +23,7 @@ mod levels;
 mod lineage;
 mod model_parameters;
 mod needs;
+mod orders;
 mod pace;
 mod promises;
 mod ring;

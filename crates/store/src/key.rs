@@ -76,7 +76,7 @@ impl Serialize for Key {
 }
 
 /// A value: text that the store does not interpret. It is cheap to clone.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Value(Text);
 
 impl Value {

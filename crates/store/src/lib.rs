@@ -58,6 +58,7 @@ mod disk;
 mod event;
 mod expiry;
 mod failure_detector;
+mod fingerprint;
 mod gossip;
 mod handoff;
 mod hash_table;

@@ -13,6 +13,7 @@ use crate::latency_window::LatencyWindow;
 use crate::membership::Member;
 use crate::merkle::Tree;
 use crate::replica::Replica;
+use crate::settings::Order;
 use crate::streaming::PartRequest;
 use crate::streaming::Streams;
 use crate::version::Siblings;
@@ -91,6 +92,20 @@ impl Node {
     #[must_use]
     pub fn into_disk(self) -> Disk {
         self.replica.disk
+    }
+
+    /// Returns the node as it is after a crash and a restart, on its disk or on an empty one of the next generation.
+    #[must_use]
+    pub fn restarted(&self, now: Instant, is_wiped: bool) -> Self {
+        let disk = if is_wiped {
+            let generation = self.disk().generation().saturating_add(1);
+            Disk::new(self.id(), generation, self.ring().nodes().iter().copied())
+        } else {
+            self.disk().clone()
+        };
+        let mut node = Self::new(self.config.clone(), disk, now);
+        node.set_clock(self.replica.clock);
+        node
     }
 
     /// Starts the mechanisms that the settings switch on, and stops those that they switch off.
@@ -284,6 +299,17 @@ impl Node {
     /// The number of operations that the node is coordinating.
     pub fn coordinating(&self) -> usize {
         self.coordinations.len()
+    }
+
+    /// Whether the node still counts answers to a request.
+    pub fn is_coordinating(&self, request: RequestId) -> bool {
+        self.coordinations.contains_key(&request)
+    }
+
+    /// Whether the node compares the times at which versions were written.
+    pub fn compares_times(&self) -> bool {
+        self.replica.order == Order::LastWriteWins
+            || self.config.settings.versions.truncation.is_some()
     }
 
     /// Returns the time at which the node gives up a request that it coordinates, or `None` if it does not

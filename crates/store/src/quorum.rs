@@ -1,5 +1,8 @@
 //! Quorums: how many replicas an operation asks and needs, and the tally of their answers.
 
+use std::hash::{Hash, Hasher};
+
+use ringside_sorted::sort_few_by_key;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -78,7 +81,7 @@ impl Quorum {
 }
 
 /// The answers that an operation needs.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Needed {
     /// This many, of any replicas.
     Any(u16),
@@ -200,6 +203,15 @@ pub struct Tally {
     needed: Needed,
     waiting: SmallVec<[NodeId; 5]>,
     answered: SmallVec<[NodeId; 5]>,
+}
+
+/// The order of the answers does not count.
+impl Hash for Tally {
+    fn hash<H: Hasher>(&self, into: &mut H) {
+        let mut answered = self.answered.clone();
+        sort_few_by_key(&mut answered, |node| *node);
+        (&self.needed, &self.waiting, answered).hash(into);
+    }
 }
 
 impl Tally {

@@ -1,6 +1,7 @@
 //! Storage of one node's keys: the siblings of each key, counters and indices.
 
 use std::collections::BTreeSet;
+use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
 
 use crate::settings::Order;
@@ -8,7 +9,7 @@ use crate::version::{Actor, Dot, Siblings, Version};
 use crate::{HashTable, Instant, Key, Position, Range};
 
 /// The record of one key.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Hash)]
 struct Record {
     siblings: Siblings,
     /// The number of writes to this key that the node has named. It is kept apart from the
@@ -48,6 +49,11 @@ pub(crate) struct Storage {
 }
 
 impl Storage {
+    /// Feeds a hasher with all that is known of a key.
+    pub(crate) fn fingerprint(&self, key: &Key, into: &mut impl Hasher) {
+        self.records.get(key).hash(into);
+    }
+
     /// Returns the record of a key, which may be new.
     fn record(&mut self, key: &Key) -> &mut Record {
         self.records.entry(key.clone()).or_insert_with(|| {

@@ -8,8 +8,8 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use percent_encoding::percent_decode_str;
-use ringside_store::Instant;
+use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use ringside_store::{Instant, RequestId};
 use serde::{Deserialize, Serialize};
 use twox_hash::XxHash3_64;
 
@@ -89,6 +89,15 @@ impl Packed {
             _ => Err(LinkError::Damaged),
         }
     }
+}
+
+/// Returns the fragment of the page's address that opens a link with a key selected, and an operation on it.
+pub fn address(link: &str, key: Option<&str>, operation: Option<RequestId>) -> String {
+    let key = key.map(|key| format!("key={}", utf8_percent_encode(key, NON_ALPHANUMERIC)));
+    let operation = operation.filter(|_| key.is_some()).map(|it| format!("operation={}", it.0));
+    let view: Vec<String> = key.into_iter().chain(operation).collect();
+    let mark = if view.is_empty() { "" } else { "?" };
+    format!("#{link}{mark}{}", view.join("&"))
 }
 
 /// Returns a link as the page writes it, `run` or `run?view`, from one that was passed on: by mail or chat, with

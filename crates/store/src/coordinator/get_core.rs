@@ -1,5 +1,8 @@
 //! The pure core of a get.
 
+use std::hash::{Hash, Hasher};
+
+use ringside_sorted::sort_few_by_key;
 use smallvec::SmallVec;
 
 use crate::quorum::{Needed, QuorumState, Tally};
@@ -23,10 +26,21 @@ pub(super) struct GetCore {
 
 /// The result that a read will return, and the replicas that hold it. Versions that arrive in later
 /// answers are repaired but not returned, because not enough replicas may hold them.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 struct WriteBack {
     siblings: Siblings,
     holders: Tally,
+}
+
+/// The order of the answers does not count, nor does who was first.
+impl Hash for GetCore {
+    fn hash<H: Hasher>(&self, into: &mut H) {
+        let Self { merged, known, digests, first: _, write_back } = self;
+        let (mut known, mut digests) = (known.clone(), digests.clone());
+        sort_few_by_key(&mut known, |(node, _)| *node);
+        sort_few_by_key(&mut digests, |(node, _)| *node);
+        (merged, known, digests, write_back).hash(into);
+    }
 }
 
 impl GetCore {

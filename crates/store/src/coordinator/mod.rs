@@ -21,6 +21,8 @@ pub(crate) use get::ReadAnswer;
 pub(crate) use put::WriteRequest;
 pub(crate) use put_core::Write;
 
+use std::hash::{Hash, Hasher};
+
 use crate::quorum::{Needed, Tally};
 use crate::request::UnavailableReason;
 use crate::{Instant, Key, NodeId, PreferenceList, RequestId, Response};
@@ -46,10 +48,19 @@ pub(crate) struct Coordination {
 }
 
 /// The part in which the kinds of operation differ.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 enum Core {
     Get(GetCore),
     Put(PutCore),
+}
+
+/// When it began does not count.
+impl Hash for Coordination {
+    fn hash<H: Hasher>(&self, into: &mut H) {
+        let Self { request, key, tally, core, began: _, spare, speculative, replied, is_over } =
+            self;
+        (request, key, tally, core, spare, speculative, replied, is_over).hash(into);
+    }
 }
 
 impl Coordination {

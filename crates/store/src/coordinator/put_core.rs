@@ -10,7 +10,7 @@ use crate::version::{Actor, Context, Dot, Siblings, Version};
 use crate::{Duration, Instant, Key, NodeId, Operation, RequestId, Response, Value};
 
 /// A put or delete in progress: a version on its way to the replicas.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub(super) struct PutCore {
     pub(super) dot: Dot,
     value: Option<Value>,

@@ -15,7 +15,7 @@ use crate::{Instant, Value};
 /// One version is the common case; several are siblings, written without knowledge of each other.
 /// They are sorted by dot, so that the set does not depend on the order of arrival. The [`Order`]
 /// decides which version replaces which.
-#[derive(Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Siblings {
     versions: SmallVec<[Arc<Version>; 1]>,

@@ -10,7 +10,7 @@ use crate::{Instant, Value};
 /// This is a dotted version vector (Preguiça et al., 2012): the dot names the write itself, apart
 /// from its causal past. Two blind puts through one coordinator have different dots and empty
 /// pasts, so both survive; a plain vector would order them and lose the first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Version {
     /// The write.
     pub dot: Dot,

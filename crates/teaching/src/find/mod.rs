@@ -7,7 +7,6 @@ mod condition;
 
 use std::sync::Arc;
 
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 
@@ -155,13 +154,7 @@ impl Query {
 impl Found {
     /// Returns the fragment of the page's address that opens the run at this moment with its operation selected.
     pub fn address(&self) -> String {
-        let key = self.key.as_deref();
-        let key = key.map(|key| format!("key={}", utf8_percent_encode(key, NON_ALPHANUMERIC)));
-        let operation = self.request.filter(|_| key.is_some());
-        let operation = operation.map(|request| format!("operation={}", request.0));
-        let view: Vec<String> = key.into_iter().chain(operation).collect();
-        let mark = if view.is_empty() { "" } else { "?" };
-        format!("#{}{mark}{}", self.link, view.join("&"))
+        ringside_lab::address(&self.link, self.key.as_deref(), self.request)
     }
 }
 

@@ -13,10 +13,11 @@ use crate::project::TextFile;
 /// with the system that it measures inherits its bugs. `lab` may use the crates below `sim` and the
 /// instruments directly; the two front ends, `cli` and `web`, may not. What is below `lab` speaks no `language`: it returns
 /// codes, and `lab` has the words. `version` finds the commit for what is built last.
-const ARROWS: [(&str, &[&str]); 9] = [
+const ARROWS: [(&str, &[&str]); 10] = [
     ("staleness", &["random"]),
     ("sim", &["store", "random"]),
-    ("lab", &["sim", "store", "random", "staleness", "checker", "language"]),
+    ("orders", &["store"]),
+    ("lab", &["sim", "orders", "store", "random", "staleness", "checker", "language"]),
     ("planning", &["lab", "sim", "store", "random", "staleness", "checker", "language"]),
     ("teaching", &["lab", "sim", "store", "language"]),
     ("cli", &["lab", "planning", "teaching", "version", "language"]),

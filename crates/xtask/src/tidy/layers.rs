@@ -57,6 +57,7 @@ const LAB: Layered = Layered {
         &["lenses"],
         &["timeline"],
         &["twins", "story", "export"],
+        &["orders"],
         &["lib"],
     ],
     // A scenario's file can hold its story.

@@ -1,0 +1,32 @@
+//! All orders: whether something can happen in any order of the messages of a few operations.
+//!
+//! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] some operations on one key. `ringside_orders`
+//! finds a shortest way to each of their [`Outcomes`], and each is repeated as an ordinary run, in which messages are held and
+//! released by commands. So the judges are those of every other run. An [`Inquiry`] asks them one [`Question`].
+//!
+//! ```
+//! use ringside_lab::orders::{Answer, Inquiry, Limits, Question, Setting};
+//!
+//! let ask = |r, w| {
+//!     let setting = Setting::plain(3, r, w).unwrap();
+//!     Inquiry::new(&setting, Question::StaleRead, Limits::default()).finish()
+//! };
+//! assert!(matches!(ask(1, 1), Answer::Possible { moves: 2, .. }));
+//! assert!(matches!(ask(2, 2), Answer::Never { .. }));
+//! ```
+
+mod inquiry;
+mod outcomes;
+mod question;
+mod replay;
+mod script;
+mod setting;
+mod words;
+
+pub use inquiry::{Answer, Inquiry, Shortest};
+pub use outcomes::{Next, Outcomes};
+pub use question::Question;
+pub use replay::Replay;
+pub use ringside_orders::{Faults, Limits};
+pub use script::Script;
+pub use setting::Setting;

@@ -1,0 +1,109 @@
+//! The questions that are asked of all orders.
+
+use ringside_language::text;
+use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
+
+use super::Script;
+use crate::lab::Lab;
+use crate::lenses::promises::Invariant;
+use crate::observers::{Anomaly, FirstAnomaly};
+use crate::scenario::Person::{Other, You};
+use crate::story::{Moment, OfOperation};
+
+/// Something that may happen in some order of messages.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum Question {
+    /// After a put, a get through another node misses it.
+    StaleRead,
+    /// Beside a put, a client gets the new value and then the old one.
+    BackwardRead,
+    /// A client's get misses its own put.
+    OwnWriteMissed,
+    /// After two puts at once, a get returns both.
+    Siblings,
+    /// Of two puts at once, one is acknowledged and lost.
+    LostWrite,
+}
+
+impl Question {
+    /// All questions, in the order of lists.
+    pub const ALL: [Self; 5] = [
+        Self::StaleRead,
+        Self::BackwardRead,
+        Self::OwnWriteMissed,
+        Self::Siblings,
+        Self::LostWrite,
+    ];
+
+    /// Returns its identifier, as in JSON.
+    pub fn id(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns its operations.
+    pub fn script(self) -> Script {
+        let (none, two) = (Script::default, || Script::default().put(You).put(Other).then_get(You));
+        match self {
+            Self::StaleRead => none().put(Other).then_get(You).elsewhere(),
+            Self::BackwardRead => none().put(Other).get(You).get(You),
+            Self::OwnWriteMissed => none().put(You).get(You),
+            Self::Siblings => two(),
+            Self::LostWrite => two().watching_disks(),
+        }
+    }
+
+    /// Returns the event by which a run shows it, as the run's judge has found, or `None` if the run does not.
+    pub(super) fn shown_by(self, lab: &Lab) -> Option<FirstAnomaly> {
+        let is_it = |anomaly| match self {
+            Self::StaleRead => matches!(anomaly, Anomaly::Stale { .. }),
+            Self::BackwardRead => anomaly == Anomaly::WentBack,
+            Self::OwnWriteMissed => anomaly == Anomaly::MissedOwnWrite,
+            Self::Siblings => matches!(anomaly, Anomaly::Conflict { .. }),
+            Self::LostWrite => matches!(anomaly, Anomaly::Lost { .. }),
+        };
+        lab.judge.anomalies.first(is_it).copied()
+    }
+
+    /// Returns the question whether an invariant can break, if there is one.
+    pub fn of_invariant(invariant: Invariant) -> Option<Self> {
+        Self::of_moment(&invariant.breach()?)
+    }
+
+    /// Returns the question whether a condition can be met, if there is one. One with a filter has none.
+    pub fn of_moment(moment: &Moment) -> Option<Self> {
+        let (question, filter) = match moment {
+            Moment::StaleRead(filter) => (Self::StaleRead, filter),
+            Moment::BackwardRead(filter) => (Self::BackwardRead, filter),
+            Moment::MissedWrite(filter) => (Self::OwnWriteMissed, filter),
+            Moment::Conflict(filter) => (Self::Siblings, filter),
+            Moment::LostUpdate(filter) => (Self::LostWrite, filter),
+            _ => return None,
+        };
+        (*filter == OfOperation::default()).then_some(question)
+    }
+
+    /// Says that it happens.
+    pub fn words(self) -> &'static str {
+        match self {
+            Self::StaleRead => text!("A read misses the last write"),
+            Self::BackwardRead => text!("A client reads the new value, then the old one"),
+            Self::OwnWriteMissed => text!("A client misses its own write"),
+            Self::Siblings => text!("A read returns two values"),
+            Self::LostWrite => text!("An acknowledged write is lost"),
+        }
+    }
+
+    /// Names its operations, after "in every order of".
+    pub fn operation_words(self) -> &'static str {
+        match self {
+            Self::StaleRead | Self::OwnWriteMissed => text!("one write and one read"),
+            Self::BackwardRead => text!("one write and two reads"),
+            Self::Siblings | Self::LostWrite => text!("two writes and one read"),
+        }
+    }
+}

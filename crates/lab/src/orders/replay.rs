@@ -1,0 +1,180 @@
+//! Replays: an order of messages as an ordinary run, in which commands hold each message until its turn.
+
+use ringside_language::text;
+use ringside_orders::{Answer, Move, Run, Sent};
+use ringside_sim::{
+    ClientId, Endpoint, Entry, EntryKind, InFlight, MessageId, MessageKind, Outcome,
+};
+use ringside_store::version::Dot;
+use ringside_store::{Duration, Instant, NodeId, RequestId};
+
+use super::setting::PATIENCE;
+use super::{Script, words};
+use crate::lab::Lab;
+use crate::scenario::Command;
+
+/// An ordinary run that has taken an order of messages, and stands after its last move.
+#[derive(Debug)]
+pub struct Replay {
+    /// The run.
+    pub lab: Lab,
+    /// Each move with its time, in words.
+    pub moves: Vec<(Instant, String)>,
+    /// Whether a move is a fault.
+    pub(super) has_faults: bool,
+    /// The time that a message takes.
+    hop: Duration,
+    /// The request of each operation that has begun, with the versions of its answer; none if it has failed.
+    operations: Vec<Option<(RequestId, Option<Vec<Dot>>)>>,
+    /// The messages of operations between nodes, in the order of sending.
+    messages: Vec<InFlight>,
+}
+
+impl Replay {
+    /// Repeats a run of the explorer from its beginning.
+    ///
+    /// # Errors
+    ///
+    /// Returns a sentence if the cluster does not do what the explorer has found.
+    pub(super) fn new(
+        start: &Lab,
+        script: &Script,
+        hop: Duration,
+        run: &Run,
+    ) -> Result<Self, String> {
+        let operations = vec![None; script.lines.len()];
+        let (moves, messages) = (Vec::new(), Vec::new());
+        let mut replay =
+            Self { lab: start.clone(), moves, has_faults: false, hop, operations, messages };
+        let done = run.moves.iter().try_for_each(|it| replay.make(script, *it));
+        let expected = run.answers.iter().map(|answer| answer.as_ref().map(dots));
+        let found =
+            replay.operations.iter().map(|it| it.as_ref().and_then(|(_, dots)| dots.clone()));
+        if done.is_none() || !expected.eq(found) {
+            return Err(text!("A timer of the store has changed the run.").to_owned());
+        }
+        Ok(replay)
+    }
+
+    /// Releases the messages that are still held, so that the run comes to its end.
+    pub(super) fn release_all(&mut self) {
+        self.pass(2);
+        for id in self.held().map(|it| it.id).collect::<Vec<_>>() {
+            self.act(Command::Release(id));
+        }
+    }
+
+    fn make(&mut self, script: &Script, chosen: Move) -> Option<()> {
+        let is_behind = |node: NodeId| {
+            self.held().any(|it| it.kind == MessageKind::Write && it.to == Endpoint::Node(node))
+        };
+        self.moves.push((self.lab.now(), words::of_move(script, chosen, is_behind)));
+        self.has_faults |= !matches!(chosen, Move::Begin { .. } | Move::Deliver(_));
+        // A message is held halfway. A request and a copy have their whole way before them.
+        let halves = match chosen {
+            Move::Begin { operation, through } => {
+                let line = &script.lines[operation];
+                let command =
+                    script.command(line.client, line.operation, line.value.as_deref(), through);
+                self.operations[operation] = Some((self.lab.command(command).ok()??, None));
+                2
+            }
+            Move::Deliver(sent) => self.act(Command::Release(self.find(sent)?)).map(|()| 1)?,
+            Move::Duplicate(sent) => self.act(Command::Duplicate(self.find(sent)?)).map(|()| 2)?,
+            Move::Lose(sent) => self.act(Command::Drop(self.find(sent)?)).map(|()| 0)?,
+            Move::Crash { node, is_wiped } => {
+                self.act(if is_wiped { Command::Wipe(node) } else { Command::Crash(node) })?;
+                self.pass(1);
+                self.act(Command::Restart(node)).map(|()| 0)?
+            }
+            Move::Timeout => return self.time_out(),
+        };
+        self.pass(halves);
+        self.hold_new()?;
+        // A reply has the other half of its way before it, and the next operation begins after its end.
+        if self.lab.in_flight().any(|it| it.kind == MessageKind::Reply) {
+            self.pass(2);
+        }
+        Some(())
+    }
+
+    /// Lets all operations in progress time out.
+    fn time_out(&mut self) -> Option<()> {
+        let end = self.lab.now() + PATIENCE;
+        while let Some(due) = self.lab.cluster().next_due().filter(|due| *due < end) {
+            self.advance_to(due);
+            self.hold_new()?;
+        }
+        self.advance_to(end);
+        Some(())
+    }
+
+    /// Holds the messages that were just sent, once they are halfway.
+    fn hold_new(&mut self) -> Option<()> {
+        let new = self.note_new();
+        self.pass(1);
+        new.into_iter().try_for_each(|id| self.act(Command::Hold(id)))
+    }
+
+    /// Notes the messages of operations between nodes that are on their way, and returns them.
+    fn note_new(&mut self) -> Vec<MessageId> {
+        let is_between =
+            |it: &InFlight| !matches!(it.kind, MessageKind::Request | MessageKind::Reply);
+        let mut new: Vec<InFlight> = self.lab.in_flight().filter(|it| it.held.is_none()).collect();
+        new.retain(|it| is_between(it) && !ClientId::of(it.request).is_background());
+        ringside_sorted::sort_few_by_key(&mut new, |it| it.id);
+        self.messages.extend(&new);
+        new.iter().map(|it| it.id).collect()
+    }
+
+    /// Lets the time pass in which a message goes half of its way, several times. No background message arrives.
+    fn pass(&mut self, halves: u8) {
+        for _ in 0..halves {
+            let background =
+                self.lab.in_flight().filter(|it| ClientId::of(it.request).is_background());
+            for id in background.map(|it| it.id).collect::<Vec<_>>() {
+                self.act(Command::Drop(id));
+            }
+            self.advance_to(self.lab.now() + Duration::from_us(self.hop.as_us() / 2));
+        }
+    }
+
+    /// Advances the run, and notes the answers that clients get.
+    fn advance_to(&mut self, until: Instant) {
+        let operations = &mut self.operations;
+        let mut note = |entry: &Entry| {
+            if let EntryKind::Returned { request, outcome } = &entry.kind
+                && let Some((_, answer)) =
+                    operations.iter_mut().flatten().find(|it| it.0 == *request)
+            {
+                let response = if let Outcome::Answered(it) = outcome { Some(it) } else { None };
+                *answer = Some(dots(&response.map_or(Answer::Failed, Answer::from)));
+            }
+        };
+        while !self.lab.advance_with(until, u64::MAX, &mut note) {}
+    }
+
+    fn act(&mut self, command: Command) -> Option<()> {
+        self.lab.command(command).ok().map(drop)
+    }
+
+    fn held(&self) -> impl Iterator<Item = InFlight> {
+        self.lab.in_flight().filter(|it| it.held.is_some())
+    }
+
+    fn find(&self, sent: Sent) -> Option<MessageId> {
+        let request = self.operations[sent.operation].as_ref()?.0;
+        let name = (Endpoint::Node(sent.from), Endpoint::Node(sent.to), sent.kind, request);
+        let mut alike =
+            self.messages.iter().filter(|it| (it.from, it.to, it.kind, it.request) == name);
+        alike.nth(sent.earlier).map(|it| it.id)
+    }
+}
+
+/// Lists the names of the versions of an answer.
+fn dots(answer: &Answer) -> Vec<Dot> {
+    match answer {
+        Answer::Versions(versions) => versions.iter().map(|version| version.dot).collect(),
+        Answer::Failed => Vec::new(),
+    }
+}

@@ -1,0 +1,51 @@
+//! The moves of a run in words.
+
+use ringside_language::text;
+use ringside_orders::{Move, Sent};
+use ringside_sim::{ClientId, MessageKind};
+use ringside_store::{NodeId, Operation};
+
+use super::Script;
+use crate::words::{client_text, kind_name};
+
+/// Describes a move in a sentence. `is_behind` tells whether a write is on its way to a node.
+pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) -> bool) -> String {
+    match chosen {
+        Move::Begin { operation, through: node } => {
+            let line = &script.lines[operation];
+            let value = client_text(line.value.as_deref().unwrap_or_default());
+            match (line.operation, line.client == ClientId::USER) {
+                (Operation::Put, true) => text!("You write {value} through {node}."),
+                (Operation::Put, false) => text!("Somebody writes {value} through {node}."),
+                (Operation::Delete, _) => text!("A delete goes through {node}."),
+                (Operation::Get, true) if is_behind(node) => {
+                    text!("You read through {node}, before the write reaches it.")
+                }
+                (Operation::Get, true) => text!("You read through {node}."),
+                (Operation::Get, false) => text!("Somebody reads through {node}."),
+            }
+        }
+        Move::Deliver(Sent { from, to, kind, .. }) => match kind {
+            MessageKind::Write => text!("The write reaches {to}."),
+            MessageKind::WriteAck => text!("{from} confirms the write to {to}."),
+            MessageKind::Read | MessageKind::Digest if is_behind(to) => {
+                text!("{to} answers before the write reaches it.")
+            }
+            MessageKind::Read | MessageKind::Digest => text!("{to} answers {from}."),
+            MessageKind::ReadAnswer | MessageKind::DigestAnswer => {
+                text!("The answer of {from} reaches {to}.")
+            }
+            MessageKind::Hint => text!("{to} keeps the write in place of a replica."),
+            _ => text!("A message from {from} reaches {to}: {kind}.", kind = kind_name(kind)),
+        },
+        Move::Duplicate(Sent { from, to, kind, .. }) => {
+            text!("A copy of a message from {from} reaches {to}: {kind}.", kind = kind_name(kind))
+        }
+        Move::Lose(Sent { from, to, kind, .. }) => {
+            text!("A message from {from} to {to} is lost: {kind}.", kind = kind_name(kind))
+        }
+        Move::Crash { node, is_wiped: false } => text!("{node} crashes and starts again."),
+        Move::Crash { node, is_wiped: true } => text!("{node} loses its disk and starts again."),
+        Move::Timeout => text!("Nothing arrives, until everybody gives up.").to_owned(),
+    }
+}

@@ -1,0 +1,219 @@
+//! All orders: the answers, their runs, and the promises that they prove.
+
+use std::collections::BTreeSet;
+
+use ringside_lab::Person::{Other, You};
+use ringside_lab::orders::{
+    Answer, Faults, Inquiry, Limits, Next, Outcomes, Question, Script, Setting,
+};
+use ringside_lab::promises::{Finding, Invariant};
+use ringside_lab::{BuiltIn, Lab, Scenario};
+
+const NONE: Faults = Faults { losses: 0, duplicates: 0, crashes: 0, timeouts: 0 };
+
+/// Opens the healthy cluster without its load, with these sizes and other fields.
+fn run([n, r, w]: [u16; 3], fields: &[&str]) -> Lab {
+    let mut file =
+        serde_json::to_value(BuiltIn::find("healthy").unwrap().scenario().unwrap()).unwrap();
+    let sizes = [format!("cluster.n={n}"), format!("cluster.r={r}"), format!("cluster.w={w}")];
+    for field in
+        sizes.iter().map(String::as_str).chain(["load.on=false"]).chain(fields.iter().copied())
+    {
+        let (path, value) = field.split_once('=').unwrap();
+        ringside_lab::scenario::set(&mut file, path, value).unwrap();
+    }
+    Lab::open(Scenario::from_value(file).unwrap()).unwrap()
+}
+
+fn ask(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> Answer {
+    let setting = Setting::of_run(&run(sizes, fields)).unwrap().with_faults(faults).unwrap();
+    Inquiry::new(&setting, question, Limits::default()).finish()
+}
+
+/// Returns the length of the shortest run, or `None` for never. The run's link must show what was asked.
+fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> Option<u32> {
+    match ask(sizes, fields, faults, question) {
+        Answer::Never { .. } => None,
+        Answer::Possible { moves, run, .. } => {
+            let (mut lab, moment) = Lab::open_link(&run.link).unwrap();
+            lab.advance_to(moment);
+            assert!(lab.refusals().is_empty(), "{:?}", lab.refusals());
+            let mut marks = lab.take_marks().into_iter();
+            let kind =
+                format!("{:?}", marks.rfind(|mark| mark.request == run.request).unwrap().kind);
+            assert!(
+                ["StaleRead", "BackwardRead", "MissedWrite", "Conflict", "LostUpdate"]
+                    .contains(&kind.as_str())
+            );
+            let is_asked = |it: &Invariant| Question::of_invariant(*it) == Some(question);
+            assert!(
+                Invariant::ALL.into_iter().filter(is_asked).all(|it| broken(&lab).contains(&it))
+            );
+            let telling = run.scenario(question).unwrap().tell().unwrap().unwrap();
+            assert_eq!(telling.steps.len(), moves as usize + 1, "{:?}", run.moves);
+            Some(moves)
+        }
+        other => panic!("{sizes:?} {fields:?} {faults:?} {question:?}: {other:?}"),
+    }
+}
+
+fn broken(lab: &Lab) -> BTreeSet<Invariant> {
+    let all = lab.invariants_of_all_keys().into_iter();
+    all.filter(|it| matches!(it.finding, Finding::Broken(_))).map(|it| it.invariant).collect()
+}
+
+fn all_sizes() -> impl Iterator<Item = [u16; 3]> {
+    (1..=3).flat_map(|n| (1..=n).flat_map(move |r| (1..=n).map(move |w| [n, r, w])))
+}
+
+#[test]
+fn three_replicas_have_the_known_answers() {
+    let known = [
+        (1, 1, Some(2), Some(3)),
+        (1, 2, Some(4), Some(3)),
+        (2, 1, Some(4), Some(7)),
+        (2, 2, None, Some(7)),
+        (3, 1, None, None),
+        (1, 3, None, Some(3)),
+    ];
+    for (r, w, stale, backward) in known {
+        let found =
+            [Question::StaleRead, Question::BackwardRead].map(|it| moves([3, r, w], &[], NONE, it));
+        assert_eq!(found, [stale, backward], "R {r}, W {w}");
+    }
+}
+
+#[test]
+fn the_shortest_run_is_told_move_by_move() {
+    let Answer::Possible { run, .. } = ask([3, 2, 1], &[], NONE, Question::StaleRead) else {
+        panic!()
+    };
+    let told: Vec<&str> = run.moves.iter().map(|(_, words)| words.as_str()).collect();
+    let expected = [
+        "Somebody writes yellow through A.",
+        "You read through B, before the write reaches it.",
+        "C answers before the write reaches it.",
+        "The answer of C reaches B.",
+    ];
+    assert_eq!(told, expected);
+}
+
+#[test]
+fn other_settings_and_faults_have_other_answers() {
+    use Question::{BackwardRead, LostWrite, OwnWriteMissed, Siblings, StaleRead};
+    let latest = "store.versions.order=last_write_wins";
+    let skewed = [latest, r#"cluster.clocks=[{"node": "D", "skew": "-50ms"}]"#];
+    let sloppy = ["store.quorum.sloppy=true", "store.gossip.on=true", "store.hints.on=true"];
+    let crash = Faults { crashes: 1, ..NONE };
+    let all = Faults { losses: 1, duplicates: 1, crashes: 1, timeouts: 1 };
+    let cases: [(_, &[&str], _, _, _); 13] = [
+        ([3, 2, 2], &[], NONE, Siblings, true),
+        ([3, 2, 2], &[], NONE, LostWrite, false),
+        ([3, 2, 2], &[latest], NONE, Siblings, false),
+        ([3, 2, 2], &[latest], NONE, LostWrite, true),
+        ([3, 3, 3], &[latest], NONE, OwnWriteMissed, false),
+        ([3, 3, 3], &skewed, NONE, LostWrite, true),
+        ([3, 2, 2], &sloppy, NONE, StaleRead, true),
+        ([3, 2, 2], &sloppy[..1], NONE, StaleRead, false),
+        ([3, 2, 2], &["store.read_repair=blocking"], NONE, BackwardRead, false),
+        ([3, 2, 1], &[], crash, LostWrite, true),
+        ([2, 1, 2], &[], crash, LostWrite, false),
+        ([3, 2, 2], &[], all, StaleRead, false),
+        ([2, 2, 2], &["store.hints.on=true"], all, BackwardRead, false),
+    ];
+    for (sizes, fields, faults, question, is_possible) in cases {
+        let found = moves(sizes, fields, faults, question);
+        assert_eq!(found.is_some(), is_possible, "{sizes:?} {fields:?} {faults:?} {question:?}");
+    }
+}
+
+#[test]
+fn a_limit_leaves_the_question_open_and_large_clusters_are_refused() {
+    let limits = Limits { states: 300, ..Limits::default() };
+    let answer =
+        Inquiry::new(&Setting::plain(3, 3, 1).unwrap(), Question::BackwardRead, limits).finish();
+    assert!(matches!(answer, Answer::Undecided { states: 300..330, moves: 3.. }), "{answer:?}");
+    assert_eq!(answer.is_possible(), None);
+    assert_eq!(Setting::plain(6, 3, 4).unwrap_err(), "Orders are tried for up to 5 copies.");
+    let centres = Lab::open(BuiltIn::find("local-quorum").unwrap().scenario().unwrap()).unwrap();
+    assert!(Setting::of_run(&centres).is_err());
+}
+
+/// Returns the invariants that some order of some script breaks.
+fn breakable(setting: &Setting) -> BTreeSet<Invariant> {
+    let none = Script::default;
+    let scripts = [
+        none().put(You).get(You),
+        none().put(Other).get(You).get(You),
+        none().put(You).put(Other).then_get(You).watching_disks(),
+        none().put(You).put(You).get(Other),
+        none().put(Other).get(You).put(You),
+    ];
+    let mut all = BTreeSet::new();
+    for script in scripts {
+        let mut outcomes = Outcomes::new(setting, script, Limits::default());
+        loop {
+            match outcomes.advance(u32::MAX).unwrap() {
+                Next::Searching => {}
+                Next::Outcome(replay) => all.extend(broken(&replay.lab)),
+                Next::Exhausted => break,
+                Next::Stopped(_) => panic!("{setting:?} is too large"),
+            }
+        }
+    }
+    all
+}
+
+/// Checks that what is promised holds in all orders, for some sizes. Returns what is not promised and holds.
+fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
+    let mut unbroken = Vec::new();
+    for sizes in all {
+        let mut lab = run(sizes, fields);
+        let breakable = breakable(&Setting::of_run(&lab).unwrap());
+        lab.command(ringside_lab::Command::Get { key: "colour".into(), through: None }).unwrap();
+        for status in lab
+            .invariants_of_all_keys()
+            .into_iter()
+            .filter(|it| it.invariant != Invariant::Agreement)
+        {
+            let breaks = breakable.contains(&status.invariant);
+            assert!(
+                status.exception.is_some() || !breaks,
+                "{sizes:?} promises {:?}",
+                status.invariant
+            );
+            if status.exception.is_some() && !breaks {
+                unbroken.push(format!("{sizes:?} {}", status.invariant.id()));
+            }
+        }
+    }
+    unbroken
+}
+
+#[test]
+fn the_promises_of_the_plain_store_are_proved() {
+    assert_eq!(prove(all_sizes(), &[]), [""; 0]);
+}
+
+#[test]
+fn the_promises_of_blocking_repair_are_proved() {
+    // Two reads meet there, though a read can miss a write: the promise is more careful than it must be.
+    assert_eq!(prove(all_sizes(), &["store.read_repair=blocking"]), ["[3, 2, 1] monotonic_reads"]);
+}
+
+#[test]
+fn the_promises_of_the_last_write_are_proved() {
+    let unbroken = prove(all_sizes(), &["store.versions.order=last_write_wins"]);
+    // With exact clocks and no timeout, reads of all replicas are linearizable, and one node's writes are in order.
+    let all_read = all_sizes().filter(|[n, r, _]| n == r).map(|it| format!("{it:?} linearizable"));
+    assert_eq!(
+        unbroken,
+        ["[1, 1, 1] durable".to_owned()].into_iter().chain(all_read).collect::<Vec<_>>()
+    );
+}
+
+#[test]
+fn the_promises_of_a_register_are_proved() {
+    // Two puts on three nodes have more than two million states.
+    assert_eq!(prove(all_sizes().filter(|it| it[0] < 3), &["store.quorum.register=true"]), [""; 0]);
+}

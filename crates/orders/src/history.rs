@@ -1,0 +1,62 @@
+//! Histories: the requests and answers that the clients have seen, each kept once and named by a number.
+
+use ringside_store::HashTable;
+use ringside_store::version::Context;
+
+use crate::{Answer, Plan};
+
+/// The state of the clients after a history.
+#[derive(Clone, Debug)]
+pub(crate) struct Clients {
+    /// The set of the operations that have begun.
+    pub(crate) begun: u8,
+    /// The set of those that have ended.
+    pub(crate) ended: u8,
+    pub(crate) contexts: Vec<Context>,
+    pub(crate) answers: Vec<Option<Answer>>,
+}
+
+/// The last event of a history: an operation begins, or ends with an answer.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Last {
+    before: u32,
+    operation: u8,
+    answer: Option<Answer>,
+}
+
+/// All histories so far. Number zero is the empty one.
+#[derive(Debug)]
+pub(crate) struct Histories(HashTable<Option<Last>, Clients>);
+
+impl Histories {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        let (contexts, answers) = (plan.contexts.clone(), vec![None; plan.operations.len()]);
+        Self([(None, Clients { begun: 0, ended: 0, contexts, answers })].into_iter().collect())
+    }
+
+    pub(crate) fn clients(&self, history: u32) -> &Clients {
+        &self.0[history as usize]
+    }
+
+    /// Returns the history in which an operation begins after another history, or ends with an answer.
+    pub(crate) fn after(
+        &mut self,
+        plan: &Plan,
+        before: u32,
+        operation: u8,
+        answer: Option<&Answer>,
+    ) -> u32 {
+        let last = Some(Last { before, operation, answer: answer.cloned() });
+        if let Some(known) = self.0.get_index_of(&last) {
+            return known as u32;
+        }
+        let (mut clients, index) = (self.clients(before).clone(), usize::from(operation));
+        clients.begun |= 1 << operation;
+        clients.ended |= u8::from(answer.is_some()) << operation;
+        clients.answers[index] = answer.cloned();
+        if let Some(Answer::Versions(versions)) = answer {
+            clients.contexts[plan.operations[index].client].merge(&versions.context());
+        }
+        self.0.insert_full(last, clients).0 as u32
+    }
+}

@@ -1,0 +1,205 @@
+//! The parts of states: nodes and messages, each kept once and named by a number, and what a node does with an input.
+//!
+//! Equal fingerprints are compared byte by byte, so no collision of hashes can merge two states.
+
+use std::hash::{Hash, Hasher};
+
+use ringside_store::version::Context;
+use ringside_store::{Duration, Event, HashTable, Message, MessageKind, Node, NodeId, Output};
+use smallvec::SmallVec;
+
+use crate::plan::{operation_of, request_of};
+use crate::{Answer, Plan};
+
+/// The bytes of a fingerprint.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct Fingerprint(Vec<u8>);
+
+impl Hasher for Fingerprint {
+    fn write(&mut self, bytes: &[u8]) {
+        self.0.extend_from_slice(bytes);
+    }
+
+    fn finish(&self) -> u64 {
+        self.0.len() as u64
+    }
+}
+
+impl Hash for Fingerprint {
+    fn hash<H: Hasher>(&self, into: &mut H) {
+        let (words, rest) = self.0.as_chunks::<8>();
+        words.iter().for_each(|word| into.write_u64(u64::from_le_bytes(*word)));
+        into.write(rest);
+    }
+}
+
+/// A state of a node.
+#[derive(Debug)]
+struct Known {
+    node: Node,
+    /// The set of the operations that it coordinates.
+    open: u8,
+    /// The number of what its disk has of the key.
+    copy: u32,
+}
+
+/// A message with its ends.
+#[derive(Debug)]
+pub(crate) struct Letter {
+    pub(crate) from: NodeId,
+    pub(crate) to: NodeId,
+    pub(crate) message: Message,
+}
+
+/// Something that happens to a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Input {
+    /// The request of an operation, after a history.
+    Request(u8, u32),
+    Message(u32),
+    /// A crash, and whether the disk is lost.
+    Crash(bool),
+    Timeout,
+}
+
+/// What a node does with an input.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Effect {
+    /// The node afterwards.
+    pub(crate) node: u32,
+    pub(crate) sent: SmallVec<[u32; 4]>,
+    /// The operations that end, with their answers.
+    pub(crate) answers: Vec<(u8, Answer)>,
+    /// Whether a version was written whose time the store compares.
+    pub(crate) takes_time: bool,
+}
+
+/// The nodes and messages of all states so far. The store runs once for each node, input and time.
+#[derive(Debug, Default)]
+pub(crate) struct Parts {
+    nodes: HashTable<Fingerprint, Known>,
+    letters: HashTable<Fingerprint, Letter>,
+    copies: HashTable<Fingerprint, ()>,
+    effects: HashTable<(u32, Input, u64), Effect>,
+}
+
+impl Parts {
+    /// Returns the number of a node.
+    pub(crate) fn add_node(&mut self, plan: &Plan, node: Node) -> u32 {
+        let mut print = Fingerprint(Vec::with_capacity(512));
+        node.fingerprint(&plan.key, &mut print);
+        if let Some(known) = self.nodes.get_index_of(&print) {
+            return known as u32;
+        }
+        let coordinates = |it: &u8| node.is_coordinating(request_of(*it));
+        let open =
+            (0..plan.operations.len() as u8).filter(coordinates).fold(0, |set, it| set | 1 << it);
+        let mut held = Fingerprint::default();
+        node.disk().get(&plan.key).hash(&mut held);
+        node.disk().hints().of_key(&plan.key).for_each(|(_, hint, _)| hint.hash(&mut held));
+        let copy = self.copies.insert_full(held, ()).0 as u32;
+        self.nodes.insert_full(print, Known { node, open, copy }).0 as u32
+    }
+
+    pub(crate) fn letter(&self, number: u32) -> &Letter {
+        &self.letters[number as usize]
+    }
+
+    /// The number of what a node's disk has of the key.
+    pub(crate) fn copy(&self, node: u32) -> u32 {
+        self.nodes[node as usize].copy
+    }
+
+    /// Whether a node coordinates any operation.
+    pub(crate) fn is_busy(&self, node: u32) -> bool {
+        self.nodes[node as usize].open != 0
+    }
+
+    /// Whether a message answers an operation that its receiver, one of `nodes`, has ended.
+    pub(crate) fn is_idle(&self, letter: u32, nodes: &[u32]) -> bool {
+        use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
+        let Letter { to, message, .. } = self.letter(letter);
+        matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck)
+            && self.nodes[nodes[to.index()] as usize].open >> operation_of(message.cause()) & 1 == 0
+    }
+
+    /// An estimate of the memory in use, in bytes.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.nodes.len() as u64 * 4_000 + self.effects.len() as u64 * 150
+    }
+
+    /// The number of inputs that the store has handled.
+    pub(crate) fn handled(&self) -> u64 {
+        self.effects.len() as u64
+    }
+
+    /// Returns what a node does with an input, some microseconds after the plan's beginning. `contexts` are the clients'.
+    pub(crate) fn effect(
+        &mut self,
+        plan: &Plan,
+        contexts: &[Context],
+        cause: (u32, Input, u64),
+    ) -> &Effect {
+        let index = self.effects.get_index_of(&cause).unwrap_or_else(|| {
+            let effect = self.run(plan, contexts, cause);
+            self.effects.insert_full(cause, effect).0
+        });
+        &self.effects[index]
+    }
+
+    fn run(
+        &mut self,
+        plan: &Plan,
+        contexts: &[Context],
+        (node, input, time): (u32, Input, u64),
+    ) -> Effect {
+        let mut node = self.nodes[node as usize].node.clone();
+        let now = plan.now + Duration::from_us(time);
+        match input {
+            Input::Request(operation, _) => {
+                let index = usize::from(operation);
+                let request = plan.request(index, &contexts[plan.operations[index].client]);
+                node.handle_request(now, request_of(operation), request);
+            }
+            Input::Message(letter) => {
+                let Letter { from, message, .. } = self.letter(letter);
+                node.handle_message(now, *from, message.clone());
+            }
+            Input::Crash(is_wiped) => node = node.restarted(now, is_wiped),
+            // Deadlines are no part of a fingerprint: this node may have been found first at any time of any run.
+            Input::Timeout => {
+                let all = plan.patience.as_us() * (u64::from(plan.faults.timeouts) + 1);
+                node.handle_timeout(plan.now + Duration::from_us(all));
+            }
+        }
+        // A register's put is named when it begins to read, and again when it writes.
+        let (mut effect, mut names_write, mut writes) = (Effect::default(), false, false);
+        while let Some(output) = node.poll_output() {
+            match output {
+                Output::Send { to, message } => {
+                    writes |= matches!(message, Message::Write { .. } | Message::Hint { .. });
+                    effect.sent.extend(self.add_letter(Letter { from: node.id(), to, message }));
+                }
+                Output::Reply { id, response } => {
+                    effect.answers.push((operation_of(id), Answer::from(&response)));
+                }
+                Output::Event(Event::Coordinating { dot: Some(_), .. }) => names_write = true,
+                Output::Event(Event::Stored { .. }) => writes = true,
+                Output::Event(_) => {}
+            }
+        }
+        node.drain_changes().for_each(drop);
+        let takes_time = names_write && writes && node.compares_times();
+        Effect { node: self.add_node(plan, node), takes_time, ..effect }
+    }
+
+    /// Returns the number of a message, or `None` for one of a background task, which never arrives.
+    fn add_letter(&mut self, letter: Letter) -> Option<u32> {
+        let mut print = Fingerprint(Vec::with_capacity(128));
+        (letter.from, letter.to).hash(&mut print);
+        letter
+            .message
+            .fingerprint(&mut print)
+            .then(|| self.letters.insert_full(print, letter).0 as u32)
+    }
+}

@@ -1,0 +1,114 @@
+//! Plans: the cluster, the operations and the faults whose orders are tried.
+
+use ringside_store::version::Context;
+use ringside_store::{Duration, Instant, Key, Node, NodeId, Operation, Request, RequestId, Value};
+use serde::{Deserialize, Serialize};
+
+/// The most operations of a plan.
+pub const MOST_OPERATIONS: usize = 8;
+
+/// The cluster, the operations and the faults whose orders are tried.
+#[derive(Clone, Debug)]
+pub struct Plan {
+    /// The nodes by number, at most 32, with no operation in progress.
+    pub nodes: Vec<Node>,
+    /// The time at which they are.
+    pub now: Instant,
+    /// The key of all operations.
+    pub key: Key,
+    /// What each client has seen of the key.
+    pub contexts: Vec<Context>,
+    /// The operations, at most [`MOST_OPERATIONS`]. A client makes its own in this order, one after the other.
+    pub operations: Vec<Planned>,
+    /// The faults that may happen.
+    pub faults: Faults,
+    /// The time after which coordinators and clients have given up.
+    pub patience: Duration,
+    /// Whether the nodes differ in nothing but their names.
+    pub is_symmetric: bool,
+    /// Whether the copies on the disks are part of an outcome. A crash may then lose a disk.
+    pub watches_disks: bool,
+}
+
+/// An operation of a plan.
+#[derive(Clone, Debug)]
+pub struct Planned {
+    /// The index of its client.
+    pub client: usize,
+    /// Its kind.
+    pub operation: Operation,
+    /// The value of a put.
+    pub value: Option<Value>,
+    /// The nodes that may coordinate it.
+    pub through: Through,
+    /// Whether it begins only when all operations before it have ended, those of other clients too.
+    pub waits: bool,
+}
+
+/// The nodes that may coordinate an operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Through {
+    /// Every node.
+    Any,
+    /// Every node that has coordinated none so far, if there is one.
+    Another,
+    /// This node.
+    Node(NodeId),
+}
+
+/// The most faults of each kind in one run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Faults {
+    /// Messages between nodes that are lost.
+    pub losses: u8,
+    /// Messages between nodes that arrive twice.
+    pub duplicates: u8,
+    /// Crashes of a node, each with a restart.
+    pub crashes: u8,
+    /// Silences after which every operation in progress has timed out.
+    pub timeouts: u8,
+}
+
+impl Plan {
+    /// Returns the request of an operation whose client has seen `context`.
+    pub fn request(&self, operation: usize, context: &Context) -> Request {
+        let (key, context) = (self.key.clone(), context.clone());
+        let planned = &self.operations[operation];
+        match (planned.operation, planned.value.clone()) {
+            (Operation::Get, _) => Request::Get { key },
+            (Operation::Put, Some(value)) => Request::Put { key, value, context, ttl: None },
+            _ => Request::Delete { key, context },
+        }
+    }
+
+    /// Returns the set of the operations that must have ended before one begins.
+    pub(crate) fn before(&self, operation: usize) -> u8 {
+        let own = &self.operations[operation];
+        let counts = |earlier: &usize| own.waits || self.operations[*earlier].client == own.client;
+        (0..operation).filter(counts).fold(0, |set, earlier| set | 1 << earlier)
+    }
+
+    /// Lists the nodes that may coordinate an operation, given the set of those that have coordinated.
+    pub(crate) fn coordinators(&self, operation: usize, used: u32) -> impl Iterator<Item = NodeId> {
+        let all = u32::MAX >> (32 - self.nodes.len());
+        let unused = all & !used;
+        // The lowest bit stands for all that are alike.
+        let fresh = if self.is_symmetric { unused & unused.wrapping_neg() } else { unused };
+        let set = match self.operations[operation].through {
+            Through::Another if fresh != 0 => fresh,
+            Through::Another | Through::Any => used | fresh,
+            Through::Node(node) => 1 << node.0,
+        };
+        (0..self.nodes.len() as u16).filter(move |node| set >> node & 1 == 1).map(NodeId)
+    }
+}
+
+/// Returns the request of an operation, which no earlier request of the nodes has had.
+pub(crate) const fn request_of(operation: u8) -> RequestId {
+    RequestId(1 << 40 | operation as u64)
+}
+
+/// Returns the operation of a request.
+pub(crate) const fn operation_of(request: RequestId) -> u8 {
+    request.0 as u8
+}

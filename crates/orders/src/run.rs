@@ -1,0 +1,76 @@
+//! Runs: the moves that lead to an outcome.
+
+use std::sync::Arc;
+
+use ringside_store::version::Siblings;
+use ringside_store::{MessageKind, NodeId, Response};
+
+/// A shortest run to an outcome.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Run {
+    /// The moves.
+    pub moves: Vec<Move>,
+    /// The answer to each operation of the plan after them, or `None` if it has none yet.
+    pub answers: Vec<Option<Answer>>,
+}
+
+/// One step of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Move {
+    /// A client's request reaches its coordinator.
+    Begin {
+        /// The index of the operation.
+        operation: usize,
+        /// The coordinator.
+        through: NodeId,
+    },
+    /// A message arrives.
+    Deliver(Sent),
+    /// A copy of a message arrives, and the message stays on its way.
+    Duplicate(Sent),
+    /// A message is lost.
+    Lose(Sent),
+    /// A node crashes and starts again.
+    Crash {
+        /// The node.
+        node: NodeId,
+        /// Whether its disk is lost.
+        is_wiped: bool,
+    },
+    /// Nothing arrives until every operation in progress has timed out.
+    Timeout,
+}
+
+/// A message between two nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Sent {
+    /// The sender.
+    pub from: NodeId,
+    /// The receiver.
+    pub to: NodeId,
+    /// Its kind.
+    pub kind: MessageKind,
+    /// The index of its operation.
+    pub operation: usize,
+    /// The number of earlier messages of the run that equal it in all of these.
+    pub earlier: usize,
+}
+
+/// What a client learns from an operation.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Answer {
+    /// The versions that it read, or the one that it wrote.
+    Versions(Siblings),
+    /// The operation has failed, or the client has given it up.
+    Failed,
+}
+
+impl From<&Response> for Answer {
+    fn from(response: &Response) -> Self {
+        match response {
+            Response::Found { siblings, .. } => Self::Versions(siblings.clone()),
+            Response::Stored { version } => Self::Versions(Siblings::of(Arc::clone(version))),
+            Response::Unavailable { .. } => Self::Failed,
+        }
+    }
+}

@@ -1,0 +1,189 @@
+//! An explorer without savings: every coordinator, every message, every order, and real nodes in every state.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::rc::Rc;
+
+use ringside_orders::{Answer, Move, Plan, Sent};
+use ringside_store::version::{Context, Siblings};
+use ringside_store::{Duration, Event, Instant, Message, Node, NodeId, Output, RequestId};
+
+/// The fewest moves to each outcome, which is written without the names of nodes.
+pub(crate) type Outcomes = BTreeMap<String, usize>;
+
+/// A state.
+#[derive(Clone)]
+pub(crate) struct Naive {
+    nodes: Vec<Rc<Node>>,
+    now: Instant,
+    /// Every message so far, with its content while it is on its way.
+    messages: Vec<(Sent, Option<Rc<Message>>)>,
+    contexts: Vec<Context>,
+    /// The operations as they begin and end.
+    events: Vec<usize>,
+    pub(crate) answers: Vec<Option<Answer>>,
+    /// The losses, duplicates, crashes and timeouts so far.
+    faults: [u8; 4],
+}
+
+impl Naive {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        Self {
+            nodes: plan.nodes.iter().cloned().map(Rc::new).collect(),
+            now: plan.now,
+            messages: Vec::new(),
+            contexts: plan.contexts.clone(),
+            events: Vec::new(),
+            answers: vec![None; plan.operations.len()],
+            faults: [0; 4],
+        }
+    }
+
+    fn moves(&self, plan: &Plan) -> Vec<Move> {
+        let (mut moves, nodes) = (Vec::new(), (0..self.nodes.len() as u16).map(NodeId));
+        for (operation, own) in plan.operations.iter().enumerate() {
+            let mut earlier = plan.operations[..operation].iter().zip(&self.answers);
+            let waits = earlier
+                .any(|(it, answer)| answer.is_none() && (own.waits || it.client == own.client));
+            if !waits && !self.events.contains(&operation) {
+                moves.extend(nodes.clone().map(|through| Move::Begin { operation, through }));
+            }
+        }
+        let [losses, duplicates, crashes, timeouts] = self.faults;
+        for (sent, _) in self.messages.iter().filter(|it| it.1.is_some()) {
+            moves.push(Move::Deliver(*sent));
+            moves.extend((losses < plan.faults.losses).then_some(Move::Lose(*sent)));
+            moves.extend((duplicates < plan.faults.duplicates).then_some(Move::Duplicate(*sent)));
+        }
+        let crashing = nodes.filter(|_| crashes < plan.faults.crashes);
+        moves.extend(crashing.map(|node| Move::Crash { node, is_wiped: false }));
+        moves.extend((timeouts < plan.faults.timeouts).then_some(Move::Timeout));
+        moves
+    }
+
+    pub(crate) fn after(&self, plan: &Plan, chosen: Move) -> Self {
+        let mut next = self.clone();
+        match chosen {
+            Move::Begin { operation, through } => {
+                let request =
+                    plan.request(operation, &self.contexts[plan.operations[operation].client]);
+                next.events.push(operation);
+                let id = RequestId(operation as u64);
+                next.drive(plan, through, |node, now| node.handle_request(now, id, request));
+            }
+            Move::Deliver(sent) | Move::Duplicate(sent) | Move::Lose(sent) => {
+                let slot = &mut next.messages.iter_mut().find(|it| it.0 == sent).unwrap().1;
+                let stays = chosen == Move::Duplicate(sent);
+                let message = (*if stays { slot.clone() } else { slot.take() }.unwrap()).clone();
+                next.faults[1] += u8::from(stays);
+                if chosen == Move::Lose(sent) {
+                    next.faults[0] += 1;
+                } else {
+                    next.drive(plan, sent.to, |node, now| {
+                        node.handle_message(now, sent.from, message);
+                    });
+                }
+            }
+            Move::Crash { node, is_wiped } => {
+                next.faults[2] += 1;
+                next.drive(plan, node, |node, now| *node = node.restarted(now, is_wiped));
+            }
+            Move::Timeout => {
+                next.faults[3] += 1;
+                next.now = next.now + plan.patience;
+                for node in (0..self.nodes.len() as u16).map(NodeId) {
+                    next.drive(plan, node, Node::handle_timeout);
+                }
+                for operation in (0..self.answers.len()).filter(|it| self.events.contains(it)) {
+                    next.answers[operation].get_or_insert(Answer::Failed);
+                }
+                // Which of them is first says nothing.
+                next.events.truncate(self.events.len());
+                let ended =
+                    (0..self.answers.len()).filter(|it| self.answers[*it] != next.answers[*it]);
+                next.events.extend(ended);
+            }
+        }
+        next
+    }
+
+    fn drive(&mut self, plan: &Plan, from: NodeId, input: impl FnOnce(&mut Node, Instant)) {
+        let node = Rc::make_mut(&mut self.nodes[from.index()]);
+        input(node, self.now);
+        while let Some(output) = node.poll_output() {
+            match output {
+                Output::Send { to, message } => {
+                    let (kind, operation) = (message.kind(), message.cause().0 as usize);
+                    let sent = Sent { from, to, kind, operation, earlier: 0 };
+                    let earlier = self
+                        .messages
+                        .iter()
+                        .filter(|it| Sent { earlier: 0, ..it.0 } == sent)
+                        .count();
+                    self.messages.push((Sent { earlier, ..sent }, Some(Rc::new(message))));
+                }
+                Output::Reply { id, response } => {
+                    let (operation, answer) = (id.0 as usize, Answer::from(&response));
+                    if let Answer::Versions(versions) = &answer {
+                        self.contexts[plan.operations[operation].client].merge(&versions.context());
+                    }
+                    self.events.push(operation);
+                    self.answers[operation] = Some(answer);
+                }
+                // Each node is a replica, so a coordinator stores its write at once.
+                Output::Event(Event::Stored { dot, .. })
+                    if dot.actor.node == from && node.compares_times() =>
+                {
+                    self.now = self.now + Duration::from_us(1);
+                }
+                Output::Event(_) => {}
+            }
+        }
+    }
+
+    pub(crate) fn outcome(&self, plan: &Plan) -> String {
+        let values =
+            |it: &Siblings| it.values().map(|it| it.as_str().to_owned()).collect::<BTreeSet<_>>();
+        let answer =
+            |it: &Answer| if let Answer::Versions(it) = it { Some(values(it)) } else { None };
+        let answers: Vec<_> = self.answers.iter().map(|it| it.as_ref().map(answer)).collect();
+        let disks = self.nodes.iter().filter(|_| plan.watches_disks);
+        let copies: BTreeSet<_> = disks.map(|it| it.disk().get(&plan.key).map(values)).collect();
+        format!("{:?} {answers:?} {copies:?}", self.events)
+    }
+
+    fn identity(&self, plan: &Plan) -> u64 {
+        let mut all = DefaultHasher::new();
+        (self.now, &self.events, &self.answers, self.faults).hash(&mut all);
+        self.nodes.iter().for_each(|node| node.fingerprint(&plan.key, &mut all));
+        let of_messages = self.messages.iter().filter_map(|(sent, message)| {
+            let mut one = DefaultHasher::new();
+            (sent.from, sent.to).hash(&mut one);
+            message.as_ref()?.fingerprint(&mut one).then(|| one.finish())
+        });
+        of_messages.fold(all.finish(), u64::wrapping_add)
+    }
+}
+
+/// Returns the outcomes of a plan.
+pub(crate) fn outcomes(plan: &Plan) -> Outcomes {
+    let (mut outcomes, mut seen) = (Outcomes::new(), BTreeSet::new());
+    let (mut layer, mut depth) = (vec![Naive::new(plan)], 0);
+    while !layer.is_empty() {
+        depth += 1;
+        for state in std::mem::take(&mut layer) {
+            for chosen in state.moves(plan) {
+                let next = state.after(plan, chosen);
+                let ended = next.answers.iter().flatten().count();
+                if next.answers != state.answers || (plan.watches_disks && ended > 0) {
+                    outcomes.entry(next.outcome(plan)).or_insert(depth);
+                }
+                let goes_on = plan.watches_disks || ended < plan.operations.len();
+                if goes_on && seen.insert(next.identity(plan)) {
+                    layer.push(next);
+                }
+            }
+        }
+    }
+    outcomes
+}
