@@ -8,10 +8,14 @@ use std::thread;
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use ringside_lab::{Duration, Scenario, ScenarioError};
+use ringside_lab::orders::{Answer as Orders, Inquiry, Question, Script, Setting};
+use ringside_lab::story::Moment;
+use ringside_lab::words::client_text;
+use ringside_lab::{Duration, Lab, Scenario, ScenarioError};
 use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
 use serde::Serialize;
 
+use crate::orders::{OrdersOptions, Summary};
 use crate::output::{print, print_json};
 use crate::problem::Problem;
 use crate::source::Source;
@@ -20,6 +24,9 @@ use crate::values;
 
 /// The exit status of a search without a result.
 const NOTHING: u8 = 1;
+
+/// The exit status of a search through orders that has reached its limit.
+const UNDECIDED: u8 = 3;
 
 /// The number of journal entries that a thread examines before it looks whether it should stop.
 const SLICE: u64 = 20_000;
@@ -58,6 +65,13 @@ pub(crate) struct Find {
     /// Print one JSON object instead of a text
     #[arg(long)]
     json: bool,
+
+    /// Try no seeds, but every order of the messages of the scenario's first operations
+    #[arg(long, conflicts_with_all = ["seeds", "from", "until", "threads"], help_heading = "All orders")]
+    orders: bool,
+
+    #[command(flatten)]
+    options: OrdersOptions,
 }
 
 /// The result of a search, as JSON.
@@ -85,6 +99,12 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
     let source = Source::read(&arguments.scenario, &arguments.settings)?;
     let condition = parse(&arguments.condition).map_err(|error| error.to_string())?;
     let scenario = scenario(&source)?;
+    if arguments.orders {
+        return in_all_orders(arguments, scenario, &condition);
+    }
+    if arguments.options.has_faults() {
+        return Err("--losses, --duplicates, --crashes and --timeouts need --orders".to_owned());
+    }
     let query = Query::new(&scenario, condition, arguments.until);
     let query = query.map_err(|error| source.problem(&error))?;
     let from = arguments.from.unwrap_or(scenario.seed);
@@ -117,6 +137,51 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
         eprintln!("ringside: there is no run in which {condition}: {searched} seeds were searched");
     }
     Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(NOTHING) })
+}
+
+/// Searches every order of the first operations of a scenario's schedule, or of the condition's own if it has none.
+fn in_all_orders(
+    arguments: &Find,
+    scenario: Scenario,
+    condition: &Moment,
+) -> Result<ExitCode, Problem> {
+    let question = Question::of_moment(condition).ok_or(
+        "--orders: the condition must be stale-read, backward-read, missed-write, conflict or lost-update, \
+         without a filter",
+    )?;
+    let own = Script::of_scenario(&scenario);
+    let lab = Lab::open(scenario).map_err(|error| error.to_string())?;
+    let setting = if own.is_some() { Setting::of_own_nodes(&lab) } else { Setting::of_run(&lab) };
+    let setting = arguments.options.apply(setting?)?;
+    let script = own.unwrap_or_else(|| question.script());
+    let operations: Vec<String> = script.operations().map(|it| it.to_string()).collect();
+    let tried = format!("{} on {}", operations.join(", "), client_text(script.key()));
+    let inquiry = Inquiry::of_script(&setting, script, question, arguments.options.limits());
+    let answer = inquiry.finish();
+    match &answer {
+        Orders::Failed(reason) => return Err(reason.clone()),
+        _ if arguments.json => {
+            let orders = Summary::from(&answer);
+            print_json(
+                &serde_json::json!({ "condition": condition.words(), "operations": tried, "orders": orders }),
+            )?;
+        }
+        Orders::Possible { run, .. } => {
+            let moves: Vec<&str> = run.moves.iter().map(|(_, words)| words.as_str()).collect();
+            print(&format!("{}\n{}.\n{}", moves.join("\n"), question.words(), run.address()))?;
+        }
+        Orders::Never { .. } => {
+            eprintln!(
+                "ringside: there is no order of {tried} in which {}. {}",
+                condition.words(),
+                answer.words()
+            );
+        }
+        Orders::Undecided { .. } => {
+            eprintln!("ringside: {} --states raises the limit.", answer.words());
+        }
+    }
+    Ok(ExitCode::from(answer.is_possible().map_or(UNDECIDED, |it| if it { 0 } else { NOTHING })))
 }
 
 impl From<Found> for Run {

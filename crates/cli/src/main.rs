@@ -19,6 +19,7 @@ mod invariants;
 mod latency;
 mod lesson;
 mod man;
+mod orders;
 mod output;
 mod predict;
 mod problem;

@@ -1,15 +1,21 @@
 //! `ringside quorum`.
 
+use std::collections::BTreeMap;
+
 use clap::Args;
+use ringside_lab::orders::Setting;
 use ringside_lab::pbs::{ReadsTo, Wars};
 use ringside_lab::promises::{QuorumFacts, p_stale_at_once};
 use ringside_lab::words::{Reason, count, percent};
+use ringside_lab::{Lab, Scenario};
 use serde::Serialize;
 
 use crate::cluster::Cluster;
 use crate::latency::{self, LatencyArguments, LatencyOptions};
+use crate::orders::{self, OrdersOptions};
 use crate::output::{print, print_json, print_link};
 use crate::problem::Problem;
+use crate::source::apply_settings;
 use crate::values;
 
 /// The number of trials behind the chance with delays.
@@ -40,6 +46,12 @@ pub(crate) struct Quorum {
     #[command(flatten)]
     cluster: Cluster,
 
+    /// Set one field of the cluster whose orders are tried, such as store.read_repair=blocking; may be given
+    /// several times
+    #[arg(long = "set", value_name = "FIELD=VALUE")]
+    #[expect(clippy::doc_markdown, reason = "the text of --help")]
+    settings: Vec<String>,
+
     /// Print one JSON object instead of a text
     #[arg(long)]
     json: bool,
@@ -47,6 +59,9 @@ pub(crate) struct Quorum {
     /// Print only the link that opens, in the page, a run with this choice
     #[arg(long, conflicts_with = "json")]
     link: bool,
+
+    #[command(flatten)]
+    orders: OrdersOptions,
 }
 
 /// The facts about a choice, as JSON.
@@ -61,6 +76,11 @@ struct Summary {
     /// The least chance under any of several assumptions.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale_least: Option<f64>,
+    /// What can happen in any order of messages, or `None` if orders are not tried.
+    orders: Option<BTreeMap<&'static str, orders::Summary>>,
+    /// The reason why they are not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    orders_reason: Option<String>,
 }
 
 /// Prints what N, R and W buy.
@@ -70,13 +90,16 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
         QuorumFacts::new(n, r, w).map_err(|error| format!("--{}: {}", error.path, error.reason))?;
     arguments.cluster.check(n)?;
     if arguments.link {
-        return print_link(facts.scenario().map_err(|error| error.to_string())?);
+        return print_link(scenario(&facts, &arguments.settings)?);
     }
     let chances = p_stale(&facts, arguments)?;
     let p_stale = chances.iter().copied().reduce(f64::max);
     let p_stale_least = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
+    let answers = setting(&facts, arguments)?.map(|it| arguments.orders.answers(&it));
     if arguments.json {
-        return print_json(&Summary { facts, p_stale, p_stale_least });
+        let (orders, orders_reason) =
+            (answers.as_deref().ok().map(orders::summaries), answers.err());
+        return print_json(&Summary { facts, p_stale, p_stale_least, orders, orders_reason });
     }
     let QuorumFacts { overlap, reads_survive, writes_survive, p_miss, writes_overlap, .. } = facts;
     let meets = match u32::try_from(overlap) {
@@ -99,7 +122,41 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
         let least = p_stale_least.map_or_else(String::new, |it| format!("{} to ", percent(it)));
         format!("stale right after the write  {least}{} with these delays", percent(most))
     }));
+    lines.push(String::new());
+    match answers {
+        Ok(answers) => {
+            lines.push("In every order of messages:".to_owned());
+            lines.extend(orders::lines(&answers));
+        }
+        Err(reason) => lines.push(reason),
+    }
     print(&lines.join("\n"))
+}
+
+/// Returns the scenario of a choice, with the changes of `--set`.
+fn scenario(facts: &QuorumFacts, settings: &[String]) -> Result<Scenario, Problem> {
+    let plain = facts.scenario().map_err(|error| error.to_string())?;
+    let mut file = serde_json::to_value(plain).map_err(|error| error.to_string())?;
+    apply_settings(&mut file, settings)?;
+    let mut scenario = Scenario::from_value(file).map_err(|error| format!("--set: {error}"))?;
+    let sizes = scenario.cluster.quorum_in_force().map_err(|error| format!("--set: {error}"))?;
+    if [sizes.n(), sizes.r(), sizes.w()] != [facts.n, facts.r, facts.w] {
+        return Err("--set: N, R and W are given by --n, --r and --w".to_owned());
+    }
+    // Without suspicions a sloppy quorum is a strict one.
+    scenario.store.gossip.on |= scenario.store.quorum.sloppy;
+    Ok(scenario)
+}
+
+/// Returns the setting whose orders are tried, or the reason why none are.
+fn setting(facts: &QuorumFacts, arguments: &Quorum) -> Result<Result<Setting, String>, Problem> {
+    let setting = if arguments.settings.is_empty() {
+        Setting::plain(facts.n, facts.r, facts.w)
+    } else {
+        let lab = Lab::open(scenario(facts, &arguments.settings)?);
+        Setting::of_run(&lab.map_err(|error| format!("--set: {error}"))?)
+    };
+    Ok(setting.and_then(|it| arguments.orders.apply(it)))
 }
 
 /// Returns the chance that a read right after the write is stale, for each assumption that the latencies allow.

@@ -59,13 +59,7 @@ impl<'a> Source<'a> {
         if let Some(workload) = self.workload {
             replace_load(&mut scenario, workload)?;
         }
-        for setting in self.settings {
-            let (path, value) = setting.split_once('=').ok_or_else(|| {
-                format!("--set {setting}: a setting is a field and its value, such as cluster.r=1")
-            })?;
-            set(&mut scenario, path.trim(), value.trim())
-                .map_err(|error| format!("--set {setting}: {error}"))?;
-        }
+        apply_settings(&mut scenario, self.settings)?;
         Ok(scenario)
     }
 
@@ -98,6 +92,18 @@ impl<'a> Source<'a> {
             _ => format!("{name}: {error}"),
         }
     }
+}
+
+/// Makes the changes of `--set` in the file of a scenario.
+pub(crate) fn apply_settings(scenario: &mut Value, settings: &[String]) -> Result<(), Problem> {
+    for setting in settings {
+        let (path, value) = setting.split_once('=').ok_or_else(|| {
+            format!("--set {setting}: a setting is a field and its value, such as cluster.r=1")
+        })?;
+        set(scenario, path.trim(), value.trim())
+            .map_err(|error| format!("--set {setting}: {error}"))?;
+    }
+    Ok(())
 }
 
 impl ChosenRun {

@@ -9,6 +9,7 @@ mod input;
 mod invariants;
 mod judges;
 mod lesson;
+mod orders;
 mod predict;
 mod records;
 mod report;
