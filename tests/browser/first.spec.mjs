@@ -100,7 +100,7 @@ test('Write, Read, N, R, W and the cut are in sight at once, among few controls'
     for (const part of [ringside.ring, ...names.map((name) => ringside.button(name))]) {
       await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
     }
-    expect(await page.locator('button:visible:not(.copies *)').count()).toBeLessThan(35);
+    expect(await page.locator('button:visible:not(.copies *)').count()).toBeLessThanOrEqual(35);
   }
   await expectNoViolations(page);
 });

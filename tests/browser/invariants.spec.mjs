@@ -68,9 +68,10 @@ test('a search finds the run that the command line finds, and opens it at its mo
   await dialog.getByRole('button', { name: 'Cancel' }).click();
   await expect(dialog.getByRole('status')).toHaveText('');
 
-  await condition.selectOption({ label: 'a read goes back in time' });
+  // No order of messages is asked for this, so the seeds are.
+  await condition.selectOption({ label: 'a read finds nothing' });
   await dialog.getByRole('button', { name: 'Find', exact: true }).click();
-  const { found } = JSON.parse(await ringside('find', 'latency-alone', 'backward-read', '--json'));
+  const { found } = JSON.parse(await ringside('find', 'latency-alone', 'not-found', '--json'));
   const notice = page.getByRole('status').filter({ hasText: `Seed ${found.seed}, at ` });
   await expect(notice).toContainText(found.caption, { timeout: 30_000 });
   await expect(dialog).toBeHidden();
@@ -81,4 +82,42 @@ test('a search finds the run that the command line finds, and opens it at its mo
   await expect(time.operation).toContainText(/get k\d+/);
   await time.press('Undo');
   await expect(time.clock).toHaveText(/^0\./);
+});
+
+test('the promise quotes all orders as the command line does, and the shortest run can be watched', async ({ page }) => {
+  const time = await open(page, 'healthy');
+  await show(page, null);
+  const copies = page.getByRole('region', { name: 'Copies' });
+  const orders = async (r) => JSON.parse(await ringside('quorum', '--r', r, '--w', '2', '--json')).orders;
+  await expect(copies).toContainText(`All ${(await orders('2')).stale_read.states} states were tried.`, { timeout: 30_000 });
+  await time.press('Decrease R');
+  const { stale_read: stale } = await orders('1');
+  await expect(copies).toContainText(`The shortest way takes ${stale.moves} messages.`);
+
+  await time.look('Compare');
+  const last = (sizes) => page.getByRole('row').filter({ hasText: sizes }).locator('td:nth-last-child(-n + 2)');
+  await expect(last('3, 2, 2')).toHaveText(['never', '7'], { timeout: 30_000 });
+  await expect(last('3, 3, 3')).toHaveText(['never', 'never'], { timeout: 30_000 });
+
+  await time.press('Show me: A read misses the last write');
+  const sentence = page.getByRole('status', { name: 'What happens' });
+  await expect(sentence).toContainText(stale.words[0], { timeout: 20_000 });
+  await expect(sentence).toContainText('A read misses the last write.', { timeout: 60_000 });
+  await expect(page.getByRole('region', { name: 'Your requests' })).toContainText(/You read\s*blue/);
+
+  // The link of the command line shows the same.
+  await page.goto(`./${stale.link}`);
+  await page.reload();
+  await expect(page.getByRole('region', { name: 'Your requests' })).toContainText(/You read\s*blue/);
+});
+
+test('a search tries all orders before any seed, and the invariants quote them', async ({ page }) => {
+  const time = await open(page, 'healthy');
+  await show(page, 'Promises');
+  const entry = (name) => page.getByRole('listitem').filter({ hasText: name });
+  await expect(entry('Read your writes')).toContainText('it holds in every order of one write and one read', { timeout: 30_000 });
+  await expect(entry('Monotonic reads')).toContainText('It can break. The shortest way takes 7 messages.');
+  await time.button('Find a run that breaks it: Monotonic reads').click();
+  await page.getByRole('dialog', { name: 'Find a run' }).getByRole('button', { name: 'Find', exact: true }).click();
+  await expect(page).toHaveTitle(/the new value, then the old one: N 3, R 2, W 2/, { timeout: 30_000 });
 });

@@ -33,6 +33,8 @@ use awaited::{Awaited, use_first_touch, use_screen};
 pub(crate) struct ControlViews {
     /// Renders the contents of a panel.
     panel: fn(&State, SidePanel) -> Html,
+    /// Renders what all orders of messages have shown of the promise.
+    proof: fn(&State) -> Html,
     /// Renders the entries of the bar's menu.
     menu: fn(&State) -> Html,
     /// Renders what stands over any layout: dialogs and explanations.
@@ -43,6 +45,7 @@ table! {
     /// The panels, the menu and the dialogs.
     CONTROL_VIEWS in controls: ControlViews = ControlViews {
         panel: panels::panel,
+        proof: panels::proof,
         menu: |state| html! { <MainMenu theme={state.theme} /> },
         dialogs: dialogs::dialogs,
     }

@@ -1,5 +1,6 @@
 //! The lenses, except the ring.
 
+use ringside_lab::orders::Setting;
 use yew::prelude::*;
 
 use super::{ADVISOR_VIEW, CONTROL_VIEWS, awaited};
@@ -14,6 +15,7 @@ use crate::components::versions::VersionsLens;
 use crate::engine::Engine;
 use crate::graphics::ring::LetterSize;
 use crate::parts::Part;
+use crate::state::compare::rows;
 use crate::state::embedding::Embedding;
 use crate::state::layout::{Layout, SidePanel};
 use crate::state::lens::{Lens, LensFrame};
@@ -47,6 +49,7 @@ pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {
         Lens::Compare => html! {
             <CompareLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
                 quorum={snapshot.frame.quorum}
+                settings={rows(snapshot.frame.quorum).into_iter().map(|it| Setting::of_frame(&snapshot.frame, it).ok()).collect::<Vec<_>>()}
                 advisor={state.advisor.is_open.then(|| advisor(state))} />
         },
         Lens::Ranges => html! {

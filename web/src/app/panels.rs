@@ -1,18 +1,21 @@
 //! The contents of the panel beside the picture.
 
+use ringside_lab::orders::{Question, Setting};
+use ringside_lab::promises::Strength;
 use yew::prelude::*;
 
 use crate::components::checklist::ChecklistPanel;
 use crate::components::controls::{FaultsPanel, KeyForm, LoadPanel, MechanismsPanel, NetworkPanel};
 use crate::components::invariants::InvariantsPanel;
 use crate::components::operation::{Counters, Lists, OperationPanel, ReplicasPanel};
+use crate::components::orders::Proof;
 use crate::components::shell::RunPanel;
 use crate::components::staleness::{ObjectivesPanel, VerdictPanel};
 use crate::components::time::{MarkJumps, TimeBar, Transport, WhyPanel};
 use crate::components::widgets::Panel;
 use crate::state::State;
 use crate::state::disclosures::Disclosure;
-use crate::state::layout::SidePanel;
+use crate::state::layout::{Layout, SidePanel};
 
 /// Renders the contents of a panel.
 pub(super) fn panel(state: &State, panel: SidePanel) -> Html {
@@ -35,7 +38,8 @@ pub(super) fn panel(state: &State, panel: SidePanel) -> Html {
         },
         SidePanel::Promises => html! {
             <>
-                <InvariantsPanel list={snapshot.invariants.clone()} selected={state.key.clone()} />
+                <InvariantsPanel list={snapshot.invariants.clone()} selected={state.key.clone()}
+                    setting={Setting::of_frame(frame, frame.quorum).ok()} />
                 <VerdictPanel verdict={state.verdict()} />
             </>
         },
@@ -66,6 +70,15 @@ pub(super) fn panel(state: &State, panel: SidePanel) -> Html {
             html! { <ChecklistPanel checklist={state.checklist.clone()} {snapshot} /> }
         }
     }
+}
+
+/// Renders what the promise of N, R and W rests on. In a lesson it would give answers away.
+pub(super) fn proof(state: &State) -> Html {
+    let frame = &state.snapshot.frame;
+    let is_shown = !state.is_taught() && state.layout() != Layout::Stage;
+    let setting = Setting::of_frame(frame, frame.quorum).ok().filter(|_| is_shown);
+    let is_excepted = frame.promise.strength() != Strength::Kept;
+    html! { <Proof {setting} question={Question::StaleRead} is_brief=true {is_excepted} /> }
 }
 
 /// Renders the steps, the speed, and the run by seconds with its marks.

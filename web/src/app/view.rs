@@ -103,7 +103,9 @@ fn side(engine: &Engine, state: &State) -> Html {
             }
             <QuorumPanel quorum={frame.quorum} promise={frame.promise.clone()} levels={frame.levels}
                 centres={frame.centres_promise} copies={snapshot.copies.clone()}
-                nodes={snapshot.dial.members().len().max(1)} />
+                nodes={snapshot.dial.members().len().max(1)}>
+                { CONTROL_VIEWS.get().map(|it| (it.proof)(state)) }
+            </QuorumPanel>
             if state.panel.is_none() && !state.is_taught() {
                 { hands(engine, frame, state.partition()) }
             }

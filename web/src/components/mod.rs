@@ -13,6 +13,7 @@ pub(crate) mod invariants;
 pub(crate) mod lessons;
 pub(crate) mod merkle;
 pub(crate) mod operation;
+pub(crate) mod orders;
 pub(crate) mod ring;
 pub(crate) mod runs;
 pub(crate) mod shell;

@@ -21,8 +21,8 @@ impl Engine {
         self.dispatch(Action::Find(FindAction::Show(phase)));
     }
 
-    /// Searches the seeds of the run's scenario for the first run that meets a condition, and opens it. What was done by
-    /// hand is part of the scenario.
+    /// Searches all orders and then the seeds of the run's scenario for a run that meets a condition, and opens it. What
+    /// was done by hand is part of the scenario.
     pub(crate) fn find_run(&self, condition: &Moment) {
         self.finish();
         let link = self.0.player.borrow_mut().timeline.link();
@@ -61,6 +61,10 @@ impl Engine {
             FindAnswer::Searched(seeds) => return self.show_search(FindPhase::Searching(seeds)),
             FindAnswer::Nothing => self.show_search(FindPhase::Nothing),
             FindAnswer::Impossible(reason) => self.show_search(FindPhase::Impossible(reason)),
+            FindAnswer::Shortest(question, run) => {
+                self.dispatch(Action::Find(FindAction::Close));
+                self.show_shortest(question, &run);
+            }
             FindAnswer::Found(found) => {
                 self.dispatch(Action::Find(FindAction::Close));
                 // The operation takes the place of the invariants.

@@ -17,6 +17,7 @@ mod lesson;
 mod main_view;
 mod merkle;
 mod opening;
+mod orders;
 mod pace;
 mod player;
 mod prediction;
@@ -31,6 +32,7 @@ pub(crate) use advisor::AdviceFormat;
 pub(crate) use export::{DOCUMENT_WRITERS, DocumentWriters};
 pub(crate) use hook::{use_engine, use_run};
 pub(crate) use lesson::{Solved, find_lesson};
+pub(crate) use orders::use_orders;
 pub(crate) use player::{CONTROL_READINGS, LENS_RUNS, Step};
 pub(crate) use prediction::use_predictions;
 

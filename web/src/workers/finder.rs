@@ -1,13 +1,19 @@
-//! The worker that searches for a run that meets a condition, seed by seed.
+//! The worker that searches for a run that meets a condition: among all orders of a few operations, then seed by seed.
 
 use gloo::timers::callback::Timeout;
 use gloo::worker::{HandlerId, Worker, WorkerScope};
 use ringside_lab::Lab;
+use ringside_lab::orders::{Answer, Inquiry, Question, Setting, Shortest};
 use ringside_teaching::find::{Found, Progress, Query, Scan, parse, scenario_of};
 use serde::{Deserialize, Serialize};
 
+use super::prover::{LIMITS, STEP};
+
 /// The number of journal entries of a slice. Between slices the worker handles the messages that have arrived.
 const SLICE: u64 = 30_000;
+
+/// The number of steps of a slice of the search through orders.
+const ORDER_STEPS: u32 = 20;
 
 /// A search to carry out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,6 +33,8 @@ pub(crate) enum FindAnswer {
     Searched(u32),
     /// The first run that meets the condition.
     Found(Box<Found>),
+    /// The shortest run of a small cluster with the same settings that does.
+    Shortest(Question, Box<Shortest>),
     /// No run meets it.
     Nothing,
     /// The search is impossible, for this reason.
@@ -87,14 +95,16 @@ impl Finder {
 #[derive(Debug)]
 struct FindWork {
     job: FindJob,
-    /// The search, or `None` before the first slice.
+    /// The search through seeds, or `None` before the first slice.
     scan: Option<Scan>,
+    /// The search through orders, which comes first.
+    orders: Option<(Question, Inquiry)>,
 }
 
 impl FindWork {
     /// Wraps a job, without starting it.
     const fn new(job: FindJob) -> Self {
-        Self { job, scan: None }
+        Self { job, scan: None, orders: None }
     }
 
     /// Runs the next slice. Returns the answer if there is news. Any answer but [`FindAnswer::Searched`] is the last one.
@@ -105,8 +115,22 @@ impl FindWork {
     fn advance(&mut self) -> Result<Option<FindAnswer>, String> {
         let scan = match &mut self.scan {
             Some(scan) => scan,
-            none => none.insert(self.job.scan()?),
+            none => {
+                let (scan, orders) = self.job.searches()?;
+                self.orders = orders;
+                none.insert(scan)
+            }
         };
+        if let Some((question, inquiry)) = &mut self.orders {
+            match (0..ORDER_STEPS).find_map(|_| inquiry.advance(STEP)) {
+                None => return Ok(None),
+                Some(Answer::Possible { run, .. }) => {
+                    return Ok(Some(FindAnswer::Shortest(*question, run)));
+                }
+                // A run with faults and timers may do what no order does.
+                Some(_) => self.orders = None,
+            }
+        }
         let before = scan.searched();
         let progress = scan.advance(SLICE).map_err(|error| error.to_string())?;
         Ok(match progress {
@@ -120,13 +144,15 @@ impl FindWork {
 }
 
 impl FindJob {
-    fn scan(&self) -> Result<Scan, String> {
+    fn searches(&self) -> Result<(Scan, Option<(Question, Inquiry)>), String> {
         let (mut lab, moment) = Lab::open_link(&self.link).map_err(|error| error.to_string())?;
         lab.advance_to(moment);
         let condition = parse(&[&self.condition]).map_err(|error| error.to_string())?;
+        let asked = Question::of_moment(&condition).zip(Setting::of_run(&lab).ok());
+        let orders = asked.map(|(it, setting)| (it, Inquiry::new(&setting, it, LIMITS)));
         let scenario = scenario_of(&lab);
         let query = Query::new(&scenario, condition, None).map_err(|error| error.to_string())?;
-        Ok(Scan::new(query, scenario.seed, self.seeds))
+        Ok((Scan::new(query, scenario.seed, self.seeds), orders))
     }
 }
 
@@ -158,7 +184,12 @@ mod tests {
     fn a_search_tells_its_progress_and_its_end() {
         let (last, progress) = answers(job(r#"{"changed":"wipe"}"#, 3));
         assert_eq!((last, progress), (FindAnswer::Nothing, vec![1, 2]));
-        let (last, _) = answers(job(r#"{"stale_read":{}}"#, 50));
+        let (last, progress) = answers(job(r#"{"stale_read":{}}"#, 50));
+        assert!(
+            matches!(last, FindAnswer::Shortest(Question::StaleRead, _)) && progress.is_empty()
+        );
+        // No order has a key of the load.
+        let (last, _) = answers(job(r#"{"stale_read":{"key":"k0"}}"#, 50));
         let FindAnswer::Found(found) = last else { panic!("R = W = 1 lets reads be stale") };
         assert!(found.caption.contains("stale by"), "{found:?}");
     }

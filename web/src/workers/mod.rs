@@ -1,5 +1,5 @@
-//! The page's web workers, so that it stays responsive: one computes PBS predictions, one searches seeds, and one reads
-//! measured latencies and predicts every choice of N, R and W with them.
+//! The page's web workers, so that it stays responsive: one computes PBS predictions, one searches seeds, one tries
+//! every order of messages, and one reads measured latencies and predicts every choice of N, R and W with them.
 //!
 //! The page sends the [`Predictor`] an [`Order`]. It runs its jobs in slices and posts an [`Answer`] for each. A newer
 //! order replaces an older one of the same kind, even one in progress. The [`Finder`] does the same with a [`FindJob`],
@@ -11,6 +11,7 @@ mod codec;
 mod finder;
 mod job;
 mod predictor;
+mod prover;
 
 use gloo::worker::Registrable;
 use js_sys::{JsString, Reflect};
@@ -24,6 +25,7 @@ pub(crate) use codec::Postcard;
 pub(crate) use finder::{FindAnswer, FindJob, Finder};
 pub(crate) use job::{Answer, Forecast, Job, Order, Part};
 pub(crate) use predictor::Predictor;
+pub(crate) use prover::{Asked, Prover};
 
 use crate::parts::{file_address, table};
 use crate::translations::Source;
@@ -40,6 +42,8 @@ pub(crate) enum Kind {
     Finder,
     /// The worker that reads measured latencies, and predicts with them.
     Advisor,
+    /// The worker that tries every order of messages.
+    Prover,
 }
 
 impl Kind {
@@ -49,6 +53,7 @@ impl Kind {
             Self::Predictor => "predictor",
             Self::Finder => "finder",
             Self::Advisor => "advisor",
+            Self::Prover => "prover",
         }
     }
 
@@ -81,6 +86,7 @@ table! {
     REGISTER in work: fn(Kind) = |kind| match kind {
         Kind::Predictor => Predictor::registrar().encoding::<Postcard>().register(),
         Kind::Finder => Finder::registrar().encoding::<Postcard>().register(),
+        Kind::Prover => Prover::registrar().encoding::<Postcard>().register(),
         Kind::Advisor => AdvisorWorker::registrar().encoding::<Postcard>().register(),
     }
 }
@@ -93,7 +99,7 @@ pub(crate) fn start() -> bool {
     let get = |from: &JsValue, name: &str| Reflect::get(from, &name.into()).unwrap_or_default();
     let address = get(&get(&js_sys::global(), "location"), "hash").as_string().unwrap_or_default();
     let named = |kind: &Kind| address.starts_with(&format!("#{}&", kind.name()));
-    let kind = [Kind::Predictor, Kind::Finder, Kind::Advisor].into_iter().find(named);
+    let kind = [Kind::Predictor, Kind::Finder, Kind::Advisor, Kind::Prover].into_iter().find(named);
     let named = address.split('&').skip(3).map(|it| js_sys::decode_uri_component(it).ok());
     let language: Option<Vec<String>> = named.map(|it| it.map(String::from)).collect();
     spawn_local(async move {

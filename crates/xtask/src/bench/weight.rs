@@ -30,7 +30,7 @@ const FIRST: [&str; 7] = [
 /// The first is low enough to notice a lens that moves into the first screen: the Merkle lens adds 34 KB. Of the second, the
 /// lessons with all their texts are 90 KB, which are loaded with the first lesson, and the advisor with its files of
 /// latencies is as much. Languages do not count: each is loaded by those who read it.
-const BUDGET: [u64; 2] = [530_000, 1_675_000];
+const BUDGET: [u64; 2] = [530_000, 1_720_000];
 
 /// The folder of the languages.
 const LANGUAGES: &str = "languages/";

@@ -1,5 +1,6 @@
 //! The rows of the table under the delays of the run.
 
+use ringside_lab::orders::{Answer, Question};
 use ringside_lab::pbs::Quantile;
 use ringside_lab::promises::{Exception, Promise, QuorumFacts, Strength};
 use ringside_lab::{Command, Instant, Quorum};
@@ -15,19 +16,24 @@ use crate::state::prediction::Predictions;
 use crate::state::staleness::Close;
 use crate::workers::Forecast;
 
-/// Renders what each choice promises, what PBS predicts and what was measured. A press on a row applies it.
+/// The questions that are asked of all orders for each row.
+pub(super) const QUESTIONS: [Question; 2] = [Question::StaleRead, Question::BackwardRead];
+
+/// Renders what each choice promises, what all orders have shown, what PBS predicts and what was measured. A press on a row applies it.
 pub(super) fn of_run(
     engine: &Engine,
     close: Option<&Close>,
     predictions: &Predictions,
+    orders: &[Option<Answer>],
     in_force: Quorum,
 ) -> Html {
     let promise = |quorum| close.and_then(|close| close.promise(quorum));
-    let row = |quorum: Quorum| {
+    let row = |(quorum, orders): (Quorum, &[Option<Answer>])| {
         let strength = promise(quorum).map(Promise::strength);
         let measured = close.and_then(|it| it.by_quorum.iter().find(|it| it.quorum == quorum));
         let figures = Figures { measured, ..predicted(predictions.row(quorum), strength) };
-        let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures)).collect();
+        let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures));
+        let cells = cells.chain(orders.iter().map(|it| proved(it.as_ref()))).collect();
         ChoiceRow {
             quorum,
             title: promise(quorum).map(|it| it.effect(quorum)).unwrap_or_default(),
@@ -35,13 +41,17 @@ pub(super) fn of_run(
         }
     };
     let first = Head::new(text!("a read meets"), text!("the last write"));
-    let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).collect();
+    let any = text!("fewest messages in any order");
+    let last = [Head::new(any, text!("an old read")), Head::new(any, text!("new, then old"))];
+    let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).chain(last).collect();
+    let rows: Vec<ChoiceRow> =
+        rows(in_force).into_iter().zip(orders.chunks(QUESTIONS.len())).map(row).collect();
     let engine = engine.clone();
     let on_press =
         move |it: Quorum| engine.act(Command::Quorum { n: it.n(), r: it.r(), w: it.w() });
     html! {
         <div class="lens-room">
-            <ChoiceTable {heads} rows={rows(in_force).into_iter().map(row).collect::<Vec<_>>()} {in_force} {on_press} />
+            <ChoiceTable {heads} {rows} {in_force} {on_press} />
             <small>
                 { promise(in_force).map(|it| effect(in_force, it)) }{ " " }
                 { legend(close.map_or(Instant::ZERO, |it| it.by_quorum_since)) }
@@ -86,6 +96,16 @@ fn meets(strength: Option<Strength>) -> Cell {
         Some(Strength::Kept) => Cell::word(text!("always"), 0),
         Some(Strength::Broken) => Cell::word(text!("not now"), 1),
         Some(Strength::Absent) => Cell::word(text!("not always"), 2),
+        None => Cell::figure(None, format::percent),
+    }
+}
+
+/// Returns the length of the shortest run in which something happens.
+fn proved(answer: Option<&Answer>) -> Cell {
+    match answer {
+        Some(Answer::Possible { moves, .. }) => Cell::count((*moves).into()),
+        Some(Answer::Never { .. }) => Cell::word(text!("never"), usize::from(u16::MAX)),
+        Some(_) => Cell::word(text!("not decided"), usize::from(u8::MAX)),
         None => Cell::figure(None, format::percent),
     }
 }

@@ -3,12 +3,13 @@
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
+use ringside_lab::orders::Setting;
 use ringside_language::text;
 use yew::prelude::*;
 
-use super::of_run::of_run;
+use super::of_run::{QUESTIONS, of_run};
 use crate::components::widgets::{Choice, Segments};
-use crate::engine::{use_predictions, use_run};
+use crate::engine::{use_orders, use_predictions, use_run};
 use crate::state::Action;
 use crate::state::advisor::AdvisorNews;
 use crate::state::prediction::Predictions;
@@ -24,16 +25,23 @@ pub(crate) struct Props {
     pub(crate) predictions: Rc<Predictions>,
     /// The N, R and W in force.
     pub(crate) quorum: Quorum,
+    /// The setting of each row, or `None` where orders are not tried.
+    pub(crate) settings: Vec<Option<Setting>>,
     /// The advisor, if the user has chosen their own delays.
     pub(crate) advisor: Option<Html>,
 }
 
 /// The choice of the delays, and the table for them.
 #[component]
-pub(crate) fn CompareLens(Props { readings, predictions, quorum, advisor }: &Props) -> Html {
+pub(crate) fn CompareLens(
+    Props { readings, predictions, quorum, settings, advisor }: &Props,
+) -> Html {
     let engine = use_run();
     let close = readings.close.as_ref().filter(|_| advisor.is_none());
     use_predictions(&engine, close.map(|close| &close.model_parameters), *quorum);
+    let settings = settings.iter().filter(|_| advisor.is_none());
+    let asked = settings.flat_map(|it| QUESTIONS.map(|question| Some((it.clone()?, question))));
+    let orders = use_orders(asked.collect());
     let on_choose = Callback::from({
         let engine = engine.clone();
         move |choice: String| engine.dispatch(Action::Advisor(AdvisorNews::Open(choice == OWN)))
@@ -50,7 +58,7 @@ pub(crate) fn CompareLens(Props { readings, predictions, quorum, advisor }: &Pro
             if let Some(advisor) = advisor {
                 { advisor.clone() }
             } else {
-                { of_run(&engine, close, predictions, *quorum) }
+                { of_run(&engine, close, predictions, &orders, *quorum) }
             }
         </section>
     }

@@ -30,6 +30,8 @@ pub(crate) struct Props {
     pub(crate) copies: Rc<CopiesFrame>,
     /// The number of nodes, which N cannot exceed.
     pub(crate) nodes: usize,
+    /// What the search through all orders has found of the promise.
+    pub(crate) children: Html,
 }
 
 /// Steppers for N, R and W, which act on the running cluster, and what reads are promised now. With data centres, N
@@ -62,7 +64,7 @@ pub(crate) fn QuorumPanel(props: &Props) -> Html {
                 { level_choices(&engine, props.levels) }
             }
             { seats(&props.copies) }
-            { promised(&engine, promise, *centres) }
+            { promised(&engine, promise, *centres, props.children.clone()) }
         </section>
     }
 }
@@ -91,7 +93,12 @@ fn level_choices(engine: &Engine, levels: Levels) -> Html {
 }
 
 /// Renders what reads are promised, and the way to its limits.
-fn promised(engine: &Engine, promise: &Promise, centres: Option<CentresPromise>) -> Html {
+fn promised(
+    engine: &Engine,
+    promise: &Promise,
+    centres: Option<CentresPromise>,
+    proof: Html,
+) -> Html {
     let is_kept = promise.strength() == Strength::Kept;
     // What the levels promise does not hold while something contradicts it.
     let centres = centres.filter(|_| promise.strength() != Strength::Broken);
@@ -104,6 +111,9 @@ fn promised(engine: &Engine, promise: &Promise, centres: Option<CentresPromise>)
             }
             if let Some(reason) = promise.reason() {
                 <small>{ reason }</small>
+            }
+            if centres.is_none() {
+                <small class="proof">{ proof }</small>
             }
             <button type="button" class="link" onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Promises)))}>
                 { if is_kept { text!("Except when \u{2026}") } else { text!("What is promised?") } }

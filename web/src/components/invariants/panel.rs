@@ -2,10 +2,12 @@
 
 use std::rc::Rc;
 
+use ringside_lab::orders::{Question, Setting};
 use ringside_lab::promises::{Finding, Invariant, InvariantStatus, Outcome};
 use ringside_language::text;
 use yew::prelude::*;
 
+use crate::components::orders::Proof;
 use crate::components::widgets::{Panel, Picture, client_text, icon};
 use crate::engine::{Engine, use_run};
 use crate::format;
@@ -19,6 +21,8 @@ pub(crate) struct Props {
     pub(crate) list: Option<Rc<Vec<InvariantStatus>>>,
     /// The selected key.
     pub(crate) selected: String,
+    /// The setting in force, or `None` if its orders are not tried.
+    pub(crate) setting: Option<Setting>,
 }
 
 /// The promises of this configuration, and whether they have held up to the moment shown: for all keys, and for the
@@ -34,14 +38,14 @@ pub(crate) fn InvariantsPanel(props: &Props) -> Html {
             <div class="invariants-body">
                 <h3>{ text!("All keys, up to now") }</h3>
                 <ul aria-label={text!("Invariants of all keys")}>
-                    { for of_all.into_iter().map(|it| row(&engine, it)) }
+                    { for of_all.into_iter().map(|it| row(&engine, it, props.setting.as_ref())) }
                 </ul>
                 if of_key.is_empty() {
                     <p class="invariants-note">{ no_key(&props.selected) }</p>
                 } else {
                     <h3>{ text!("Key “") }{ client_text(&props.selected) }{ text!("”") }</h3>
                     <ul aria-label={text!("Invariants of the selected key")}>
-                        { for of_key.into_iter().map(|it| row(&engine, it)) }
+                        { for of_key.into_iter().map(|it| row(&engine, it, props.setting.as_ref())) }
                     </ul>
                 }
                 <button type="button" class="invariants-find" aria-haspopup="dialog" onclick={on_find}>
@@ -69,7 +73,7 @@ fn find(engine: &Engine, breach: Option<Invariant>) -> Callback<MouseEvent> {
     })
 }
 
-fn row(engine: &Engine, status: &InvariantStatus) -> Html {
+fn row(engine: &Engine, status: &InvariantStatus, setting: Option<&Setting>) -> Html {
     let invariant = status.invariant;
     let (class, picture, sign) = match status.outcome() {
         Outcome::Kept => ("is-fine", Picture::Fine, text!("promised, and held")),
@@ -87,6 +91,9 @@ fn row(engine: &Engine, status: &InvariantStatus) -> Html {
                 <p>{ finding(engine, status) }</p>
                 if status.outcome() != Outcome::Kept {
                     <p class="invariant-reason">{ status.promise_words() }</p>
+                }
+                if let Some(question) = Question::of_invariant(invariant) {
+                    <p class="invariant-reason"><Proof setting={setting.cloned()} {question} /></p>
                 }
                 if invariant.breach().is_some() && status.finding == Finding::Holds {
                     <button type="button" class="link-button" aria-haspopup="dialog"
