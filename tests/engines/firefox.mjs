@@ -73,9 +73,13 @@ export class Firefox extends WebDriver {
   }
 
   async open(address) {
+    const before = this.#errors.length;
     for (const url of ['about:blank', address]) {
       await this.#command('browsingContext.navigate', { url, wait: 'complete' });
     }
+    // The page that is left reports the parts that it was still loading.
+    const others = this.#errors.splice(before).filter((it) => !/^AbortError|^TypeError: NetworkError/.test(it));
+    this.#errors.push(...others);
   }
 
   async address() {

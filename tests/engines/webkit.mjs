@@ -99,18 +99,19 @@ export class WebKit extends WebDriver {
       // A field inside its label has its own value at the end of its name, to WebKit.
       return label === name || (role === 'textbox' && label.startsWith(`${name} `));
     };
-    const search = { using: 'css selector', value: selectorOf(role) };
-    for (const { [ELEMENT]: id } of await this.#post('/elements', search)) {
+    // WebDriver's own `displayed` denies a text that can end in an ellipsis, and a hidden element has no label.
+    const visible = `return [...document.querySelectorAll(arguments[0])]
+      .filter((it) => it.checkVisibility({ visibilityProperty: true }))`;
+    for (const { [ELEMENT]: id } of await this.#run(visible, selectorOf(role))) {
       const path = `/element/${id}`;
       try {
         const isIt =
           fits(await this.#get(`${path}/computedlabel`)) &&
-          (await this.#get(`${path}/computedrole`)) === role &&
-          (await this.#get(`${path}/displayed`));
+          (await this.#get(`${path}/computedrole`)) === role;
         if (isIt) return path;
       } catch (error) {
-        // The page has removed this element since the search.
-        if (error.cause !== 'stale element reference') throw error;
+        // The page has removed or hidden this element since the search.
+        if (!['stale element reference', 'unknown error'].includes(error.cause)) throw error;
       }
     }
     return undefined;
