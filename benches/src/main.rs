@@ -14,7 +14,9 @@ mod comparison;
 mod histories;
 mod instruments;
 mod merkle;
+mod orders;
 mod prediction;
+mod quorum_model;
 mod ring;
 mod rng;
 mod table;
@@ -30,7 +32,7 @@ struct Arguments {
     /// Print JSON instead of a table.
     #[arg(long)]
     json: bool,
-    /// Run only this group: ring, merkle, prediction, checking or instruments.
+    /// Run only this group: ring, merkle, prediction, checking, orders or instruments.
     #[arg(long, value_name = "GROUP")]
     only: Option<String>,
     /// A Python with numpy; without one the group prediction is left out.
@@ -42,11 +44,12 @@ struct Arguments {
 type Group = (&'static str, fn(&Arguments) -> Vec<Comparison>);
 
 /// The groups, in the order of the table.
-const GROUPS: [Group; 5] = [
+const GROUPS: [Group; 6] = [
     (ring::GROUP, |_| ring::comparisons()),
     (merkle::GROUP, |_| merkle::comparisons()),
     (prediction::GROUP, |arguments| prediction::comparisons(arguments.python.as_deref())),
     (checking::GROUP, |_| checking::comparisons()),
+    (orders::GROUP, |_| orders::comparisons()),
     (instruments::GROUP, |_| instruments::comparisons()),
 ];
 

@@ -95,11 +95,6 @@ impl Explorer {
         self.moves
     }
 
-    /// The number of those for which a node ran. The others repeated what it had done in another state.
-    pub fn handled(&self) -> u64 {
-        self.space.parts.handled()
-    }
-
     /// Searches on until there is news, but in no more than `most` states.
     pub fn advance(&mut self, most: u32) -> Progress {
         for _ in 0..most {

@@ -128,11 +128,6 @@ impl Parts {
         self.nodes.len() as u64 * 4_000 + self.effects.len() as u64 * 150
     }
 
-    /// The number of inputs that the store has handled.
-    pub(crate) fn handled(&self) -> u64 {
-        self.effects.len() as u64
-    }
-
     /// Returns what a node does with an input, some microseconds after the plan's beginning. `contexts` are the clients'.
     pub(crate) fn effect(
         &mut self,

@@ -33,12 +33,22 @@ pub struct Outcomes {
     search: Option<(Lab, Explorer)>,
     /// The states of the earlier beginnings.
     states: u32,
+    /// Their moves.
+    moves: u64,
 }
 
 impl Outcomes {
     /// Prepares a search. The work begins with its first slice.
     pub fn new(setting: &Setting, script: Script, limits: Limits) -> Self {
-        Self { setting: setting.clone(), script, limits, begun: 0, search: None, states: 0 }
+        Self {
+            setting: setting.clone(),
+            script,
+            limits,
+            begun: 0,
+            search: None,
+            states: 0,
+            moves: 0,
+        }
     }
 
     /// The setting.
@@ -49,6 +59,11 @@ impl Outcomes {
     /// The number of states so far.
     pub fn states(&self) -> u32 {
         self.states + self.search.as_ref().map_or(0, |(_, explorer)| explorer.states())
+    }
+
+    /// The number of moves that were tried so far.
+    pub fn moves(&self) -> u64 {
+        self.moves + self.search.as_ref().map_or(0, |(_, explorer)| explorer.moves())
     }
 
     /// Searches on until there is news, but in no more than `most` states.
@@ -74,7 +89,7 @@ impl Outcomes {
                 Next::Outcome(Box::new(Replay::new(start, &self.script, self.setting.hop(), &run)?))
             }
             Progress::Exhausted => {
-                (self.states, self.search) = (self.states(), None);
+                (self.states, self.moves, self.search) = (self.states(), self.moves(), None);
                 Next::Searching
             }
             // Nothing is known of a beginning that has not been taken up.

@@ -141,13 +141,6 @@ impl Setting {
         Ok(Self { faults, ..self })
     }
 
-    /// Returns the setting with one more node, which has no copy of the key and can coordinate.
-    #[must_use]
-    pub const fn with_spare_node(mut self) -> Self {
-        self.cluster.nodes += 1;
-        self
-    }
-
     /// N, R and W.
     pub const fn sizes(&self) -> [u16; 3] {
         [self.cluster.n, self.cluster.r, self.cluster.w]

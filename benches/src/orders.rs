@@ -1,0 +1,84 @@
+//! The search through all orders of messages, on the store's own nodes, against stateright on a model of them.
+
+use std::hash::Hasher;
+use std::hint::black_box;
+
+use ringside_lab::orders::{Inquiry, Limits, Next, Outcomes, Question, Setting};
+use ringside_store::Key;
+use ringside_tests::throughput;
+use stateright::{Checker, Model};
+use twox_hash::XxHash64;
+
+use crate::comparison::Comparison;
+use crate::quorum_model::Quorums;
+
+/// The name of this group in the table.
+pub(crate) const GROUP: &str = "orders";
+
+const PEER: &str = "stateright 0.31.0, a model";
+const ROUNDS: u32 = 9;
+
+/// Creates the comparisons. With R = 3 and W = 1 no read goes back, so both sides try all states.
+pub(crate) fn comparisons() -> Vec<Comparison> {
+    for (r, w) in [(1, 1), (2, 2), (3, 1), (1, 3)] {
+        let found = Quorums(r.into(), w.into()).checker().spawn_bfs().join().discoveries().len();
+        assert_eq!(ask(r, w, Question::BackwardRead), Some(found > 0), "R {r}, W {w}");
+    }
+    let once = |work: fn()| {
+        move || {
+            work();
+            1
+        }
+    };
+    let all = || Question::ALL.into_iter().for_each(|it| _ = ask(2, 2, it));
+    let mut cluster = throughput::cluster(100.0);
+    throughput::run(&mut cluster, 1);
+    let node = cluster.nodes().find_map(|it| it.node.cloned()).expect("a node is up");
+    let key = node.disk().iter().next().map_or_else(|| Key::new("k0"), |(key, _)| key.clone());
+    let copied = node.clone();
+    let fingerprint = move || {
+        let mut hasher = XxHash64::default();
+        node.fingerprint(&key, &mut hasher);
+        black_box(hasher.finish());
+        1
+    };
+    vec![
+        Comparison::new(GROUP, "a move", ROUNDS, our_moves).against(PEER, peer_moves),
+        Comparison::new(
+            GROUP,
+            "backward_read, R = 3, W = 1",
+            ROUNDS,
+            once(|| _ = ask(3, 1, Question::BackwardRead)),
+        )
+        .against(PEER, once(|| _ = peer_moves())),
+        Comparison::new(GROUP, "all five questions, R = W = 2", ROUNDS, once(all))
+            .against("stale_read alone", once(|| _ = ask(2, 2, Question::StaleRead))),
+        Comparison::new(GROUP, "the fingerprint of a node", ROUNDS, fingerprint).against(
+            "a copy of the node",
+            move || {
+                black_box(copied.clone());
+                1
+            },
+        ),
+    ]
+}
+
+fn setting(r: u16, w: u16) -> Setting {
+    Setting::plain(3, r, w).expect("the sizes are possible")
+}
+
+fn ask(r: u16, w: u16, question: Question) -> Option<bool> {
+    Inquiry::new(&setting(r, w), question, Limits::default()).finish().is_possible()
+}
+
+/// Searches all orders, with the replay of each outcome, and returns the number of moves.
+fn our_moves() -> u64 {
+    let mut outcomes =
+        Outcomes::new(&setting(3, 1), Question::BackwardRead.script(), Limits::default());
+    while !matches!(outcomes.advance(u32::MAX).expect("each run repeats"), Next::Exhausted) {}
+    outcomes.moves()
+}
+
+fn peer_moves() -> u64 {
+    Quorums(3, 1).checker().spawn_bfs().join().state_count() as u64
+}

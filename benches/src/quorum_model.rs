@@ -1,0 +1,141 @@
+//! A model of the store's plain path for stateright: three replicas, quorums, read repair, and one put beside two gets.
+
+use stateright::{Model, Property};
+
+/// The number of replicas.
+const N: u8 = 3;
+/// The operations: the put, and the two gets of another client.
+const OPERATIONS: usize = 3;
+const PUT: u8 = 0;
+
+/// The model, by its R and W.
+pub(crate) struct Quorums(pub(crate) u32, pub(crate) u32);
+
+/// The content of a message. A copy is `true` if it is the new value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Content {
+    Write,
+    Ack,
+    Read,
+    Answer(bool),
+    Repair,
+}
+
+/// A message: its operation, the replica that it goes to or comes from, and its content.
+type Message = (u8, u8, Content);
+
+/// An operation at its coordinator.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Coordination {
+    node: u8,
+    /// The set of the replicas that have answered.
+    answered: u8,
+    /// The set of those that have the new value, or were sent it.
+    new: u8,
+    has_replied: bool,
+}
+
+/// A state of the model.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct State {
+    copies: [bool; N as usize],
+    operations: [Option<Coordination>; OPERATIONS],
+    messages: Vec<Message>,
+    /// The operations as they begin, and as they end with a value.
+    history: Vec<(u8, Option<bool>)>,
+}
+
+/// A move of the model.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Action {
+    Begin(u8, u8),
+    Deliver(usize),
+}
+
+impl Quorums {
+    fn receive(&self, state: &mut State, (operation, replica, content): Message) {
+        let copy = &mut state.copies[usize::from(replica)];
+        *copy |= matches!(content, Content::Write | Content::Repair);
+        match (content, *copy) {
+            (Content::Write, _) => self.send(state, (operation, replica, Content::Ack)),
+            (Content::Read, copy) => self.send(state, (operation, replica, Content::Answer(copy))),
+            (Content::Ack, _) => self.count(state, operation, replica, true),
+            (Content::Answer(is_new), _) => self.count(state, operation, replica, is_new),
+            (Content::Repair, _) => {}
+        }
+    }
+
+    /// Sends a message. A coordinator handles its own at once.
+    fn send(&self, state: &mut State, message: Message) {
+        if state.operations[usize::from(message.0)].is_some_and(|it| it.node == message.1) {
+            self.receive(state, message);
+        } else {
+            state.messages.insert(state.messages.partition_point(|it| *it < message), message);
+        }
+    }
+
+    fn count(&self, state: &mut State, operation: u8, replica: u8, is_new: bool) {
+        let Some(open) = &mut state.operations[usize::from(operation)] else { return };
+        open.answered |= 1 << replica;
+        open.new |= u8::from(is_new) << replica;
+        let needed = if operation == PUT { self.1 } else { self.0 };
+        if open.answered.count_ones() >= needed && !std::mem::replace(&mut open.has_replied, true) {
+            state.history.push((operation, Some(open.new != 0)));
+        }
+        let behind = if open.has_replied && open.new != 0 { open.answered & !open.new } else { 0 };
+        open.new |= behind;
+        for replica in (0..N).filter(|it| behind >> it & 1 == 1) {
+            self.send(state, (operation, replica, Content::Repair));
+        }
+    }
+}
+
+impl Model for Quorums {
+    type State = State;
+    type Action = Action;
+
+    fn init_states(&self) -> Vec<State> {
+        vec![State::default()]
+    }
+
+    fn actions(&self, state: &State, actions: &mut Vec<Action>) {
+        let has_ended = |index: usize| state.operations[index].is_some_and(|it| it.has_replied);
+        if (0..OPERATIONS).all(has_ended) {
+            return;
+        }
+        // As in our explorer: the nodes that have coordinated, and the first of the others.
+        let nodes =
+            state.operations.iter().flatten().map(|it| it.node + 2).max().unwrap_or(1).min(N);
+        for operation in (0..OPERATIONS).filter(|it| state.operations[*it].is_none()) {
+            if operation < 2 || has_ended(1) {
+                actions.extend((0..nodes).map(|node| Action::Begin(operation as u8, node)));
+            }
+        }
+        actions.extend((0..state.messages.len()).map(Action::Deliver));
+    }
+
+    fn next_state(&self, state: &State, action: Action) -> Option<State> {
+        let mut next = state.clone();
+        match action {
+            Action::Begin(operation, node) => {
+                next.operations[usize::from(operation)] =
+                    Some(Coordination { node, ..Coordination::default() });
+                next.history.push((operation, None));
+                let content = if operation == PUT { Content::Write } else { Content::Read };
+                (0..N).for_each(|replica| self.send(&mut next, (operation, replica, content)));
+            }
+            Action::Deliver(index) => {
+                let message = next.messages.remove(index);
+                self.receive(&mut next, message);
+            }
+        }
+        Some(next)
+    }
+
+    fn properties(&self) -> Vec<Property<Self>> {
+        let goes_on = |_: &Self, it: &State| {
+            !(it.history.contains(&(1, Some(true))) && it.history.contains(&(2, Some(false))))
+        };
+        vec![Property::always("no read goes back", goes_on)]
+    }
+}
