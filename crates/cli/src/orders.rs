@@ -34,7 +34,7 @@ pub(crate) struct OrdersOptions {
     states: u32,
 }
 
-/// The default limit of states: three copies need fewer, and a question that reaches it takes a fraction of a second.
+/// The default limit of states. Three copies with the default settings need fewer.
 const STATES: u32 = 300_000;
 
 /// An answer, as JSON.

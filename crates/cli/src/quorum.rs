@@ -76,7 +76,7 @@ struct Summary {
     /// The least chance under any of several assumptions.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale_least: Option<f64>,
-    /// What can happen in any order of messages, or `None` if orders are not tried.
+    /// The answers of the search through all orders, or `None` if orders are not tried.
     orders: Option<BTreeMap<&'static str, orders::Summary>>,
     /// The reason why they are not.
     #[serde(skip_serializing_if = "Option::is_none")]

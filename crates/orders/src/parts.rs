@@ -62,7 +62,7 @@ pub(crate) enum Input {
     Timeout,
 }
 
-/// What a node does with an input.
+/// The effect of an input on a node.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Effect {
     /// The node afterwards.

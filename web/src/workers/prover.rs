@@ -6,7 +6,7 @@ use gloo::timers::callback::Timeout;
 use gloo::worker::{HandlerId, Worker, WorkerScope};
 use ringside_lab::orders::{Answer, Inquiry, Limits, Question, Setting};
 
-/// The limits of a search in the page: a second or two, and the memory of a phone.
+/// The limits of a search in the page, which must fit into the memory of a phone.
 pub(super) const LIMITS: Limits = Limits { states: 300_000, megabytes: 100 };
 
 /// The most states of a step of a search.

@@ -27,7 +27,7 @@ pub enum Answer {
         states: u32,
         /// The number of moves of the shortest run.
         moves: u32,
-        /// That run.
+        /// The shortest run.
         run: Box<Shortest>,
     },
     /// The search has reached a limit.
@@ -46,7 +46,7 @@ pub enum Answer {
 pub struct Shortest {
     /// The text of the link that opens the run at the moment at which it has shown it.
     pub link: String,
-    /// That moment.
+    /// The moment at which the link opens the run.
     pub at: Instant,
     /// The key.
     pub key: String,

@@ -87,7 +87,7 @@ impl Question {
         (*filter == OfOperation::default()).then_some(question)
     }
 
-    /// Says that it happens.
+    /// Describes the anomaly in a sentence without its full stop.
     pub fn words(self) -> &'static str {
         match self {
             Self::StaleRead => text!("A read misses the last write"),
