@@ -25,7 +25,15 @@ class Demonstration extends Ringside {
 
   async press(name) {
     this.count();
+    // After a cut the view turns to the load's failed operations, on other keys. A slow machine would see that first.
+    if (name === 'Partition') await within(this.page, 'Votes', () => this.hold());
     await super.press(name);
+  }
+
+  async hold() {
+    const follow = this.button('Follow');
+    if ((await follow.getAttribute('aria-pressed')) === 'true') await follow.click();
+    await expect(follow).toHaveAttribute('aria-pressed', 'false');
   }
 
   async look(name) {

@@ -224,6 +224,8 @@ impl Engine {
     pub(crate) fn run_until_noticed(&self) {
         self.finish();
         self.leave_story();
+        // The wait is for this key. A view that follows the load would turn to another one.
+        self.dispatch(Action::SetFollowing(false));
         {
             let mut player = self.0.player.borrow_mut();
             let focus = Focus { key: player.selected_key(), operation: None };
