@@ -13,8 +13,7 @@ type Histogram = DelayHistogram<COARSE>;
 /// The predictions of [`Prediction`](super::Prediction) for all R and W of one N at once, from the same trials.
 ///
 /// The draws of a trial do not depend on R and W. Here they are made, and the replicas sorted, once for all N * N pairs
-/// instead of once for each: so all 140 pairs of N = 1 to 7 take about as long as ten single predictions. Reads ask all
-/// replicas.
+/// instead of once for each: so all 140 pairs of N = 1 to 7 take about as long as ten single predictions.
 ///
 /// Some of the replicas can be down. They answer neither the write nor the read, which both use the same others. Since
 /// no replica differs from another but by its region, it does not matter which ones these are.
@@ -209,7 +208,7 @@ fn quantile_ms(histogram: &Histogram, trials: f64, quantile: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pbs::{Delay, Layout, Legs, Prediction, Preset, ReadsTo};
+    use crate::pbs::{Delay, Layout, Legs, Prediction, Preset, ReadsTo, Through};
 
     const TIMES_MS: [f64; 4] = [10.0, 0.0, 1.0, 80.0];
 
@@ -255,6 +254,33 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn reads_that_ask_only_their_quorum_are_those_of_single_predictions() {
+        let model = |r, nodes: Option<u16>| {
+            let wars =
+                Wars::new(4, r, 1, ReadsTo::Quorum, Preset::LnkdDisk.legs()).expect("possible");
+            nodes.into_iter().fold(wars, |wars, nodes| wars.with_cluster(nodes, Through::Any))
+        };
+        for (r, nodes) in (1..=4).flat_map(|r| [None, Some(5)].map(|nodes| (r, nodes))) {
+            let mut grid = QuorumGrid::new(model(1, nodes), 0, &[0.0], 7).expect("possible");
+            let mut single = Prediction::new(model(r, nodes), &[0.0], 7).expect("possible");
+            grid.run(0..2_000);
+            single.run(0..2_000);
+            assert_eq!(
+                grid.p_fresh(r, 1),
+                single.p_at_once().map(|it| vec![it.value]),
+                "{r} {nodes:?}"
+            );
+            let (coarse, fine) =
+                (grid.read_ms(r, 0.9).expect("trials"), single.read_latency(0.9).expect("trials"));
+            assert!((coarse - fine.value_ms).abs() <= 0.009 * coarse, "{r} {nodes:?}");
+        }
+        // A replica that coordinates is up, and asks itself.
+        let mut own = QuorumGrid::new(model(1, Some(4)), 2, &[], 7).expect("possible");
+        own.run(0..2_000);
+        assert_eq!(own.read_ms(1, 1.0), Some(0.0));
     }
 
     #[test]

@@ -117,6 +117,9 @@ impl Trials {
             // The last block computes more trials than are counted.
             let sites = self.topology.matters().then(|| self.sites(start));
             self.draw(start, sites.as_deref(), &mut acks, &mut answers);
+            if let Some(sites) = sites.filter(|_| self.asked < self.n) {
+                own_first(&mut answers, &readers(&sites));
+            }
             let [write_ms] = smallest(&mut acks, self.w);
             let taken = &mut answers[..self.asked];
             let [read_ms, _] = *smallest(taken, self.r);
@@ -151,16 +154,24 @@ impl Trials {
         for start in ordinals.clone().step_by(BLOCK) {
             let sites = self.topology.matters().then(|| self.sites(start));
             self.draw(start, sites.as_deref(), &mut acks, &mut answers);
+            let mut own = sites.as_deref().map(readers).unwrap_or_default();
             if up < self.n && self.topology.tells_apart() {
-                self.silence(start, up, sites.as_deref(), &mut acks, &mut answers);
+                self.silence(start, up, sites.as_deref(), &mut own, &mut acks, &mut answers);
             }
             let (writes, reads) = (&mut acks[..up], &mut answers[..up]);
             smallest(writes, up);
-            smallest(reads, up);
-            // A read of R answers is fresh as soon as one of them is.
+            match self.reads_to {
+                ReadsTo::All => _ = smallest(reads, up),
+                ReadsTo::Quorum => own_first(reads, &own),
+            }
+            // A read of R answers takes as long as the last one, and is fresh as soon as one of them is.
             for place in 1..up {
-                let [_, least_ms] = reads[place - 1];
-                let [_, gap_ms] = &mut reads[place];
+                let [longest_ms, least_ms] = reads[place - 1];
+                let [read_ms, gap_ms] = &mut reads[place];
+                read_ms
+                    .iter_mut()
+                    .zip(longest_ms)
+                    .for_each(|(read, longest)| *read = read.max(longest));
                 gap_ms.iter_mut().zip(least_ms).for_each(|(gap, least)| *gap = gap.min(least));
             }
             let count = BLOCK.min((ordinals.end - start) as usize);
@@ -170,12 +181,13 @@ impl Trials {
 
     /// Moves random replicas behind the `up` that answer, trial by trial. If the replicas differ in nothing but their
     /// draws, there is no need: the last ones are as good as any. A node that coordinates is up, as long as there are
-    /// others.
+    /// others. `readers` follow the replicas that they name.
     fn silence(
         &self,
         start: u32,
         up: usize,
         sites: Option<&[[CoordinatorSite; 2]]>,
+        readers: &mut [Option<usize>],
         acks: &mut [[Column; 1]],
         answers: &mut [[Column; 2]],
     ) {
@@ -197,6 +209,9 @@ impl Trials {
                 if chosen < last {
                     exchange(acks, [chosen, last], index);
                     exchange(answers, [chosen, last], index);
+                    if let Some(reader) = readers.get_mut(index).filter(|it| **it == Some(last)) {
+                        *reader = Some(chosen);
+                    }
                 }
             }
         }
@@ -253,15 +268,19 @@ impl Trials {
                 gap_ms[index] = w[index] - r[index];
             }
         }
-        let sites = sites.into_iter().flatten().enumerate().filter(|_| self.asked < self.n);
-        for (index, [_, reader]) in sites {
-            // The reader's coordinator is always one of the replicas that it asks.
-            if let Some(own) = reader.own().filter(|&own| own >= self.asked) {
-                let own = answers[own].map(|column| column[index]);
-                let last = answers[self.asked - 1].iter_mut().zip(own);
-                last.for_each(|(column, own)| column[index] = own);
-            }
-        }
+    }
+}
+
+/// Returns the replica that coordinates the read of each trial, if one does.
+fn readers(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
+    sites.iter().map(|[_, reader]| reader.own()).collect()
+}
+
+/// Moves the answer of the replica that coordinates a read before the others, because it is always among those asked.
+fn own_first(answers: &mut [[Column; 2]], readers: &[Option<usize>]) {
+    for (index, own) in readers.iter().enumerate() {
+        let own = own.filter(|own| *own < answers.len()).unwrap_or(0);
+        (0..own).rev().for_each(|before| exchange(answers, [before, before + 1], index));
     }
 }
 

@@ -14,10 +14,10 @@ pub(super) const REPLICAS_MAX: u16 = 64;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReadsTo {
-    /// All N replicas; the read takes the first R answers: Dynamo, Cassandra, Riak.
+    /// All N replicas; the read takes the first R answers: Dynamo, Riak.
     #[default]
     All,
-    /// R replicas only; the read waits for all of them: Voldemort (Bailis et al., section 2.3).
+    /// R replicas only; the read waits for all of them: Cassandra, and Voldemort (Bailis et al., section 2.3).
     Quorum,
 }
 
