@@ -3,7 +3,7 @@
 //   node picture/gallery.mjs FOLDER
 //
 // Each card's story is turned to its step, and the page exports what it shows.
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from '@playwright/test';
@@ -50,7 +50,23 @@ async function exportCard(page, card) {
   await page.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: subject });
   const download = page.waitForEvent('download');
   await ringside.press('Save as SVG');
-  await (await download).saveAs(join(folder, 'gallery', `${card.scenario}.svg`));
+  const picture = readFileSync(await (await download).path(), 'utf8');
+  mkdirSync(join(folder, 'gallery'), { recursive: true });
+  writeFileSync(join(folder, 'gallery', `${card.scenario}.svg`), await withSmallChart(page, picture));
+}
+
+/** Returns a picture whose chart, if it has one, is WebP: a quarter of the bytes of its PNG. */
+async function withSmallChart(page, picture) {
+  const png = picture.match(/data:image\/png;base64,[^"]+/)?.[0];
+  if (!png) return picture;
+  const webp = await page.evaluate(async (src) => {
+    const image = Object.assign(new Image(), { src });
+    await image.decode();
+    const canvas = Object.assign(document.createElement('canvas'), { width: image.width, height: image.height });
+    canvas.getContext('2d').drawImage(image, 0, 0);
+    return canvas.toDataURL('image/webp', 0.8);
+  }, png);
+  return picture.replace(png, webp);
 }
 
 await headless(async (browser, baseURL) => {
