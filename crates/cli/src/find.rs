@@ -177,8 +177,14 @@ fn in_all_orders(
                 answer.words()
             );
         }
-        Orders::Undecided { .. } => {
-            eprintln!("ringside: {} --states raises the limit.", answer.words());
+        Orders::Undecided { states, .. } => {
+            let is_most = *states >= arguments.options.limits().states;
+            let cure = if is_most {
+                "--states raises the limit."
+            } else {
+                "More would need too much memory."
+            };
+            eprintln!("ringside: {} {cure}", answer.words());
         }
     }
     Ok(ExitCode::from(answer.is_possible().map_or(UNDECIDED, |it| if it { 0 } else { NOTHING })))
