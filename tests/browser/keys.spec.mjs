@@ -129,6 +129,9 @@ test('a presenter’s remote steps, on request also where the page can scroll', 
   await ringside.press('Keys');
   await map(page).getByRole('checkbox', { name: /PgUp and PgDn step even/ }).check();
   await page.keyboard.press('Escape');
+  // The focus leaves a closed dialog with the next frame, and until then the keys are the dialog's.
+  await expect(page.locator(':is(dialog, [popover]):focus-within')).toHaveCount(0);
+  await expect(map(page)).toBeHidden();
   await page.keyboard.press('PageDown');
   await show(page, 'Log');
   await expect(ringside.digest).not.toHaveText(first);
