@@ -106,3 +106,27 @@ test('a file without latencies is refused with its line, and everything stays', 
   await expect(page.getByText(/notes.txt was not opened: line 1: .hello. is neither/)).toBeVisible();
   expect(await choices(page).innerText()).toBe(before);
 });
+
+test('a table from a mail is read, and what it has not measured decides nothing', async ({ page }) => {
+  const table = ['Percentile Read Latency Write Latency', '(micros) (micros)', '50% 943 263', '95% 2347 1630', '99% 4866 2816'];
+  const mail = ['ops@db-1:~$ nodetool proxyhistograms', ...table, ...table].map((line) => `> ${line}\r`).join('');
+  await Ringside.open(page, { quiet: false });
+  await dropFile(page, 'mail.txt', mail);
+  const view = advisor(page);
+  await expect(view.getByRole('alert')).toContainText('it has proxy 1 and proxy 2');
+  await view.getByRole('combobox', { name: 'Series' }).selectOption('proxy 2');
+  await view.getByText(/^My cluster and objective/).click();
+  const objective = view.getByRole('textbox', { name: 'Objective' });
+  await objective.fill('100% fresh at once; p99 < 9,5 ms');
+  await objective.press('Enter');
+  await view.getByRole('combobox', { name: 'N to' }).selectOption('3');
+  await expect(view).toContainText('No choice is sure to meet the objective');
+  await expect(choices(page).locator('tbody tr').first()).toContainText('not measured');
+
+  const level = view.getByRole('textbox', { name: 'Measured level' });
+  await level.fill('quorum');
+  await level.press('Enter');
+  await view.getByRole('combobox', { name: 'Replicas down' }).selectOption('0');
+  await expect(view).toContainText(/choices? meets? the objective/);
+  await expect(choices(page).getByRole('row', { name: /3, 2, 2|N = 3, R = 2, W = 2/ })).toContainText('yes');
+});

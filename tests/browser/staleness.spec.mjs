@@ -43,13 +43,13 @@ async function cells(table) {
   return Promise.all(rows.map((row) => row.locator('th, td').allInnerTexts()));
 }
 
-test('three objectives are always shown, and a cut raises an alert with a runbook', async ({
+test('four objectives are always shown, and a cut raises an alert with a runbook', async ({
   page,
 }) => {
   test.slow();
   await (await openScenario(page, 'A partition')).look('Staleness');
   const objectives = strip(page).getByRole('listitem');
-  await expect(objectives).toHaveCount(3);
+  await expect(objectives).toHaveCount(4);
   // Nothing was measured yet: that is neither fine nor a full budget.
   for (const objective of await objectives.all()) {
     await expect(objective).toContainText('no data');

@@ -7,10 +7,10 @@ use std::process::ExitCode;
 use std::thread;
 
 use clap::Args;
-use ringside_lab::pbs::Legs;
+use ringside_lab::pbs::ReadsTo;
 use ringside_lab::words::{count, indicator_name};
 use ringside_lab::{BuiltIn, Duration, Scenario};
-use ringside_planning::advisor::{Advice, Advisor, Deployment, Failure, Objective, Row};
+use ringside_planning::advisor::{Advice, Advisor, Deployment, Objective, Row};
 
 use crate::cluster::Cluster;
 use crate::input;
@@ -34,9 +34,9 @@ pub(crate) struct Advise {
     #[command(flatten)]
     latency: LatencyArguments,
 
-    /// The objective, such as "95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p99 <= 50ms", or a
-    /// scenario that has one
-    #[arg(long, value_name = "OBJECTIVE", default_value = "95% fresh after 500ms, stale <= 0.1%")]
+    /// The objective, such as "95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p99 <= 50ms,
+    /// copies >= 2", or a scenario that has one
+    #[arg(long, value_name = "OBJECTIVE", default_value_t = Objective::default().to_string())]
     slo: String,
 
     /// The numbers of replicas to consider, such as 3 or 1..5 [default: 1..7, or up to the number of nodes]
@@ -98,15 +98,13 @@ pub(crate) struct Advise {
 pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     let latencies = latency::read(&arguments.latency)?;
     latencies.print_notes();
-    let (splittings, legs): (Vec<String>, Vec<Legs>) = latencies.legs.into_iter().unzip();
+    let splittings = latencies.models.all.iter().map(|it| it.assumption.clone());
     let names = [latencies.name.clone()].into_iter().chain(splittings).filter(|it| !it.is_empty());
     let names: Vec<String> = names.collect();
-    let mut deployment = Deployment::new(legs);
+    let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
     deployment.through = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
-    (deployment.known_to, deployment.ratios) =
-        (latencies.precision.known_to, latencies.precision.ratios);
     let most = deployment.most_replicas().clamp(1, MOST_REPLICAS);
     let n = arguments.n.clone().unwrap_or(1..=most);
     let objective = objective(&arguments.slo)?;
@@ -127,6 +125,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
         print(advice.csv().trim_end())?;
     } else if arguments.markdown {
         print(advice.markdown().trim_end())?;
+        eprintln!("ringside: {}", Advice::left_out());
     } else if arguments.link {
         let best = advice.rows.first().filter(|row| row.meets());
         let best = best.ok_or("no choice meets the objective, so that there is none to run")?;
@@ -171,8 +170,13 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
         0 => String::new(),
         down => format!(", also with {} down", count(down, "node")),
     };
+    let asked = match advice.reads_to {
+        ReadsTo::All => "all replicas",
+        ReadsTo::Quorum => "R replicas only",
+    };
+    let own = arguments.cluster.nodes.map_or("", |_| "; a node's own copy answers in no time");
     let mut lines = vec![
-        names.join("; "),
+        format!("{}; reads ask {asked}{own}", names.join("; ")),
         format!("{}{down}", advice.objective),
         format!(
             "{met} of {} meet it; {} trials; a key is written every {}; times are in ms",
@@ -180,12 +184,26 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
             advice.trials,
             advice.write_every
         ),
+        Advice::left_out().to_owned(),
         String::new(),
     ];
     lines.extend(table(advice));
     let more = advice.rows.len().saturating_sub(ROWS);
     if more > 0 {
         lines.push(format!("and {more} more: --csv, --markdown and --json have all"));
+    }
+    if lines.iter().any(|line| line.starts_with(' ') && line.contains('?')) {
+        lines.push(
+            "? is not measured: it depends on times above the last percentile of the file"
+                .to_owned(),
+        );
+    }
+    let why = |row: &Row| {
+        Some(format!("{} {} {}  {}", row.facts.n, row.facts.r, row.facts.w, row.reasons().first()?))
+    };
+    let against: Vec<String> = advice.rows.iter().take(ROWS).filter_map(why).collect();
+    if !against.is_empty() {
+        lines.push(format!("\nN R W  the first reason against it\n{}", against.join("\n")));
     }
     if let Some(row) = advice.rows.first() {
         lines.push(format!("\nN = {}, R = {}, W = {}", row.facts.n, row.facts.r, row.facts.w));
@@ -197,8 +215,8 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
 
 /// Returns the reasons against a row, if there are any.
 fn misses(row: &Row) -> Option<String> {
-    let reasons: Vec<String> = row.failures.iter().map(Failure::words).collect();
-    (!reasons.is_empty()).then(|| format!("It misses the objective: {}.", reasons.join("; ")))
+    let verdict = if row.is_undecided() { "It may miss" } else { "It misses" };
+    (!row.meets()).then(|| format!("{verdict} the objective: {}.", row.reasons().join("; ")))
 }
 
 /// Returns the lines of the table. Each column is as wide as its widest cell, and columns move together if the table would

@@ -95,7 +95,7 @@ pub(crate) struct ChosenRun {
     pub(crate) seed: Option<u64>,
 
     /// Replace the load by a workload: ycsb-a, -b, -c, -d or -f, a file with YCSB's properties, or a
-    /// cassandra-stress profile with its command
+    /// command of cassandra-stress: itself, in a file, or in a comment of its profile
     #[arg(long, value_name = "NAME|FILE")]
     pub(crate) workload: Option<String>,
 
@@ -203,10 +203,6 @@ pub(crate) struct Predict {
     )]
     pub(crate) trials: u32,
 
-    /// The replicas that a read asks
-    #[arg(long, value_enum, default_value_t = ReadsTo::All)]
-    pub(crate) reads_to: ReadsTo,
-
     /// The node that coordinates the write and the read
     #[arg(long, value_enum, default_value_t = Coordinator::Apart, conflicts_with = "nodes")]
     pub(crate) coordinator: Coordinator,
@@ -218,15 +214,6 @@ pub(crate) struct Predict {
     /// Print one JSON object instead of a table
     #[arg(long)]
     pub(crate) json: bool,
-}
-
-/// The replicas that a read asks.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub(crate) enum ReadsTo {
-    /// All N replicas; the read uses the first R answers
-    All,
-    /// Only R replicas; the read waits for all of them
-    Quorum,
 }
 
 /// The node that coordinates a write and a read.

@@ -87,7 +87,7 @@ fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
         works.push(Work { name, link: argument.to_owned() });
         return Ok(());
     }
-    let text = input::read(path)?;
+    let text = input::read_whole(path)?;
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let begins = line.rfind([' ', '\t', ',', ';']).map_or(0, |at| at + 1);
         let (name, link) = line.split_at(begins);

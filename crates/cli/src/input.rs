@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use ringside_planning::encoding::decode;
+use ringside_planning::file::{decode, decode_whole};
 
 use crate::problem::Problem;
 
@@ -14,13 +14,22 @@ pub(crate) fn name(path: &Path) -> String {
     if is_standard(path) { "standard input".to_owned() } else { path.display().to_string() }
 }
 
-/// Reads a text in UTF-8 or UTF-16, without its byte order mark.
+/// Reads a text in UTF-8 or UTF-16, without what surrounds its content.
 ///
 /// # Errors
 ///
 /// Names the input that cannot be read, is a folder, or is no text, with the reason.
 pub(crate) fn read(path: &Path) -> Result<String, Problem> {
     decode(&read_bytes(path)?).map_err(|error| format!("{}: {error}", name(path)))
+}
+
+/// Reads a text in UTF-8 or UTF-16 with all of its lines.
+///
+/// # Errors
+///
+/// The errors of [`read`].
+pub(crate) fn read_whole(path: &Path) -> Result<String, Problem> {
+    decode_whole(&read_bytes(path)?).map_err(|error| format!("{}: {error}", name(path)))
 }
 
 /// Reads a file or the standard input.
@@ -48,7 +57,6 @@ pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, Problem> {
 /// # Errors
 ///
 /// Names the folder that has none of them.
-#[allow(dead_code, reason = "check uses it")]
 pub(crate) fn find_in_folder(path: &Path, files: &[&str]) -> Result<PathBuf, Problem> {
     if is_standard(path) || !path.is_dir() {
         return Ok(path.to_owned());

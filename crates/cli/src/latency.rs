@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
-use clap::Args;
-use ringside_lab::pbs::{Legs, Preset};
+use clap::{Args, ValueEnum};
+use ringside_lab::pbs::{self, Preset};
+use ringside_lab::words::brief;
 use ringside_lab::{BuiltIn, Duration};
-use ringside_planning::latencies;
 use ringside_planning::latencies::{
-    Content, Latencies, Options, Precision, Splitting, Unit, Unread,
+    self, Content, Format, Latencies, MeasuredLevel, Models, Note, Options, Place, Setting, Setup,
+    Unit, Unread,
 };
 
 use crate::input;
@@ -17,8 +18,8 @@ use crate::problem::Problem;
 #[derive(Args, Clone, Debug)]
 pub(crate) struct LatencyArguments {
     /// The latencies: LNKD-SSD, LNKD-DISK, YMMR or WAN; measurements of a cluster, as an .hlog or .hdr
-    /// file, raw data of YCSB, percentiles of nodetool, or histograms of Prometheus; a CSV table of one-way delays in
-    /// milliseconds; a JSON file with the legs w, a, r and s; or a scenario, whose network has them. Reads and writes
+    /// file, raw data of YCSB, percentiles of nodetool, or metrics of Prometheus; a table of percentiles, of operations or of
+    /// one-way delays; a JSON file with the legs w, a, r and s; or a scenario, whose network has them. Reads and writes
     /// may be in two files, each with a --latency of its own
     #[arg(long, value_name = "PRESET|FILE", required = true)]
     pub(crate) latency: Vec<String>,
@@ -30,6 +31,11 @@ pub(crate) struct LatencyArguments {
 // What a file does not say about itself.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct LatencyOptions {
+    /// The format of a file that several fit: hdr, nodetool, prometheus, ycsb, json, or a table of delays, percentiles or
+    /// operations
+    #[arg(long, value_parser = format)]
+    format: Option<Format>,
+
     /// The unit of the times in a file that does not name it: ns, us, ms or s
     #[arg(long, value_parser = unit)]
     pub(crate) unit: Option<Unit>,
@@ -46,6 +52,29 @@ pub(crate) struct LatencyOptions {
     /// The time of a round trip in the network between two nodes, such as 0.5ms
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub(crate) rtt: Option<Duration>,
+
+    /// The place of the measurement: client, coordinator or replica; the first and the last need --rtt [default: a replica
+    /// if the file says so, else a coordinator]
+    #[arg(long, value_name = "PLACE", value_parser = place)]
+    measured_at: Option<Place>,
+
+    /// The level of the measured operations: ONE, QUORUM or ALL of three replicas, 3/5, or read=ONE,write=QUORUM [default:
+    /// each is a round trip to one replica]
+    #[arg(long, value_name = "LEVEL")]
+    measured_level: Option<MeasuredLevel>,
+
+    /// The replicas that a read asks [default: quorum for files of Cassandra and Scylla, else all]
+    #[arg(long, value_enum)]
+    reads_to: Option<ReadsTo>,
+}
+
+/// The replicas that a read asks.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum ReadsTo {
+    /// All N replicas, as in Riak; the read uses the first R answers
+    All,
+    /// Only R replicas, as in Cassandra; the read waits for all of them
+    Quorum,
 }
 
 /// A part of a log, in seconds after its beginning.
@@ -59,24 +88,21 @@ pub(crate) struct Interval {
 pub(crate) struct Chosen {
     /// The name of the preset, or those of the files.
     pub(crate) name: String,
-    /// The delays of the four legs, for each assumption that the files allow, in words. The words are empty if nothing
-    /// was assumed.
-    pub(crate) legs: Vec<(String, Legs)>,
+    /// The delays of the four legs, for each assumption that the files allow.
+    pub(crate) models: Models,
     /// The notes on the files: their content, what was left out, and what is assumed.
-    pub(crate) notes: Vec<String>,
-    /// The precision of results from these latencies.
-    pub(crate) precision: Precision,
+    notes: Vec<String>,
 }
 
 impl Chosen {
     /// Prints the notes to the standard error.
     pub(crate) fn print_notes(&self) {
-        self.notes.iter().for_each(|note| eprintln!("ringside: {note}"));
+        self.notes.iter().for_each(|note| eprintln!("ringside: {}", brief(note)));
     }
 
     /// Names the data centre of all delays.
     fn of_centre(mut self, tag: &str) -> Self {
-        for (words, _) in &mut self.legs {
+        for words in self.models.all.iter_mut().map(|it| &mut it.assumption) {
             *words = if words.is_empty() { tag.to_owned() } else { format!("{tag}, {words}") };
         }
         self
@@ -84,13 +110,13 @@ impl Chosen {
 
     /// Adds the latencies of another data centre.
     fn and(mut self, other: Self) -> Self {
-        self.legs.extend(other.legs);
+        self.models.all.extend(other.models.all);
         for note in other.notes {
             if !self.notes.contains(&note) {
                 self.notes.push(note);
             }
         }
-        Self { precision: self.precision.and(other.precision), ..self }
+        self
     }
 }
 
@@ -113,11 +139,15 @@ pub(crate) fn read(arguments: &LatencyArguments) -> Result<Chosen, Problem> {
 fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, Problem> {
     let LatencyArguments { latency, options } = arguments;
     let name = latency.join(" and ");
+    let reads_to = options.reads_to.map(|it| match it {
+        ReadsTo::All => pbs::ReadsTo::All,
+        ReadsTo::Quorum => pbs::ReadsTo::Quorum,
+    });
     if let [only] = &latency[..]
         && let Ok(preset) = only.parse::<Preset>()
     {
-        let (name, legs) = (preset.name().to_owned(), vec![(String::new(), preset.legs())]);
-        return Ok(Chosen { name, legs, notes: Vec::new(), precision: Precision::EXACT });
+        let models = Models { reads_to: reads_to.unwrap_or_default(), ..preset.legs().into() };
+        return Ok(Chosen { name: preset.name().to_owned(), models, notes: Vec::new() });
     }
     let mut joined: Option<Latencies> = None;
     let mut notes = Vec::new();
@@ -134,18 +164,56 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
         });
     }
     let latencies = joined.ok_or("--latency needs the name of a preset or a file")?;
-    notes.extend(latencies.notes.iter().map(|note| format!("{name}: {note}")));
-    if options.rtt.is_some() && matches!(latencies.content, Content::Legs(_)) {
-        notes.push(format!("{name}: --rtt is not used, because the delays are one-way already"));
+    let setup = Setup {
+        rtt: options.rtt,
+        place: options.measured_at,
+        level: options.measured_level,
+        reads_to,
+    };
+    let models = latencies.models(&setup).map_err(|error| refusal(&name, &error))?;
+    let with_option = |Note { words, setting, .. }: &Note| match setting {
+        Some(setting) => format!("{name}: {words} ({})", option(*setting)),
+        None => format!("{name}: {words}"),
+    };
+    notes.extend(latencies.notes.iter().chain(&models.notes).map(with_option));
+    if matches!(latencies.content, Content::Legs(_)) {
+        let given = [
+            (Setting::RoundTrip, setup.rtt.is_some()),
+            (Setting::Place, setup.place.is_some()),
+            (Setting::Level, setup.level.is_some()),
+        ];
+        let unused = given.into_iter().filter(|it| it.1).map(|it| option(it.0));
+        notes.extend(
+            unused.map(|it| {
+                format!("{name}: {it} is not used, because the delays are one-way already")
+            }),
+        );
     }
-    let hint = if latencies.needs_round_trip() { ": add --rtt, such as --rtt 0.5ms" } else { "" };
-    let legs = latencies::legs(&latencies, options.rtt).map_err(|error| {
-        let hint = if options.rtt.is_none() { hint } else { "" };
-        format!("--latency {name}: {error}{hint}")
-    })?;
-    let words = |splitting: Option<Splitting>| splitting.map_or_else(String::new, Splitting::words);
-    let legs = legs.into_iter().map(|(splitting, legs)| (words(splitting), legs)).collect();
-    Ok(Chosen { name, legs, notes, precision: latencies.precision() })
+    Ok(Chosen { name, models, notes })
+}
+
+const fn option(setting: Setting) -> &'static str {
+    match setting {
+        Setting::Format => "--format",
+        Setting::Unit => "--unit",
+        Setting::Tag => "--tag",
+        Setting::RoundTrip => "--rtt",
+        Setting::Place => "--measured-at",
+        Setting::Level => "--measured-level",
+        Setting::ReadsTo => "--reads-to",
+    }
+}
+
+/// Returns the reason why a file was refused, with the option that settles it.
+fn refusal(name: &str, error: &Unread) -> Problem {
+    let Some(setting) = error.setting else { return format!("--latency {name}: {error}") };
+    let values = match setting {
+        Setting::Format => format!(" {}", error.choices.join(" or ")),
+        Setting::Unit => " ns, us, ms or s".to_owned(),
+        Setting::RoundTrip => ", such as --rtt 0.5ms".to_owned(),
+        _ => String::new(),
+    };
+    format!("--latency {name}: {error}: add {}{values}", option(setting))
 }
 
 /// Reads a built-in scenario, a file or the standard input.
@@ -170,11 +238,24 @@ fn read_file(
     };
     let interval = options.interval.unwrap_or(Interval { from_s: None, to_s: None });
     let Interval { from_s, to_s } = interval;
-    let options = Options { unit: options.unit, tag: tag.map(str::to_owned), from_s, to_s };
-    latencies::read(name, &bytes, &options).map_err(|error| match error {
-        Unread::Unit { .. } => format!("--latency {name}: {error}: add --unit ns, us, ms or s"),
-        Unread::Reason(_) => format!("--latency {name}: {error}"),
-    })
+    let options = Options {
+        format: options.format,
+        unit: options.unit,
+        tag: tag.map(str::to_owned),
+        from_s,
+        to_s,
+    };
+    latencies::read(name, &bytes, &options).map_err(|error| refusal(name, &error))
+}
+
+fn format(text: &str) -> Result<Format, String> {
+    Format::find(text.trim())
+        .ok_or_else(|| format!("the formats are {}", Format::ALL.map(Format::id).join(", ")))
+}
+
+fn place(text: &str) -> Result<Place, String> {
+    Place::find(text.trim())
+        .ok_or_else(|| "the places are client, coordinator and replica".to_owned())
 }
 
 fn unit(text: &str) -> Result<Unit, String> {

@@ -40,6 +40,7 @@ mod workload;
 use std::process::ExitCode;
 
 use clap::Parser;
+use ringside_lab::words::brief;
 
 use arguments::{Arguments, Task};
 
@@ -77,7 +78,7 @@ fn main() -> ExitCode {
     match done {
         Ok(code) => code,
         Err(problem) => {
-            eprintln!("ringside: {problem}");
+            eprintln!("ringside: {}", brief(&problem));
             ExitCode::from(BAD_INPUT)
         }
     }

@@ -4,7 +4,9 @@ use std::io::{self, Write};
 
 use ringside_lab::instruments::{Measured, Operations, Report, RingReport, Updates};
 use ringside_lab::slo::{Alert, Board, ObjectiveStatus, Timescale};
-use ringside_lab::words::{alert_end, indicator_name, indicator_value, severity_name, share_of};
+use ringside_lab::words::{
+    alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
+};
 use ringside_lab::{Duration, Lab, Refusal, Scenario};
 use serde::Serialize;
 use serde_json::Value;
@@ -134,7 +136,7 @@ pub(crate) fn table(lab: &Lab) -> Result<(), Problem> {
         ),
         String::new(),
         format!(
-            "{:<12}{:>9}{:>9}{:>12}{:>12}{:>12}",
+            "{:<12} {:>8} {:>8} {:>11} {:>11} {:>11}",
             "operations", "ok", "failed", "p50 ms", "p99 ms", "p99.9 ms"
         ),
         operations("reads", &report.reads),
@@ -144,16 +146,16 @@ pub(crate) fn table(lab: &Lab) -> Result<(), Problem> {
     lines.extend(objectives(lab));
     lines.extend([
         String::new(),
-        format!("{:<14}{:>9}{:>11}{:>10}", "messages", "sent", "delivered", "dropped"),
+        format!("{:<14} {:>8} {:>10} {:>9}", "messages", "sent", "delivered", "dropped"),
     ]);
     let messages = &report.messages;
     for (kind, sent) in messages.sent.iter().filter(|(_, sent)| **sent > 0) {
         let (delivered, dropped) = (messages.delivered[kind], messages.dropped[kind]);
-        lines.push(format!("{kind:<14}{sent:>9}{delivered:>11}{dropped:>10}"));
+        lines.push(format!("{kind:<14} {sent:>8} {delivered:>10} {dropped:>9}"));
     }
     for (mechanism, rows) in report.mechanisms.rows() {
         lines.extend([String::new(), mechanism.to_owned()]);
-        lines.extend(rows.iter().map(|(name, count)| format!("  {name:<24}{count:>9}")));
+        lines.extend(rows.iter().map(|(name, count)| format!("  {name:<24} {count:>8}")));
     }
     if report.in_progress > 0 {
         lines.push(format!("\n{} operations were still in progress", report.in_progress));
@@ -188,19 +190,22 @@ fn staleness(lab: &Lab) -> Vec<String> {
     let age = &staleness.age_ms;
     let mut lines = vec![
         String::new(),
-        format!("{:<12}{:>21}{:>12}{:>12}{:>12}", "staleness", "", "p50 ms", "p95 ms", "p99 ms"),
         format!(
-            "{:<12}{:>21}{:>12}{:>12}{:>12}",
+            "{:<12} {:>20} {:>11} {:>11} {:>11}",
+            "staleness", "", "p50 ms", "p95 ms", "p99 ms"
+        ),
+        format!(
+            "{:<12} {:>20} {:>11} {:>11} {:>11}",
             "age",
             format!("{} of {} stale", staleness.stale, staleness.reads),
             ms(age.p50),
             ms(age.p95),
             ms(age.p99)
         ),
-        format!("{:<12}{rate:>21}", "stale rate"),
-        format!("{:<12}{:>21}{:>12}{:>12}{:>12}", "", "", "p50 ms", "p99 ms", "p99.9 ms"),
+        format!("{:<12} {rate:>20}", "stale rate"),
+        format!("{:<12} {:>20} {:>11} {:>11} {:>11}", "", "", "p50 ms", "p99 ms", "p99.9 ms"),
         format!(
-            "{:<12}{:>21}{:>12}{:>12}{:>12}",
+            "{:<12} {:>20} {:>11} {:>11} {:>11}",
             "convergence",
             format!("{} pending", convergence.pending),
             ms(convergence.p50),
@@ -208,7 +213,7 @@ fn staleness(lab: &Lab) -> Vec<String> {
             ms(convergence.p99_9)
         ),
         format!(
-            "{:<12}{:>21}  {} accrued, {} paid",
+            "{:<12} {:>20}  {} accrued, {} paid",
             "repair debt", debt.pairs, debt.accrued, debt.paid
         ),
     ];
@@ -218,7 +223,7 @@ fn staleness(lab: &Lab) -> Vec<String> {
         let of = format!("{at_least}{lost} of {ok} lost");
         let beside =
             if siblings > 0 { format!("  {siblings} became siblings") } else { String::new() };
-        lines.push(format!("{:<12}{of:>21}{beside}", "updates"));
+        lines.push(format!("{:<12} {of:>20}{beside}", "updates"));
     }
     let broken = [
         ("reads that went back in time", sessions.monotonic_reads),
@@ -226,7 +231,7 @@ fn staleness(lab: &Lab) -> Vec<String> {
         ("reads that returned siblings", measured.conflicts.reads),
         ("acknowledged writes that were lost", convergence.lost),
     ];
-    lines.extend(broken.iter().filter(|it| it.1 > 0).map(|(what, n)| format!("{what:<40}{n:>9}")));
+    lines.extend(broken.iter().filter(|it| it.1 > 0).map(|(what, n)| format!("{what:<40} {n:>8}")));
     lines
 }
 
@@ -241,20 +246,20 @@ fn objectives(lab: &Lab) -> Vec<String> {
     let title = format!("slo over {window}{speed}");
     let mut lines = vec![
         String::new(),
-        format!("{title:<28}{:>12}{:>12}{:>12}  now", "value", "target", "budget"),
+        format!("{title:<28} {:>11} {:>11} {:>11}  now", "value", "target", "budget"),
     ];
     for standing in &board.objectives {
         let indicator = standing.objective.indicator;
         let show =
             |value: Option<f64>| value.map_or("-".to_owned(), |it| indicator_value(indicator, it));
         let left = standing.budget_left.filter(|_| !standing.has_few_reads());
-        let budget = left.map_or("-".to_owned(), |it| format!("{:.0}%", 100.0 * it));
+        let budget = left.map_or("-".to_owned(), |it| format!("{}%", fixed(100.0 * it, 0)));
         lines.push(format!(
-            "{:<28}{:>12}{:>12}{budget:>12}  {}",
+            "{:<28} {:>11} {:>11} {budget:>11}  {}",
             indicator_name(indicator),
             show(standing.value),
             indicator_value(indicator, standing.objective.target),
-            severity_name(standing.state)
+            standing_name(standing.standing())
         ));
     }
     lines
@@ -265,7 +270,7 @@ fn operations(name: &str, operations: &Operations) -> String {
     let latency = &operations.latency_ms;
     let [p50, p99, p99_9] = [ms(latency.p50), ms(latency.p99), ms(latency.p99_9)];
     let (ok, failed) = (operations.ok, operations.failed);
-    format!("{name:<12}{ok:>9}{failed:>9}{p50:>12}{p99:>12}{p99_9:>12}")
+    format!("{name:<12} {ok:>8} {failed:>8} {p50:>11} {p99:>11} {p99_9:>11}")
 }
 
 /// Prints a value as JSON.

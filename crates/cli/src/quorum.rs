@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use clap::Args;
 use ringside_lab::orders::Setting;
-use ringside_lab::pbs::{ReadsTo, Wars};
+use ringside_lab::pbs::Wars;
 use ringside_lab::promises::{QuorumFacts, p_stale_at_once};
 use ringside_lab::words::{Reason, count, percent};
 use ringside_lab::{Lab, Scenario};
+use ringside_planning::latencies::Model;
 use serde::Serialize;
 
 use crate::cluster::Cluster;
@@ -168,10 +169,10 @@ fn p_stale(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>, Problem>
     let given = LatencyArguments { latency: latency.clone(), options: options.clone() };
     let chosen = latency::read(&given)?;
     chosen.print_notes();
-    let chance = |(_, legs)| {
-        let wars = Wars::new(facts.n, facts.r, facts.w, ReadsTo::All, legs)
+    let chance = |model: Model| {
+        let wars = Wars::new(facts.n, facts.r, facts.w, chosen.models.reads_to, model.legs)
             .map_err(|error| format!("--latency {}: {}", chosen.name, error.reason()))?;
         Ok(p_stale_at_once(arguments.cluster.apply(wars)?, TRIALS))
     };
-    chosen.legs.into_iter().map(chance).collect()
+    chosen.models.all.iter().cloned().map(chance).collect()
 }

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use ringside_lab::scenario::Load;
+use ringside_lab::words::brief;
 use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Workload};
 use serde_json::Value;
@@ -21,25 +22,33 @@ pub(crate) fn replace_load(scenario: &mut Value, name: &str) -> Result<(), Probl
     let load = serde_json::to_value(workload.over(&present)).map_err(|error| error.to_string())?;
     fields.insert("load".to_owned(), load);
     for note in &workload.notes {
-        eprintln!("ringside: {}: {note}", workload.name);
+        eprintln!("ringside: {}: {}", workload.name, brief(note));
     }
     Ok(())
 }
 
-/// Finds a built-in workload, or reads a file.
+/// Finds a built-in workload, or reads a file or a command of cassandra-stress.
 fn find(name: &str) -> Result<Workload, Problem> {
     let path = Path::new(name);
     if let Some(preset) = workload::preset(name) {
         return preset.map_err(|error| format!("--workload {name}: {error}"));
     }
     if !input::is_standard(path) && !path.exists() {
+        if name.contains("cassandra-stress ") {
+            return read("--workload", name, Path::new(""));
+        }
         let names: Vec<&str> = PRESETS.iter().map(|preset| preset.name).collect();
         return Err(format!(
             "--workload {name}: there is no such file, and the built-in ones are {}",
             names.join(", ")
         ));
     }
-    let text = input::read(path)?;
-    let name = input::name(path);
-    workload::read(&name, &text).map_err(|error| format!("{name}: {error}"))
+    read(&input::name(path), &input::read(path)?, path.parent().unwrap_or(path))
+}
+
+/// Reads a workload, with the profile that its command names if that is in a folder.
+fn read(name: &str, text: &str, folder: &Path) -> Result<Workload, Problem> {
+    let profile = workload::profile_of(text).map(|it| folder.join(it)).filter(|it| it.is_file());
+    let profile = profile.map(|path| input::read(&path)).transpose()?;
+    workload::read_with(name, text, profile.as_deref()).map_err(|error| format!("{name}: {error}"))
 }

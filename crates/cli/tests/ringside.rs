@@ -3,6 +3,7 @@
 mod advise;
 mod check;
 mod export;
+mod files;
 mod find;
 mod history;
 mod input;

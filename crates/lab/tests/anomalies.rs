@@ -59,10 +59,13 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
         let objectives = timeline.lab().board(Timescale::Compressed).objectives;
         objectives.iter().map(ObjectiveStatus::standing).collect::<Vec<_>>()
     };
-    assert_eq!(standings(&timeline), [Standing::NoData; 3]);
+    assert_eq!(standings(&timeline), [Standing::NoData; 4]);
     let one = run(&mut timeline, put("one")).expect("an operation");
     // The write has converged, and the second in which it did has not ended.
-    assert_eq!(standings(&timeline), [Standing::NoData, Standing::NoData, Standing::Measuring]);
+    assert_eq!(
+        standings(&timeline),
+        [Standing::NoData, Standing::NoData, Standing::Measuring, Standing::Measuring]
+    );
     // Every replica but the coordinator is cut off, and one of them answers the read alone.
     let focus = Focus { key: Some("colour".to_owned()), operation: None };
     let replicas = timeline.frame(&focus).key.expect("it is selected").replicas;

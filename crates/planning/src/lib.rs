@@ -7,7 +7,7 @@
 //! The crate reads no file itself, and starts threads only to decode a long log. All numbers come from `ringside_lab`.
 
 pub mod advisor;
-pub mod encoding;
+pub mod file;
 pub mod latencies;
 pub mod report;
 pub mod rules;

@@ -1,8 +1,9 @@
 //! The advisor against the numbers of the PBS paper, and against a run of one of its rows.
 
-use ringside_lab::pbs::{Delay, Legs, Preset};
+use ringside_lab::pbs::{Delay, Legs, Preset, ReadsTo};
 use ringside_lab::{CoordinatorChoice, Duration, Instant, Lab};
-use ringside_planning::advisor::{Advice, Advisor, Band, Deployment, Failure, Row};
+use ringside_planning::advisor::{Advice, Advisor, Band, Deployment, Failure, Objective, Row};
+use ringside_planning::latencies::{self, Options, Setup};
 
 const TRIALS: u32 = 200_000;
 
@@ -12,7 +13,7 @@ fn advisor(deployment: Deployment, objective: &str, n: u16, down: u16) -> Adviso
 }
 
 fn advice(legs: Legs, objective: &str, n: u16, down: u16, trials: u32) -> Advice {
-    let mut advisor = advisor(Deployment::new(vec![legs]), objective, n, down);
+    let mut advisor = advisor(Deployment::new(legs), objective, n, down);
     advisor.run(0..trials);
     advisor.advice()
 }
@@ -92,8 +93,9 @@ fn choices_that_meet_the_objective_come_first_and_the_cheapest_of_them_at_the_to
 
 #[test]
 fn the_range_of_two_measurements_holds_both_and_the_worse_one_decides() {
-    let legs = vec![Preset::LnkdSsd.legs(), Preset::LnkdDisk.legs()];
-    let mut both = advisor(Deployment::new(legs), "write p99 <= 2ms", 2, 0);
+    let mut deployment = Deployment::new(Preset::LnkdSsd.legs());
+    deployment.models.push(Preset::LnkdDisk.legs().into());
+    let mut both = advisor(deployment, "write p99 <= 2ms", 2, 0);
     both.run(0..4_000);
     let both = both.advice();
     let [ssd, disk] = [Preset::LnkdSsd, Preset::LnkdDisk]
@@ -107,36 +109,100 @@ fn the_range_of_two_measurements_holds_both_and_the_worse_one_decides() {
     }
 }
 
-/// Delays of half to twice the given ones, of which nobody knows the longest hundredth.
+/// Percentiles of a node, of which one in a hundred takes anything from 3 to 21 ms.
+const NODETOOL: &str = "Percentile Read Latency Write Latency\n(micros) (micros)\n50% 943 263\n75% 1358 455\n\
+                        95% 2347 1630\n98% 3379 2347\n99% 4866 2816\nMin 183 61\nMax 129558 20924\n";
+
+/// Returns the advice for up to three replicas from a file.
+fn measured(text: &str, setup: Setup, objective: &str, down: u16) -> Advice {
+    let latencies = latencies::read("x", text.as_bytes(), &Options::default()).expect("a file");
+    let mut advisor =
+        advisor(Deployment::new(latencies.models(&setup).expect("operations")), objective, 3, down);
+    advisor.run(0..20_000);
+    advisor.advice()
+}
+
+fn is_within(band: Option<Band>, [low, high]: [f64; 2]) -> bool {
+    band.is_some_and(|it| (it.low / low - 1.0).abs() < 0.02 && (it.high / high - 1.0).abs() < 0.02)
+}
+
 #[test]
-fn what_was_measured_in_buckets_gives_ranges_and_nothing_beyond_its_end() {
-    let objective = "90% fresh after 10ms, read p99.9 <= 1s, stale <= 50%";
-    let mut deployment = Deployment::new(vec![Preset::LnkdDisk.legs()]);
-    (deployment.known_to, deployment.ratios) = (0.99, [0.5, 2.0]);
-    let mut wide = advisor(deployment, objective, 3, 0);
-    wide.run(0..20_000);
-    let wide = wide.advice();
-    let exact_objective = "90% fresh after 5ms, 90% fresh after 10ms, 90% fresh after 20ms";
-    let exact = advice(Preset::LnkdDisk.legs(), exact_objective, 3, 0, 20_000);
-    let (wide, exact) = (row(&wide, (3, 1, 1)), row(&exact, (3, 1, 1)));
-    let at = |row: &Row, index: usize| row.whole.p_fresh[index].share;
-    assert_eq!(at(wide, 0), at(exact, 0), "the chance at once has no unit");
-    assert_eq!(at(wide, 1), Band { low: at(exact, 1).low, high: at(exact, 3).low });
-    let [of_wide, of_exact] = [wide, exact].map(|row| row.whole.read_ms);
-    let p99 = of_exact.p99.expect("known").low;
-    assert_eq!(of_wide.p99, Some(Band { low: p99 * 0.5, high: p99 * 2.0 }));
-    assert_eq!(of_wide.p99_9, None);
-    assert!(wide.whole.p_stale.low < exact.whole.p_stale.low);
-    assert!(wide.whole.p_stale.high > exact.whole.p_stale.low);
-    let reasons: Vec<String> = wide.failures.iter().map(Failure::words).collect();
-    assert_eq!(reasons.len(), 2, "{reasons:?}");
-    assert!(reasons[0].starts_with("90% fresh after 10ms: 8"), "{reasons:?}");
-    assert_eq!(reasons[1], "read p99.9 <= 1s: the latencies were not measured that far");
+fn what_nobody_measured_decides_nothing() {
+    let verdict = |objective: &str, sizes| {
+        row(&measured(NODETOOL, Setup::default(), objective, 0), sizes).verdict()
+    };
+    assert_eq!(verdict("90% fresh after 10ms", (3, 1, 1)), "yes");
+    assert_eq!(verdict("99.8% fresh after 10ms", (3, 1, 1)), "not measured");
+    assert_eq!(verdict("99.8% fresh after 30ms", (3, 1, 1)), "yes", "no write took that long");
+    assert_eq!(verdict("read p99.9 <= 1s", (3, 1, 1)), "not measured");
+    // The 99th percentile of the slower of two replicas is the 99.5th of one: above 4 ms, and nobody knows how far.
+    assert_eq!(verdict("read p99 <= 5ms", (3, 2, 2)), "not measured");
+    assert_eq!(verdict("read p99 <= 3ms", (3, 2, 2)), "no");
+}
+
+#[test]
+fn a_choice_that_fails_only_with_a_node_down_has_the_figure() {
+    let all = Setup { reads_to: Some(ReadsTo::All), ..Setup::default() };
+    let advice = measured(NODETOOL, all, "read p99 <= 3ms", 1);
+    let quorum = row(&advice, (3, 2, 2));
+    assert!(is_within(quorum.whole.read_ms.p99, [1.358 / 1.2, 2.347]), "{quorum:?}");
+    assert!(
+        quorum.reasons()[0].starts_with("read p99 <= 3ms: at least 4.0"),
+        "{:?}",
+        quorum.reasons()
+    );
+    assert!(quorum.reasons()[0].ends_with("ms with 1 node down"));
+}
+
+#[test]
+fn reads_of_cassandra_ask_only_their_quorum() {
+    let advice = measured(NODETOOL, Setup::default(), "stale <= 1%", 0);
+    let one = row(&advice, (3, 1, 1));
+    assert!(is_within(one.whole.read_ms.p99, [4.866 / 1.2, 4.866]), "{one:?}");
+    assert_eq!((one.messages.read, one.messages.write), (2, 6));
+}
+
+#[test]
+fn the_level_that_was_measured_is_predicted_as_it_was_measured() {
+    for reads_to in [ReadsTo::All, ReadsTo::Quorum].map(Some) {
+        let setup = Setup { level: "QUORUM".parse().ok(), reads_to, ..Setup::default() };
+        let advice = measured(NODETOOL, setup, "stale <= 1%", 0);
+        let figures = &row(&advice, (3, 2, 2)).whole;
+        assert!(is_within(figures.read_ms.p99, [4.866 / 1.2, 4.866]), "{figures:?}");
+        assert!(is_within(figures.write_ms.p99, [2.816 / 1.2, 2.816]), "{figures:?}");
+        assert_eq!(
+            row(&advice, (3, 3, 3)).whole.write_ms.p99,
+            None,
+            "no write waited for the slowest"
+        );
+    }
+}
+
+#[test]
+fn the_range_of_a_percentile_is_that_of_its_own_bucket() {
+    let buckets = [("1", 8_000), ("4", 9_800), ("5", 10_000), ("+Inf", 10_000)];
+    let text =
+        buckets.map(|(le, count)| format!("read_ms_bucket{{le=\"{le}\"}} {count}\n")).concat();
+    let advice = measured(&text, Setup::default(), "stale <= 1%", 0);
+    let reads = row(&advice, (1, 1, 1)).whole.read_ms;
+    assert!(
+        is_within(reads.p99, [4.0, 5.0]) && reads.p50.is_some_and(|it| it.high < 1.02),
+        "{reads:?}"
+    );
+}
+
+#[test]
+fn the_default_objective_keeps_two_copies() {
+    let advice = advice(Preset::LnkdSsd.legs(), &Objective::default().to_string(), 4, 1, 4_000);
+    assert!(
+        advice.met() > 0 && advice.rows.iter().filter(|it| it.meets()).all(|it| it.copies() >= 2)
+    );
+    assert_eq!(row(&advice, (2, 1, 1)).reasons(), ["copies >= 2: 1"]);
 }
 
 #[test]
 fn parts_of_the_work_make_the_whole_advice() {
-    let legs = || Deployment::new(vec![Preset::Ymmr.legs()]);
+    let legs = || Deployment::new(Preset::Ymmr.legs());
     let mut whole = advisor(legs(), "stale <= 1%", 3, 1);
     whole.run(0..3_000);
     let mut half = advisor(legs(), "stale <= 1%", 3, 1);
@@ -160,7 +226,7 @@ fn parts_of_the_work_make_the_whole_advice() {
 /// number of stale ones.
 #[test]
 fn a_run_of_a_row_measures_what_the_row_predicts() {
-    let mut deployment = Deployment::new(vec![Preset::LnkdDisk.legs()]);
+    let mut deployment = Deployment::new(Preset::LnkdDisk.legs());
     deployment.write_every = Duration::from_ms(200);
     let mut advisor = advisor(deployment, "99% fresh after 20ms", 3, 0);
     advisor.run(0..TRIALS);
@@ -204,7 +270,7 @@ fn a_client_that_always_asks_one_replica_has_monotonic_reads_where_a_row_says_so
         Delay::Exponential { mean_ms: 200.0 },
         Delay::Exponential { mean_ms: 2.0 },
     );
-    let mut deployment = Deployment::new(vec![legs]);
+    let mut deployment = Deployment::new(legs);
     deployment.write_every = Duration::from_ms(200);
     let mut advisor = advisor(deployment, "stale <= 1%", 4, 0);
     advisor.run(0..1_000);
@@ -227,7 +293,7 @@ fn remote_replicas_and_measured_delays_have_a_run() {
     let measured: Vec<f64> = (1..=200).map(|it| f64::from(it) / 10.0).collect();
     let table = Legs { remote_ms: 30.0, ..Legs::all(Delay::Table(measured)) };
     for (legs, n) in [(Preset::Wan.legs(), 5), (table, 3), (Preset::Wan.legs(), 1)] {
-        let mut advisor = advisor(Deployment::new(vec![legs.clone()]), "stale <= 50%", n, 0);
+        let mut advisor = advisor(Deployment::new(legs.clone()), "stale <= 50%", n, 0);
         advisor.run(0..2_000);
         let advice = advisor.advice();
         let scenario = advisor.deployment().scenario(row(&advice, (n, 1, 1))).expect("a scenario");
@@ -258,8 +324,8 @@ fn exported_advice_has_every_choice() {
     }
     assert!(rows[0]["read_ms"]["p99.9"]["low"].as_f64().is_some_and(|ms| ms > 0.0));
     let csv = advice.csv();
-    let columns: Vec<usize> =
-        csv.lines().map(|line| line.split('"').next().unwrap_or("").split(',').count()).collect();
+    let commas = |line: &str| line.split('"').step_by(2).map(|it| it.matches(',').count()).sum();
+    let columns: Vec<usize> = csv.lines().map(commas).collect();
     assert_eq!(columns.len(), 15);
     assert!(columns.iter().all(|count| *count == columns[0]), "{csv}");
     let markdown = advice.markdown();
@@ -271,7 +337,7 @@ fn exported_advice_has_every_choice() {
 #[test]
 fn impossible_questions_are_refused_with_the_field() {
     let error = |change: &dyn Fn(&mut Deployment), n| {
-        let mut deployment = Deployment::new(vec![Preset::LnkdSsd.legs()]);
+        let mut deployment = Deployment::new(Preset::LnkdSsd.legs());
         change(&mut deployment);
         let objective = "stale <= 1%".parse().expect("an objective");
         Advisor::new(deployment, objective, n, 0, 1).expect_err("impossible").to_string()
@@ -285,6 +351,7 @@ fn impossible_questions_are_refused_with_the_field() {
     );
     let negative = Legs { r: Delay::Constant { ms: -1.0 }, ..Preset::LnkdSsd.legs() };
     assert!(
-        error(&|it| it.legs = vec![negative.clone()], 3..=3).starts_with("r: the delay is -1 ms")
+        error(&|it| it.models[0].legs = negative.clone(), 3..=3)
+            .starts_with("r: the delay is -1 ms")
     );
 }

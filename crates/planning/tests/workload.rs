@@ -79,7 +79,6 @@ fn a_workload_leaves_the_rate_and_the_clients_of_the_scenario_unless_it_has_its_
 #[test]
 fn every_odd_line_of_properties_is_refused_with_its_number() {
     for (text, expected) in [
-        ("", "YCSB"),
         ("updatesproportion=0", "line 1: updatesproportion is no property of YCSB"),
         ("recordcount=ten", "line 1: recordcount takes a number of 0 or more, not ten"),
         ("\n# a\nreadproportion=-1", "line 3: readproportion takes a number of 0 or more, not -1"),
@@ -95,12 +94,6 @@ fn every_odd_line_of_properties_is_refused_with_its_number() {
         ("workload=site.ycsb.workloads.TimeSeriesWorkload", "line 1: site.ycsb"),
         ("readproportion=0\nupdateproportion=0", "no operation has a share above 0"),
     ] {
-        if text.is_empty() {
-            // Without any property, YCSB has its defaults.
-            let workload = workload::read("a file", text).expect("the defaults");
-            assert_eq!(figures(&workload), (0.95, 0.0, 0.0, Distribution::Uniform));
-            continue;
-        }
         let refusal = refusal(text);
         assert!(refusal.starts_with(expected), "{text}: {refusal}");
     }
@@ -148,6 +141,41 @@ fn the_mix_of_a_cassandra_stress_profile_is_that_of_its_last_command() {
     let mixed = "cassandra-stress mixed ratio(write=1,read=3) -rate threads=4";
     let load = workload::read("a command", mixed).expect(mixed).over(&Load::default());
     assert_eq!((load.read_share, load.clients), (0.75, 4));
+}
+
+#[test]
+fn properties_of_bindings_are_named_and_a_file_without_any_of_a_workload_is_refused() {
+    let read =
+        workload::read("x", "readproportion=0.2\nupdateproportion=0.8\ndurability=1\ndebug=false");
+    assert_eq!(
+        read.expect("a workload").notes.pop().as_deref(),
+        Some("Without effect here: debug, durability.")
+    );
+    let defaults =
+        workload::read("x", "workload=site.ycsb.workloads.CoreWorkload").expect("a workload");
+    assert_eq!(figures(&defaults), (0.95, 0.0, 0.0, Distribution::Uniform));
+    for text in ["", "# nothing\n", "hosts=db-1"] {
+        assert!(refusal(text).starts_with("it has no property of a workload"), "{text}");
+    }
+    assert!(refusal("recordCont=5").ends_with("but recordcount is"));
+    assert!(
+        refusal("delayedSeries=0\nworkload=TimeSeriesWorkload")
+            .starts_with("line 2: TimeSeriesWorkload")
+    );
+}
+
+#[test]
+fn a_command_of_cassandra_stress_needs_a_profile_only_for_its_own_queries() {
+    for (verb, share) in
+        [("write", 0.0), ("read", 1.0), ("mixed", 0.5), ("mixed ratio\\(write=1,read=3\\)", 0.75)]
+    {
+        let read = workload::read("x", &format!("$ cassandra-stress {verb} n=100 -rate threads=4"));
+        assert_eq!(read.map(|it| (it.load.read_share, it.load.clients)), Ok((share, 4)), "{verb}");
+    }
+    let command = "cassandra-stress user profile=a.yaml 'ops(insert=1,latest=3)'";
+    assert_eq!(workload::profile_of(command).as_deref(), Some("a.yaml"));
+    let read = workload::read_with("x", command, Some("queries:\n  latest:\n    cql: SELECT 1"));
+    assert_eq!(read.map(|it| it.load.read_share), Ok(0.75));
 }
 
 #[test]

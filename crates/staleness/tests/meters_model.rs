@@ -112,10 +112,11 @@ fn slo() -> impl Strategy<Value = Slo> {
     let windows = vec![60_000_u64, 90_000, 600_000, 3_600_000];
     prop::sample::select(windows).prop_flat_map(|window_ms| {
         let quantile = || prop::sample::select(vec![0.5, 0.9, 0.95, 0.99, 0.999]);
-        let objective = (0..3, quantile()).prop_flat_map(move |(which, quantile)| {
+        let objective = (0..4, quantile()).prop_flat_map(move |(which, quantile)| {
             let (indicator, limits): (_, &[f64]) = match which {
                 0 => (Indicator::StalenessAge { quantile }, &[0.3, 5.0, 500.0, 9_000.0]),
                 1 => (Indicator::StaleReadRate, &[0.001, 0.05, 0.25, 0.5]),
+                2 => (Indicator::LostWrites, &[0.000_1, 0.05, 0.5]),
                 _ => (Indicator::Convergence { quantile }, &[0.7, 300.0, 5_000.0, 60_500.0]),
             };
             let target = prop::sample::select(limits);

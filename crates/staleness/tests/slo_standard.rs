@@ -83,7 +83,7 @@ fn is(seen: f64, expected: f64) -> bool {
 }
 
 #[test]
-fn the_default_has_three_objectives() {
+fn the_default_has_four_objectives() {
     let slo = Slo::default();
     slo.check().expect("the standard SLO is within its bounds");
     let targets: Vec<_> = slo.objectives.iter().map(|it| (it.indicator, it.target)).collect();
@@ -91,10 +91,11 @@ fn the_default_has_three_objectives() {
         (Indicator::StalenessAge { quantile: 0.95 }, 500.0),
         (Indicator::StaleReadRate, 0.001),
         (Indicator::Convergence { quantile: 0.999 }, 5_000.0),
+        (Indicator::LostWrites, 0.000_1),
     ];
     assert_eq!(targets, expected);
     let looks = slo.objectives.iter().map(|it| it.look_at.len()).collect::<Vec<_>>();
-    assert_eq!(looks, [4; 3]);
+    assert_eq!(looks, [4, 4, 4, 2]);
     assert_eq!(slo.objectives[CONVERGENCE].look_at.last(), Some(&RunbookEntry::StuckReplica));
     assert_eq!(Meters::new(slo.clone(), 60.0).slo(), &slo);
 }

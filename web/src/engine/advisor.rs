@@ -8,6 +8,7 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::Knob;
 use ringside_lab::{Lab, Quorum, Scenario, ScenarioError};
 use ringside_planning::advisor::{Advice, Row};
+use ringside_planning::latencies::Setup;
 
 use super::Engine;
 use crate::parts::table;
@@ -17,7 +18,7 @@ use crate::state::staleness::InstrumentReadings;
 use crate::state::twins::{CompareWith, TwinsAction};
 use crate::state::{Action, Notice, Origin};
 use crate::workers::{
-    AdviceJob, AdvisorAnswer, AdvisorOrder, AdvisorWorker, FileContent, FileJob, Kind, Postcard,
+    AdviceJob, AdvisorAnswer, AdvisorOrder, AdvisorWorker, FileJob, Kind, Postcard,
 };
 
 thread_local! {
@@ -112,9 +113,7 @@ impl Engine {
         self.with_advisor(|kept| {
             let is_other = matches!(
                 action,
-                AdvisorAction::Use(..)
-                    | AdvisorAction::UseFile
-                    | AdvisorAction::Read(_, FileContent { split: Ok(_), .. })
+                AdvisorAction::Use(..) | AdvisorAction::UseFile | AdvisorAction::Read(..)
             );
             Rc::make_mut(&mut kept.state).apply(action);
             if is_other {
@@ -130,10 +129,19 @@ impl Engine {
 
     /// Reads a file with latencies. Once it is read the advisor is shown; if it is refused, everything stays.
     pub(crate) fn read_latencies(&self, name: &str, bytes: Vec<u8>) {
-        let (name, unit, tag) = (name.to_owned(), String::new(), String::new());
         self.with_advisor(|kept| {
-            let rtt = kept.state.round_trip().ok().flatten();
-            kept.read(self, FileJob { name, bytes: Rc::new(bytes), unit, tag, rtt });
+            // The network and the store stay, and the rest belongs to the file before.
+            let setup =
+                Setup { place: None, level: None, ..kept.state.setup().unwrap_or_default() };
+            kept.read(
+                self,
+                FileJob {
+                    name: name.to_owned(),
+                    bytes: Rc::new(bytes),
+                    setup,
+                    ..FileJob::default()
+                },
+            );
         });
     }
 

@@ -2,10 +2,9 @@
 
 use ringside_lab::export::{Record, RecordFormat, csv};
 use ringside_lab::instruments::Timescale;
-use ringside_lab::scenario::read_json;
 use ringside_lab::{Command, Focus, Lab, Scenario};
 use ringside_language::text;
-use ringside_planning::encoding::decode;
+use ringside_planning::file::{Content, decode};
 use ringside_planning::report::ReportFormat;
 use ringside_planning::rules::{RulesFormat, Store, rules};
 use ringside_planning::workload;
@@ -32,13 +31,6 @@ table! {
         rules: |scenario, format, store| rules(scenario, format, store, Timescale::Full),
     }
 }
-
-/// Texts of which a workload's file has at least one: a property of YCSB, or a part of a cassandra-stress profile.
-const IN_WORKLOADS: [&str; 5] =
-    ["proportion", "CoreWorkload", "cassandra-stress", "columnspec:", "queries:"];
-
-/// Texts of which a file with latencies has one, even if it names the workload that was measured.
-const IN_MEASUREMENTS: [&str; 3] = [" latency raw data", ",HIST", "_bucket{"];
 
 /// The size of the largest file that can be a scenario, a lesson or a workload, in bytes.
 const LARGEST_SCENARIO: usize = 4_000_000;
@@ -139,71 +131,6 @@ impl Engine {
                 }
             }
             Err(error) => self.refuse_file(name, &error.to_string()),
-        }
-    }
-}
-
-/// The kind of a file's content.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Content {
-    Scenario,
-    Lesson,
-    Workload,
-    Latencies,
-}
-
-impl Content {
-    /// Recognises the content of a text.
-    fn of(text: &str) -> Self {
-        let text = text.trim_start_matches('\u{feff}').trim_start();
-        if text.is_empty() {
-            return Self::Scenario;
-        }
-        if !text.starts_with('{') {
-            let has = |parts: &[&str]| parts.iter().any(|part| text.contains(part));
-            let is_workload = has(&IN_WORKLOADS) && !has(&IN_MEASUREMENTS);
-            return if is_workload { Self::Workload } else { Self::Latencies };
-        }
-        let Ok(value) = read_json(text) else { return Self::Scenario };
-        let has = |names: &[&str]| names.iter().any(|name| value.get(name).is_some());
-        match () {
-            () if has(&["runs"]) => Self::Lesson,
-            // The legs of the model, and an answer of Prometheus.
-            () if has(&["w", "legs", "status", "data", "result"]) => Self::Latencies,
-            () => Self::Scenario,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use ringside_lab::BUILT_IN;
-
-    use super::*;
-
-    #[test]
-    fn the_content_of_a_file_decides_what_it_is() {
-        for (text, content) in [
-            (BUILT_IN[0].json(), Content::Scenario),
-            ("{\"format\": 2,\n oops", Content::Scenario),
-            ("", Content::Scenario),
-            ("{\"runs\": []}", Content::Lesson),
-            ("\u{feff}{\"status\": \"success\"}", Content::Latencies),
-            ("{\"legs\": {\"w\": {}}}", Content::Latencies),
-            ("[{\"metric\": {}}]", Content::Latencies),
-            ("#[StartTime: 1.0 (seconds since epoch)]", Content::Latencies),
-            ("w,ars\n1,2", Content::Latencies),
-            (
-                "-p readproportion=1\nREAD latency raw data: op, timestamp(ms), latency(us)",
-                Content::Latencies,
-            ),
-            ("# YCSB\nrecordcount=1000\nreadproportion=0.5\n", Content::Workload),
-            (
-                "# cassandra-stress user profile=a.yaml 'ops(insert=1)'\nkeyspace: a\n",
-                Content::Workload,
-            ),
-        ] {
-            assert_eq!(Content::of(text), content, "{text}");
         }
     }
 }

@@ -6,17 +6,15 @@
 use std::rc::Rc;
 
 use ringside_lab::instruments::QuorumFigures;
-use ringside_lab::pbs::{Legs, Preset};
+use ringside_lab::pbs::{Legs, Preset, ReadsTo};
 use ringside_lab::slo::Slo;
 use ringside_lab::{Duration, Quorum, Scenario};
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, Deployment, Objective, Row};
+use ringside_planning::latencies::{MeasuredLevel, Models, Place, Setup};
 
 use crate::state::staleness::InstrumentReadings;
-use crate::workers::{AdviceJob, FileContent, FileJob, SplitLatencies};
-
-/// The objective of a run without one.
-const OBJECTIVE: &str = "95% fresh after 500ms, stale <= 0.1%";
+use crate::workers::{AdviceJob, FileContent, FileJob};
 
 /// The advisor's part of the page's state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -66,10 +64,18 @@ pub(crate) enum Field {
     Tag,
     /// The time of a round trip in the network; empty if it is not known.
     RoundTrip,
+    /// The format of the file; empty if its content decides.
+    Format,
+    /// The place of the measurement; empty if the file decides.
+    Place,
+    /// The level of the measured operations; empty if it is not known.
+    Level,
+    /// The replicas that a read asks, `all` or `quorum`; empty if the latencies decide.
+    ReadsTo,
 }
 
 /// The number of fields.
-const FIELDS: usize = 9;
+const FIELDS: usize = 13;
 
 /// The latencies to choose from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -113,7 +119,7 @@ pub(crate) struct AdvisorState {
     /// The latest file.
     pub(crate) file: Option<LatencyFile>,
     /// The latencies in use.
-    pub(crate) latencies: Option<(Source, Rc<SplitLatencies>)>,
+    pub(crate) latencies: Option<(Source, Rc<Models>)>,
     /// The latest advice, or the reason why there is none.
     pub(crate) advice: Option<Result<Rc<Advice>, String>>,
     selected: Option<Quorum>,
@@ -127,8 +133,9 @@ impl AdvisorState {
     /// Creates the state before any latencies are chosen, with the objective of a run.
     pub(crate) fn new(slo: &Slo) -> Self {
         let (objective, _) = Objective::of_slo(slo);
-        let objective = objective.map_or_else(|| OBJECTIVE.to_owned(), |it| it.to_string());
-        let fields = [&objective, "1", "5", "1", "1s", "", "", "", ""].map(str::to_owned);
+        let objective = objective.unwrap_or_default().to_string();
+        let fields =
+            [&objective, "1", "5", "1", "1s", "", "", "", "", "", "", "", ""].map(str::to_owned);
         Self {
             fields,
             file: None,
@@ -168,14 +175,29 @@ impl AdvisorState {
         }
     }
 
-    /// Returns the time of a round trip in the network, or `None` if it is not known.
-    ///
-    /// # Errors
-    ///
-    /// The text is no length of time.
-    pub(crate) fn round_trip(&self) -> Result<Option<Duration>, String> {
+    fn round_trip(&self) -> Result<Option<Duration>, String> {
         let is_empty = self.text(Field::RoundTrip).trim().is_empty();
         if is_empty { Ok(None) } else { self.duration(Field::RoundTrip).map(Some) }
+    }
+
+    fn level(&self) -> Result<Option<MeasuredLevel>, String> {
+        Some(self.text(Field::Level).trim()).filter(|it| !it.is_empty()).map(str::parse).transpose()
+    }
+
+    fn reads_to(&self) -> Option<ReadsTo> {
+        let all = [("all", ReadsTo::All), ("quorum", ReadsTo::Quorum)];
+        all.into_iter().find(|it| it.0 == self.text(Field::ReadsTo)).map(|it| it.1)
+    }
+
+    /// Returns the circumstances of the measurement, or `None` with an impossible field.
+    pub(crate) fn setup(&self) -> Option<Setup> {
+        let (rtt, level) = (self.round_trip().ok()?, self.level().ok()?);
+        Some(Setup {
+            rtt,
+            place: Place::find(self.text(Field::Place)),
+            level,
+            reads_to: self.reads_to(),
+        })
     }
 
     /// Returns the reason why the text of a field can't be used, or `None` if it can.
@@ -185,20 +207,26 @@ impl AdvisorState {
             Field::WriteEvery => self.duration(field).err(),
             Field::Nodes => self.nodes().err(),
             Field::RoundTrip => self.round_trip().err(),
-            Field::Least | Field::Greatest | Field::Down | Field::Unit | Field::Tag => None,
+            Field::Level => self.level().err(),
+            Field::Least
+            | Field::Greatest
+            | Field::Down
+            | Field::Unit
+            | Field::Tag
+            | Field::Format
+            | Field::Place
+            | Field::ReadsTo => None,
         }
     }
 
     /// Returns the deployment that the form describes, or `None` without latencies or with an impossible field.
     pub(crate) fn deployment(&self) -> Option<Deployment> {
         let (_, latencies) = self.latencies.as_ref()?;
-        let legs = latencies.legs.iter().map(|(_, legs)| legs.clone()).collect();
         Some(Deployment {
-            known_to: latencies.known_to,
-            ratios: latencies.ratios,
+            reads_to: self.reads_to().unwrap_or(latencies.reads_to),
             write_every: self.duration(Field::WriteEvery).ok()?,
             nodes: self.nodes().ok()?,
-            ..Deployment::new(legs)
+            ..Deployment::new(Models::clone(latencies))
         })
     }
 
@@ -222,30 +250,33 @@ impl AdvisorState {
             // Another file is being read, and the unit and the series in the form belong to this one.
             return None;
         }
-        let (unit, tag) = (self.text(Field::Unit), self.text(Field::Tag));
-        let rtt = self.round_trip().ok()?;
-        let is_new = (job.unit.as_str(), job.tag.as_str(), job.rtt) != (unit, tag, rtt);
-        is_new.then(|| FileJob { unit: unit.to_owned(), tag: tag.to_owned(), rtt, ..job.clone() })
+        let [format, unit, tag] =
+            [Field::Format, Field::Unit, Field::Tag].map(|it| self.text(it).to_owned());
+        let is_same = (&job.format, &job.unit, &job.tag) == (&format, &unit, &tag);
+        let setup = self.setup().filter(|it| !is_same || *it != job.setup)?;
+        Some(FileJob { format, unit, tag, setup, ..job.clone() })
     }
 
     pub(crate) fn apply(&mut self, action: AdvisorAction) {
         match action {
-            AdvisorAction::Use(source, legs) => {
-                let legs = vec![(String::new(), legs)];
-                self.take(source, SplitLatencies { legs, known_to: 1.0, ratios: [1.0; 2] });
-            }
+            AdvisorAction::Use(source, legs) => self.take(source, legs.into()),
             AdvisorAction::UseFile => self.take_file(),
             AdvisorAction::Read(job, content) => {
+                if self.file.as_ref().is_none_or(|it| !Rc::ptr_eq(&it.job.bytes, &job.bytes)) {
+                    self.fields[Field::Place as usize].clear();
+                    self.fields[Field::Level as usize].clear();
+                }
                 let before =
                     self.file.take().filter(|it| !job.tag.is_empty() && it.job.name == job.name);
                 let tags = before.map_or_else(|| content.tags.clone(), |it| it.tags);
+                self.fields[Field::Format as usize].clone_from(&job.format);
                 self.fields[Field::Unit as usize].clone_from(&job.unit);
                 self.fields[Field::Tag as usize].clone_from(&job.tag);
                 self.file = Some(LatencyFile { job, content: Rc::new(content), tags });
                 self.take_file();
             }
             AdvisorAction::Set(field, text) => {
-                if matches!(field, Field::WriteEvery | Field::Nodes) {
+                if matches!(field, Field::WriteEvery | Field::Nodes | Field::ReadsTo) {
                     self.forget_runs();
                 }
                 self.fields[field as usize] = text;
@@ -255,15 +286,20 @@ impl AdvisorState {
         }
     }
 
-    /// Uses the latencies of the file, if it has told all that is needed.
+    /// Uses the latencies of the file, if it has told all that is needed. If not, those of an earlier file go, since they
+    /// would stand under its name.
     fn take_file(&mut self) {
-        if let Some(Ok(split)) = self.file.as_ref().map(|file| file.content.split.clone()) {
-            self.take(Source::File, split);
+        match self.file.as_ref().map(|file| file.content.models.clone()) {
+            Some(Ok(models)) => self.take(Source::File, models),
+            _ if matches!(self.latencies, Some((Source::File, _))) => {
+                (self.latencies, self.advice) = (None, None);
+            }
+            _ => {}
         }
     }
 
     /// Uses other latencies. What was measured with the previous ones says nothing about them.
-    fn take(&mut self, source: Source, latencies: SplitLatencies) {
+    fn take(&mut self, source: Source, latencies: Models) {
         self.latencies = Some((source, Rc::new(latencies)));
         self.advice = None;
         self.forget_runs();
@@ -315,6 +351,8 @@ pub(crate) fn quorum(row: &Row) -> Option<Quorum> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_planning::latencies::{Setting, Unread};
+
     use super::*;
 
     fn with_latencies() -> AdvisorState {
@@ -342,19 +380,17 @@ mod tests {
     }
 
     fn file() -> FileJob {
-        FileJob {
-            name: "a.hlog".to_owned(),
-            bytes: Rc::new(vec![1]),
-            unit: String::new(),
-            tag: String::new(),
-            rtt: None,
-        }
+        FileJob { name: "a.hlog".to_owned(), bytes: Rc::new(vec![1]), ..FileJob::default() }
     }
 
     /// Returns the state after reading a file that does not name its unit.
     fn with_file() -> AdvisorState {
         let mut state = with_latencies();
-        let content = FileContent::without_unit("which unit?".to_owned());
+        let content = FileContent::asking(Unread {
+            reason: "which unit?".to_owned(),
+            setting: Some(Setting::Unit),
+            choices: Vec::new(),
+        });
         state.apply(AdvisorAction::Read(Rc::new(file()), content));
         state
     }
@@ -366,6 +402,17 @@ mod tests {
         assert_eq!(state.file_job(None), None);
         state.apply(AdvisorAction::Set(Field::Unit, "us".to_owned()));
         assert_eq!(state.file_job(None).expect("it can be read now").unit, "us");
+    }
+
+    #[test]
+    fn a_file_with_a_question_does_not_stand_above_the_advice_of_another() {
+        let mut state = with_file();
+        let asking = FileContent::clone(&state.file.as_ref().expect("it was read").content);
+        let whole = FileContent { models: Ok(Preset::Ymmr.legs().into()), ..asking.clone() };
+        state.apply(AdvisorAction::Read(Rc::new(file()), whole));
+        assert!(state.advice_job().is_some());
+        state.apply(AdvisorAction::Read(Rc::new(file()), asking));
+        assert_eq!(state.advice_job(), None);
     }
 
     #[test]

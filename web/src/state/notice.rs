@@ -33,7 +33,11 @@ impl Notice {
 
     /// Creates a notice that something was refused.
     pub(crate) fn refused(text: impl Into<String>) -> Self {
-        Self { tone: Tone::Refused, text: text.into(), can_undo: false }
+        Self {
+            tone: Tone::Refused,
+            text: ringside_lab::words::brief(&text.into()),
+            can_undo: false,
+        }
     }
 
     /// Creates a notice that the page could not open what its address describes.

@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use gloo::worker::{HandlerId, Worker, WorkerScope};
-use ringside_lab::Duration;
-use ringside_lab::pbs::Legs;
 use ringside_planning::advisor::{Advice, Advisor, Deployment, Objective};
 use ringside_planning::latencies;
-use ringside_planning::latencies::{Content, Latencies, Options, Splitting, Unit, Unread};
+use ringside_planning::latencies::{
+    Content, Format, Models, Note, Options, Setting, Setup, Unit, Unread,
+};
 use serde::{Deserialize, Serialize};
 
 /// The number of trials of each prediction: a share is then within 0.3 points.
@@ -30,18 +30,20 @@ pub(crate) enum AdvisorOrder {
 }
 
 /// A file to read, and what it may not say about itself.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct FileJob {
     /// The name of the file.
     pub(crate) name: String,
     /// Its content, which may be long.
     pub(crate) bytes: Rc<Vec<u8>>,
+    /// The name of its format; empty if its content decides.
+    pub(crate) format: String,
     /// The symbol of the unit of its times; empty if the file names it.
     pub(crate) unit: String,
     /// The name of the series to read; empty for all of them.
     pub(crate) tag: String,
-    /// The time of a round trip in the network, if it is known.
-    pub(crate) rtt: Option<Duration>,
+    /// The circumstances of the measurement.
+    pub(crate) setup: Setup,
 }
 
 /// Choices to predict.
@@ -70,74 +72,58 @@ pub(crate) enum AdvisorAnswer {
 pub(crate) struct FileContent {
     /// The content in words.
     pub(crate) found: String,
-    /// The notes on omissions and assumptions.
-    pub(crate) notes: Vec<String>,
-    /// The names of the series that were read.
+    /// The notes on omissions and doubts.
+    pub(crate) notes: Vec<Note>,
+    /// The tags of the series that were read.
     pub(crate) tags: Vec<String>,
-    /// Whether the reader has to name the unit of its times.
-    pub(crate) asks_unit: bool,
-    /// Whether its times are round trips or parts of them, so that the network's round trip matters.
+    /// Whether its times are round trips or parts of them, so that the circumstances of the measurement matter.
     pub(crate) has_round_trips: bool,
     /// The latencies, or what is missing before there are any.
-    pub(crate) split: Result<SplitLatencies, String>,
-}
-
-/// Latencies as predictions take them.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct SplitLatencies {
-    /// The delays of the four legs under each assumption, with the assumption in words.
-    pub(crate) legs: Vec<(String, Legs)>,
-    /// The greatest quantile that was measured, from 0 to 1.
-    pub(crate) known_to: f64,
-    /// The least and the greatest ratio of a true delay to the one in `legs`.
-    pub(crate) ratios: [f64; 2],
+    pub(crate) models: Result<Models, Unread>,
 }
 
 impl FileContent {
-    /// Returns the content of a file that does not name its unit, with the sentence that asks for it.
-    pub(crate) const fn without_unit(question: String) -> Self {
+    /// Returns the content of a file that can't be read before a question is answered.
+    pub(crate) fn asking(question: Unread) -> Self {
+        let tags = if question.setting == Some(Setting::Tag) {
+            question.choices.clone()
+        } else {
+            Vec::new()
+        };
         Self {
             found: String::new(),
             notes: Vec::new(),
-            tags: Vec::new(),
-            asks_unit: true,
+            tags,
             has_round_trips: false,
-            split: Err(question),
+            models: Err(question),
         }
+    }
+
+    /// Whether a question or a note is about a setting.
+    pub(crate) fn asks(&self, setting: Setting) -> bool {
+        let question = self.models.as_ref().err().map(|it| it.setting);
+        self.notes.iter().map(|it| it.setting).chain(question).any(|it| it == Some(setting))
     }
 }
 
 impl FileJob {
     fn read(&self) -> Result<FileContent, String> {
-        let (unit, tag) = (Unit::find(&self.unit), Some(self.tag.clone()));
-        let tag = tag.filter(|it| !it.is_empty());
-        let options = Options { unit, tag, ..Options::default() };
+        let (format, unit) = (Format::find(&self.format), Unit::find(&self.unit));
+        let tag = Some(self.tag.clone()).filter(|it| !it.is_empty());
+        let options = Options { format, unit, tag, ..Options::default() };
         match latencies::read(&self.name, &self.bytes, &options) {
-            Ok(latencies) => Ok(self.content(&latencies)),
-            Err(error @ Unread::Unit { .. }) => Ok(FileContent::without_unit(error.to_string())),
-            Err(Unread::Reason(reason)) => Err(reason),
-        }
-    }
-
-    fn content(&self, latencies: &Latencies) -> FileContent {
-        let words = |it: Option<Splitting>| it.map_or_else(String::new, Splitting::words);
-        let split = latencies::legs(latencies, self.rtt).map(|legs| {
-            let precision = latencies.precision();
-            let legs = legs.into_iter().map(|(splitting, legs)| (words(splitting), legs));
-            let (known_to, ratios) = (precision.known_to, precision.ratios);
-            SplitLatencies { legs: legs.collect(), known_to, ratios }
-        });
-        let tags = match &latencies.content {
-            Content::Measured(series) => series.iter().map(|it| it.name.clone()).collect(),
-            Content::Legs(_) => Vec::new(),
-        };
-        FileContent {
-            found: latencies.found.clone(),
-            notes: latencies.notes.clone(),
-            tags,
-            asks_unit: !self.unit.is_empty(),
-            has_round_trips: matches!(latencies.content, Content::Measured(_)),
-            split,
+            Ok(latencies) => Ok(FileContent {
+                tags: latencies.tags(),
+                has_round_trips: matches!(latencies.content, Content::Measured(_)),
+                models: latencies.models(&self.setup),
+                found: latencies.found,
+                notes: latencies.notes,
+            }),
+            // A file that is refused for a setting stays, so that the setting can be changed.
+            Err(error) if error.setting.is_some() || options != Options::default() => {
+                Ok(FileContent::asking(error))
+            }
+            Err(error) => Err(error.reason),
         }
     }
 }
@@ -245,14 +231,13 @@ mod tests {
     use super::*;
 
     fn file(text: &str) -> FileJob {
-        let (unit, tag) = (String::new(), String::new());
-        FileJob { name: "x".to_owned(), bytes: Rc::new(text.into()), unit, tag, rtt: None }
+        FileJob { name: "x".to_owned(), bytes: Rc::new(text.into()), ..FileJob::default() }
     }
 
     #[test]
     fn orders_and_answers_survive_their_encoding() {
         let job = AdviceJob {
-            deployment: Deployment::new(vec![Preset::LnkdSsd.legs()]),
+            deployment: Deployment::new(Preset::LnkdSsd.legs()),
             objective: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an objective"),
             n: [2, 3],
             down: 1,
@@ -275,7 +260,10 @@ mod tests {
         let content = file(&raw).read().expect("raw data of YCSB");
         assert!(content.found.starts_with("raw data of YCSB"), "{content:?}");
         assert_eq!(content.tags, ["READ"]);
-        assert!(content.split.expect("halves").legs.len() > 1);
+        let bytes = postcard::to_allocvec(&content).expect("bytes");
+        assert_eq!(postcard::from_bytes(&bytes).as_ref(), Ok(&content));
+        assert!(content.models.expect("halves").all.len() > 1);
+        assert!(file("latency\n1").read().is_ok_and(|it| it.asks(Setting::Unit)));
         let error = file("hello").read().expect_err("no latencies");
         assert!(error.starts_with("line 1: "), "{error}");
     }

@@ -19,7 +19,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 pub(crate) use advisor::{
-    AdviceJob, AdvisorAnswer, AdvisorOrder, AdvisorWorker, FileContent, FileJob, SplitLatencies,
+    AdviceJob, AdvisorAnswer, AdvisorOrder, AdvisorWorker, FileContent, FileJob,
 };
 pub(crate) use codec::Postcard;
 pub(crate) use finder::{FindAnswer, FindJob, Finder};

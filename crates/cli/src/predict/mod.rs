@@ -9,11 +9,12 @@ use std::thread;
 
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::pbs;
-use ringside_lab::pbs::{CONFIDENCE, Delay, Legs, Prediction, PredictionReport, Wars, WarsError};
+use ringside_lab::pbs::{CONFIDENCE, Delay, Legs, Prediction, Wars, WarsError};
 use ringside_lab::words::Reason;
+use ringside_planning::latencies::{self, Model};
 use serde::Serialize;
 
-use crate::arguments::{Coordinator, Predict, ReadsTo};
+use crate::arguments::{Coordinator, Predict};
 use crate::centres::Centres;
 use crate::latency;
 use crate::output::{print, print_json};
@@ -52,7 +53,7 @@ struct Summary<'a> {
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Results {
-    One(Predicted),
+    One(Box<Predicted>),
     Several { splittings: Vec<Predicted> },
 }
 
@@ -66,7 +67,7 @@ struct Predicted {
     #[serde(skip)]
     means: String,
     #[serde(flatten)]
-    report: PredictionReport,
+    results: latencies::Predicted,
 }
 
 impl Results {
@@ -80,23 +81,17 @@ impl Results {
 
 /// Predicts how stale reads will be and prints the prediction.
 pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
-    let reads_to = match arguments.reads_to {
-        ReadsTo::All => pbs::ReadsTo::All,
-        ReadsTo::Quorum => pbs::ReadsTo::Quorum,
-    };
     let coordinator = match arguments.coordinator {
         Coordinator::Apart => pbs::Coordinator::Apart,
         Coordinator::Replica => pbs::Coordinator::Replica,
     };
     let chosen = latency::read(&arguments.latency)?;
     chosen.print_notes();
-    let (latency, precision) = (chosen.name.as_str(), chosen.precision);
+    let (latency, reads_to) = (chosen.name.as_str(), chosen.models.reads_to);
     let (r, w, seed, centres) = (arguments.r, arguments.w, arguments.seed, &arguments.centres);
     let n = centres.n(arguments.n);
-    let times_ms = precision.times_ms(&arguments.t);
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
-    let predicted = |(splitting, legs): (String, Legs)| {
-        let means = means(&legs);
+    let predicted = |legs: Legs, times_ms: &[f64]| {
         let wars =
             Wars::new(n, r, w, reads_to, centres.place(legs)).map_err(|error| match error {
                 WarsError::Size { field: 'n', .. } if n != arguments.n => {
@@ -109,16 +104,20 @@ pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
             })?;
         let wars = centres.apply(wars).with_coordinator(coordinator);
         let wars = arguments.cluster.apply(wars)?;
-        let prediction = Prediction::new(wars, &times_ms, seed)
+        let prediction = Prediction::new(wars, times_ms, seed)
             .map_err(|error| format!("--t: {}", error.reason()))?;
-        let report = run(prediction, arguments.trials, threads)?.report();
-        Ok(Predicted { splitting, means, report: precision.apply(report, &arguments.t) })
+        run(prediction, arguments.trials, threads)
     };
-    let splittings: Result<Vec<Predicted>, Problem> =
-        chosen.legs.into_iter().map(predicted).collect();
-    let mut splittings = splittings?;
+    let models = &chosen.models.all;
+    let named = |(model, results): (&Model, _)| Predicted {
+        splitting: model.assumption.clone(),
+        means: means(&model.legs),
+        results,
+    };
+    let results = latencies::predict(models, &arguments.t, predicted)?;
+    let mut splittings: Vec<Predicted> = models.iter().zip(results).map(named).collect();
     let results = match splittings.len() {
-        1 => Results::One(splittings.remove(0)),
+        1 => Results::One(Box::new(splittings.remove(0))),
         _ => Results::Several { splittings },
     };
     let confidence = CONFIDENCE;

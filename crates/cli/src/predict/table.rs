@@ -1,6 +1,7 @@
 //! A prediction as a table for people: one column for each assumption, and the range over all of them.
 
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
+use ringside_planning::latencies;
 
 use super::{Predicted, Summary};
 
@@ -27,7 +28,7 @@ pub(super) fn table(summary: &Summary<'_>) -> String {
         }
     };
     let sizes = summary.centres.quorums(summary.n, summary.r, summary.w);
-    let trials = results.first().map_or(0, |it| it.report.trials);
+    let trials = results.first().map_or(0, |it| it.results.report.trials);
     let confidence = CONFIDENCE * 100.0;
     let mut lines = vec![
         format!("{latency}: {sizes}; reads ask {asked}; coordinators are {coordinators}"),
@@ -40,19 +41,27 @@ pub(super) fn table(summary: &Summary<'_>) -> String {
         _ => ("a read is fresh after", names),
     };
     lines.push(format!("\n{}", row(fresh, &names, "range")));
-    lines.extend(rows(results, |it| &it.report.p_consistent).iter().map(|points| point(points)));
+    let times = results.first().map_or(0, |it| it.results.report.p_consistent.len());
+    lines.extend((0..times).map(|at| {
+        point(
+            &results
+                .iter()
+                .filter_map(|it| it.results.report.p_consistent.get(at))
+                .collect::<Vec<_>>(),
+        )
+    }));
     let blank = if names.len() == 1 { vec![String::new()] } else { names };
     lines.push(format!("\n{}", row("in milliseconds", &blank, "range")));
-    let groups = [
-        ("reads are fresh after", rows(results, |it| &it.report.t_visibility_ms)),
-        ("reads take", rows(results, |it| &it.report.read_ms)),
-        ("writes take", rows(results, |it| &it.report.write_ms)),
-    ];
-    for (name, quantiles) in groups {
-        lines.extend(quantiles.iter().map(|it| quantile(name, it)));
-    }
+    lines.extend(quantiles("reads are fresh after", results, |it| {
+        (&it.report.t_visibility_ms, &it.not_measured.t_visibility)
+    }));
+    lines
+        .extend(quantiles("reads take", results, |it| (&it.report.read_ms, &it.not_measured.read)));
+    lines.extend(quantiles("writes take", results, |it| {
+        (&it.report.write_ms, &it.not_measured.write)
+    }));
     // They depend on N, R and W alone.
-    let k_staleness = results.first().map_or(&[][..], |it| &it.report.k_staleness);
+    let k_staleness = results.first().map_or(&[][..], |it| &it.results.report.k_staleness);
     if !k_staleness.is_empty() {
         lines.push(format!("\n{:<30}{:>10}", "a read gives one of the newest", "chance"));
     }
@@ -83,16 +92,19 @@ fn letter(name: u8) -> String {
     format!("({})", char::from(name))
 }
 
-/// Returns the rows of the table of one kind of result, which has a column for each assumption.
-fn rows<T>(results: &[Predicted], column: fn(&Predicted) -> &[T]) -> Vec<Vec<&T>> {
-    let length = results.first().map_or(0, |first| column(first).len());
-    let row = |at: usize| results.iter().filter_map(|it| column(it).get(at)).collect();
-    (0..length).map(row).collect()
+/// Returns a row, whose columns keep a space between them however long a time is.
+fn row(name: &str, values: &[String], range: &str) -> String {
+    let values: Vec<String> = values.iter().map(|value| format!(" {value:>9}")).collect();
+    format!("{name:<30}{} {range:>23}", values.concat())
 }
 
-fn row(name: &str, values: &[String], range: &str) -> String {
-    let values: Vec<String> = values.iter().map(|value| format!("{value:>10}")).collect();
-    format!("{name:<30}{}{range:>24}", values.concat())
+/// Formats a time in milliseconds within nine letters.
+fn ms(ms: f64) -> String {
+    match ms {
+        1e9.. => format!("{ms:.2e}"),
+        1e5.. => format!("{ms:.0}"),
+        _ => format!("{ms:.2}"),
+    }
 }
 
 fn point(points: &[&Point]) -> String {
@@ -105,15 +117,36 @@ fn point(points: &[&Point]) -> String {
     row(&format!("  {t_ms} ms"), &values, &format!("{} to {}", percent(low), percent(high)))
 }
 
-fn quantile(name: &str, quantiles: &[&Quantile]) -> String {
-    let values: Vec<String> = quantiles.iter().map(|it| format!("{:.2}", it.value_ms)).collect();
-    let low_ms = quantiles.iter().map(|it| it.low_ms).fold(f64::INFINITY, f64::min);
-    let high_ms: Option<Vec<f64>> = quantiles.iter().map(|it| it.high_ms).collect();
-    let high_ms = high_ms.map(|all| all.into_iter().fold(0.0, f64::max));
-    let high = high_ms.map_or("?".to_owned(), |ms| format!("{ms:.2}"));
-    let quantile = quantiles.first().map_or(0.0, |it| it.quantile);
-    let label = format!("  {name}, p{}", (quantile * 1_000.0).round() / 10.0);
-    row(&label, &values, &format!("{low_ms:.2} to {high}"))
+/// Returns a row for each quantile of one time, given those that are known and those that were not measured.
+fn quantiles(
+    name: &str,
+    results: &[Predicted],
+    of: fn(&latencies::Predicted) -> (&[Quantile], &[f64]),
+) -> Vec<String> {
+    let Some((known, unmeasured)) = results.first().map(|it| of(&it.results)) else {
+        return Vec::new();
+    };
+    let mut shares: Vec<f64> =
+        known.iter().map(|it| it.quantile).chain(unmeasured.iter().copied()).collect();
+    shares.sort_by(f64::total_cmp);
+    let line = |share: f64| {
+        let find = |it: &Predicted| {
+            of(&it.results).0.iter().find(|it| it.quantile.total_cmp(&share).is_eq()).copied()
+        };
+        let each: Vec<Option<Quantile>> = results.iter().map(find).collect();
+        let values: Vec<String> =
+            each.iter().map(|it| it.map_or("?".to_owned(), |it| ms(it.value_ms))).collect();
+        let range = each.into_iter().collect::<Option<Vec<Quantile>>>().map_or(
+            "not measured".to_owned(),
+            |all| {
+                let low_ms = all.iter().map(|it| it.low_ms).fold(f64::INFINITY, f64::min);
+                let high_ms = all.iter().try_fold(0.0, |most, it| Some(it.high_ms?.max(most)));
+                format!("{} to {}", ms(low_ms), high_ms.map_or("?".to_owned(), ms))
+            },
+        );
+        row(&format!("  {name}, p{}", (share * 1_000.0).round() / 10.0), &values, &range)
+    };
+    shares.into_iter().map(line).collect()
 }
 
 fn versions(it: &KStaleness) -> String {

@@ -25,9 +25,15 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     let mut whole: Option<(Sweep, Cells)> = None;
     for part in parts {
         let name = input::name(part);
-        let text = input::read(part)?;
+        let mut text = input::read(part)?;
+        // An editor may have taken the line feed from a last line that is whole.
+        let last = text.rsplit('\n').next().unwrap_or_default();
+        if serde_json::from_str::<serde_json::Value>(last).is_ok() {
+            text.push('\n');
+        }
         if whole.is_none() {
-            let header = text.split_once('\n').map(|(line, _)| Sweep::from_header(line));
+            let header =
+                text.trim_start().split_once('\n').map(|(line, _)| Sweep::from_header(line));
             let header = header.unwrap_or_else(|| Err("no part of a sweep".into()));
             let sweep = header.map_err(|reason| format!("{name}: line 1: {reason}"))?;
             whole = Some((sweep, Cells::default()));

@@ -23,7 +23,11 @@ fn the_choices_are_printed_best_first() {
     let (status, table) = text(&objective);
     assert_eq!(status, Some(0));
     assert!(table.lines().all(|line| !line.starts_with(' ') || line.len() <= 80), "{table}");
-    assert!(table.contains("can be lost"), "{table}");
+    for words in
+        ["can be lost", "Not in these numbers: more load", "\n2 1 2  writes fail with 1 node down"]
+    {
+        assert!(table.contains(words), "{table}");
+    }
     let (_, csv) = text(&[&objective[..], &["--csv"]].concat());
     assert_eq!(csv.lines().count(), 14);
     let (_, link) = text(&[&objective[..], &["--link"]].concat());
@@ -44,7 +48,7 @@ fn it_fails_if_no_choice_meets_the_objective() {
 #[test]
 fn the_objective_can_be_that_of_a_scenario() {
     let summary = json(&[&FEW[..], &["--latency", "pbs", "--slo", "pbs", "--json"]].concat());
-    assert_eq!(summary["objective"], "95% fresh after 500ms, stale <= 0.1%");
+    assert_eq!(summary["objective"], "95% fresh after 500ms, stale <= 0.1%, copies >= 2");
 }
 
 #[test]

@@ -175,8 +175,8 @@ fn every_reference_in_openslo_leads_to_an_object() {
         let target = &policy["spec"]["notificationTargets"][0]["targetRef"];
         assert_eq!(named("AlertNotificationTarget", target), 1);
     }
-    // Three objectives in two forms, and one more, because the warning of convergence has a limit of its own.
-    assert_eq!(objects.iter().filter(|it| it["kind"] == "SLO").count(), 7);
+    // Three objectives in two forms, lost writes in one, and one more, because the warning of convergence has a limit of its own.
+    assert_eq!(objects.iter().filter(|it| it["kind"] == "SLO").count(), 8);
 }
 
 /// Adds the texts of some fields, wherever they are.
@@ -229,7 +229,7 @@ fn every_query_of_the_other_formats_is_one_that_prometheus_reads() {
 fn sloth_gets_queries_over_its_own_windows() {
     let Some(documents) = yaml(&["export", "sloth", "partition"]) else { return };
     let objectives = documents[0]["slos"].as_array().expect("a list");
-    assert_eq!(objectives.len(), 6, "three in two forms");
+    assert_eq!(objectives.len(), 7, "three in two forms, and lost writes in one");
     assert_eq!(objectives[0]["objective"], 95.0);
     assert_eq!(objectives[2]["objective"], 99.9);
     for objective in objectives {
@@ -246,9 +246,9 @@ fn the_dashboard_has_a_panel_for_each_objective_and_its_budget() {
     assert_eq!(dashboard["uid"], "ringside-a-partition");
     let panels = dashboard["panels"].as_array().expect("a list");
     let count = |kind: &str| panels.iter().filter(|it| it["type"] == kind).count();
-    assert_eq!([count("row"), count("timeseries"), count("stat")], [2, 6, 6]);
+    assert_eq!([count("row"), count("timeseries"), count("stat")], [2, 7, 7]);
     let ids: Vec<_> = panels.iter().map(|it| it["id"].as_u64()).collect();
-    assert_eq!(ids, (1..=14).map(Some).collect::<Vec<_>>());
+    assert_eq!(ids, (1..=16).map(Some).collect::<Vec<_>>());
 }
 
 #[test]

@@ -148,7 +148,11 @@ fn measured_round_trips_are_predicted_under_each_assumption() {
     ] {
         assert!(table.contains(words), "{words} in {table}");
     }
-    assert!(!table.contains("p99.9"), "{table}");
+    let mut rare = table.lines().filter(|line| line.contains("p99.9"));
+    assert!(
+        rare.clone().count() == 3 && rare.all(|line| line.ends_with("not measured")),
+        "{table}"
+    );
 }
 
 #[test]
@@ -188,6 +192,55 @@ fn what_a_file_does_not_say_is_asked_for_by_its_option() {
     }
     let summary = predict(&["--latency", local.name(), "--rtt", "1ms"]);
     assert!(summary["splitting"].as_str().expect("one").starts_with("the network takes 1ms"));
+}
+
+#[test]
+fn what_was_measured_can_be_said() {
+    let file = Scratch::new("level.txt", PROXY);
+    let quorums = ["--latency", file.name(), "--r", "2", "--w", "2"];
+    let unmeasured = |more: &[&str]| {
+        let summary = predict(&[&quorums[..], more].concat());
+        (summary["reads_to"].clone(), summary["splittings"][0]["not_measured"]["read"].clone())
+    };
+    let [p99, p99_9] = [serde_json::json!([0.99, 0.999]), serde_json::json!([0.999])];
+    assert_eq!(unmeasured(&[]), ("quorum".into(), p99));
+    assert_eq!(unmeasured(&["--reads-to", "all"]), ("all".into(), p99_9.clone()));
+    assert_eq!(unmeasured(&["--measured-level", "QUORUM"]), ("quorum".into(), p99_9));
+    let words = refused(&["quorum", "--latency", file.name(), "--measured-at", "client"]);
+    assert!(words.contains("add --rtt"), "{words}");
+}
+
+#[test]
+fn times_of_hours_raise_a_doubt_and_keep_their_columns() {
+    let file = Scratch::new("hours.csv", "latency\n90000\n95000\n99000\n");
+    let output =
+        ringside(&["predict", "--latency", file.name(), "--unit", "s", "--trials", "1000"]);
+    let [table, notes] =
+        [output.stdout, output.stderr].map(|it| String::from_utf8(it).expect("text"));
+    assert!(notes.contains("is the unit right? (--unit)"), "{notes}");
+    let median = table.lines().find(|line| line.contains("reads take, p50")).expect("a row");
+    assert_eq!(
+        median.split_whitespace().filter(|it| it.parse::<f64>().is_ok()).count(),
+        4,
+        "{median}"
+    );
+}
+
+#[test]
+fn no_error_repeats_a_long_line() {
+    for line in ["a".repeat(200_000), "a ".repeat(100_000)] {
+        let file = Scratch::new("long.txt", &line);
+        for task in [
+            &["check"][..],
+            &["run"],
+            &["run", "healthy", "--workload"],
+            &["predict", "--latency"],
+            &["merge"],
+        ] {
+            let words = refused(&[task, &[file.name()]].concat());
+            assert!(words.len() < 1_100 && words.contains("long.txt"), "{task:?}: {}", words.len());
+        }
+    }
 }
 
 #[test]

@@ -97,6 +97,12 @@ pub fn shortened(text: &str, most: usize) -> String {
     text.chars().take(head).chain(['\u{2026}']).chain(text.chars().skip(letters - tail)).collect()
 }
 
+/// Shortens a message that quotes a file, whose words and lines may have any length.
+pub fn brief(message: &str) -> String {
+    let words: Vec<String> = message.split(' ').map(|word| shortened(word, 300)).collect();
+    shortened(&words.join(" "), 1_000)
+}
+
 /// Formats a share of cases: `3 of 41`, and from a hundred cases on `0.75%`. A percentage of a few would claim more than they
 /// show.
 pub fn share_of(part: u64, cases: u64) -> String {

@@ -28,8 +28,8 @@ mod reasons;
 mod slo;
 
 pub use format::{
-    bytes, capital, count, duration, first_few, fixed, joined, length, length_ms, list, moment,
-    moment_ms, percent, rounded, share_of, shortened, span, span_ms,
+    brief, bytes, capital, count, duration, first_few, fixed, joined, length, length_ms, list,
+    moment, moment_ms, percent, rounded, share_of, shortened, span, span_ms,
 };
 pub use interventions::intervention_words;
 pub(crate) use interventions::{coordinator_words, few_links, signed};

@@ -10,6 +10,7 @@ pub fn indicator_name(indicator: Indicator) -> String {
             text!("staleness age, {percentile}", percentile = percentile(quantile))
         }
         Indicator::StaleReadRate => text!("stale-read rate").to_owned(),
+        Indicator::LostWrites => text!("lost writes").to_owned(),
         Indicator::Convergence { quantile } => {
             text!("convergence, {percentile}", percentile = percentile(quantile))
         }
@@ -20,7 +21,7 @@ pub fn indicator_name(indicator: Indicator) -> String {
 pub fn indicator_value(indicator: Indicator, value: f64) -> String {
     match indicator {
         Indicator::StalenessAge { .. } | Indicator::Convergence { .. } => time(value),
-        Indicator::StaleReadRate => share(value),
+        Indicator::StaleReadRate | Indicator::LostWrites => share(value),
     }
 }
 
@@ -31,6 +32,7 @@ fn phrase(indicator: Indicator) -> String {
             text!("{percentile} of staleness age", percentile = percentile(quantile))
         }
         Indicator::StaleReadRate => text!("the stale-read rate").to_owned(),
+        Indicator::LostWrites => text!("the share of lost writes").to_owned(),
         Indicator::Convergence { quantile } => {
             text!("{percentile} of convergence", percentile = percentile(quantile))
         }
@@ -39,6 +41,9 @@ fn phrase(indicator: Indicator) -> String {
 
 /// Returns the clause for the absence of what an indicator counts, in the time that a rule looks at.
 fn no_events(indicator: Indicator, lasting: Lasting) -> &'static str {
+    if indicator == Indicator::LostWrites {
+        return text!("no write was acknowledged or lost in that time");
+    }
     let is_of_reads = !matches!(indicator, Indicator::Convergence { .. });
     match (is_of_reads, lasting == Lasting::AtOnce) {
         (true, true) => text!("no read was measured within the window"),
@@ -86,6 +91,8 @@ pub fn runbook_words(entry: RunbookEntry) -> &'static str {
         RunbookEntry::RepairThrottle => text!("whether repair is throttled"),
         RunbookEntry::Partitions => text!("cut links"),
         RunbookEntry::StuckReplica => text!("a stuck replica, to be taken out of rotation"),
+        RunbookEntry::LostDisks => text!("lost disks, against the copies that W guarantees"),
+        RunbookEntry::Clocks => text!("clocks that differ, where the last write wins"),
     }
 }
 

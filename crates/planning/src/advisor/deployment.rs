@@ -4,9 +4,11 @@ use ringside_language::label;
 use ringside_sim::{CoordinatorChoice, MAX_NODES, Regions};
 use ringside_staleness::pbs;
 use ringside_store::Duration;
+use ringside_store::settings::Ask;
 use serde::{Deserialize, Serialize};
 
 use super::{Row, latency_model};
+use crate::latencies::{Model, Models};
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::bounds::between;
 use ringside_lab::scenario::{LONGEST, LatencyModel, PlacedTokens, Tokens};
@@ -31,12 +33,9 @@ const SHORTEST_TIMEOUT_S: f64 = 10.0;
 pub struct Deployment {
     /// The one-way delays. If a measurement can be split into the four legs in several ways, these are all of them, and
     /// each predicted figure is a range.
-    pub legs: Vec<pbs::Legs>,
-    /// The greatest quantile of the delays, from 0 to 1, that was measured. Figures beyond it are unknown.
-    pub known_to: f64,
-    /// The least and the greatest ratio of a true delay to the one in `legs`. Delays that were counted in buckets may be
-    /// anywhere in them, and each predicted figure is a range.
-    pub ratios: [f64; 2],
+    pub models: Vec<Model>,
+    /// The replicas that a read asks.
+    pub reads_to: pbs::ReadsTo,
     /// The mean time between two writes of a key, which come at random moments.
     pub write_every: Duration,
     /// The size of a value in bytes.
@@ -49,37 +48,26 @@ pub struct Deployment {
 }
 
 impl Deployment {
-    /// Creates a deployment with these delays, which are exact, a write of each key every second, and values of 1,000 bytes as YCSB has
+    /// Creates a deployment with these latencies, a write of each key every second, and values of 1,000 bytes as YCSB has
     /// them.
-    pub const fn new(legs: Vec<pbs::Legs>) -> Self {
-        let write_every = Duration::from_secs(1);
-        let (known_to, ratios) = (1.0, [1.0; 2]);
-        Self {
-            legs,
-            known_to,
-            ratios,
-            write_every,
-            value_bytes: 1_000,
-            nodes: None,
-            through: pbs::Through::Any,
-        }
+    pub fn new(latencies: impl Into<Models>) -> Self {
+        let Models { all: models, reads_to, .. } = latencies.into();
+        let (write_every, through) = (Duration::from_secs(1), pbs::Through::Any);
+        Self { models, reads_to, write_every, value_bytes: 1_000, nodes: None, through }
     }
 
     /// Checks every field but the delays.
     pub(super) fn check(&self) -> Result<(), ScenarioError> {
-        if self.legs.is_empty() {
+        if self.models.is_empty() {
             return Err(ScenarioError::new("legs", "there are no latencies"));
         }
-        between("known_to", self.known_to, 0.0..=1.0)?;
-        between("ratios[0]", self.ratios[0], 0.0..=1.0)?;
-        between("ratios[1]", self.ratios[1], 1.0..=1e9)?;
         between("write_every", self.write_every, SHORTEST_BETWEEN_WRITES..=LONGEST)?;
         self.nodes.map_or(Ok(()), |nodes| between("nodes", nodes, 1..=u16::MAX))
     }
 
     /// Returns the model of some of the latencies for N replicas. Its R and W do not count.
     pub(super) fn model(&self, n: u16, legs: &pbs::Legs) -> Result<pbs::Wars, pbs::WarsError> {
-        let wars = pbs::Wars::new(n, 1, 1, pbs::ReadsTo::All, legs.clone())?;
+        let wars = pbs::Wars::new(n, 1, 1, self.reads_to, legs.clone())?;
         Ok(match self.nodes {
             Some(nodes) => wars.with_cluster(nodes, self.through),
             None => wars,
@@ -88,7 +76,7 @@ impl Deployment {
 
     /// Returns the most replicas that a key can have: as many as there are nodes, where their number is known.
     pub fn most_replicas(&self) -> u16 {
-        let layouts = self.legs.iter().flat_map(|legs| &legs.layouts);
+        let layouts = self.models.iter().flat_map(|it| &it.legs.layouts);
         let nodes = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
         nodes.min().unwrap_or(u16::MAX)
     }
@@ -108,7 +96,11 @@ impl Deployment {
         let base = BuiltIn::find("latency-alone").map(BuiltIn::scenario);
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
-        let legs = self.legs.first().ok_or_else(|| ScenarioError::new("legs", "there are none"))?;
+        let legs = self
+            .models
+            .first()
+            .map(|it| &it.legs)
+            .ok_or_else(|| ScenarioError::new("legs", "there are none"))?;
         let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
         scenario.title = format!("N = {n}, R = {r}, W = {w}");
         label!(
@@ -119,6 +111,9 @@ impl Deployment {
         scenario.duration = Duration::from_secs(60);
         let nodes = self.nodes.unwrap_or(n + OTHERS).max(n).min(MAX_NODES);
         let (nodes, regions) = regions(legs, n, nodes);
+        if self.reads_to == pbs::ReadsTo::Quorum {
+            scenario.store.quorum.ask = Ask::Quorum;
+        }
         let cluster = &mut scenario.cluster;
         (cluster.nodes, cluster.n, cluster.r, cluster.w) = (nodes, n, r, w);
         cluster.coordinator = match self.nodes {

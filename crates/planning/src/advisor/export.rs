@@ -5,7 +5,7 @@ use ringside_store::Duration;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Advice, Band, Failure, Figures, FreshAfter, PerOperation, Percentiles, Row};
+use super::{Advice, Band, Figures, FreshAfter, PerOperation, Percentiles, Row};
 use ringside_lab::promises::QuorumFacts;
 use ringside_lab::words::duration;
 
@@ -15,6 +15,7 @@ struct JsonRow<'a> {
     #[serde(flatten)]
     facts: QuorumFacts,
     meets: bool,
+    verdict: &'static str,
     #[serde(flatten)]
     whole: &'a Figures,
     with_nodes_down: Option<&'a Figures>,
@@ -31,6 +32,7 @@ impl<'a> From<&'a Row> for JsonRow<'a> {
         Self {
             facts: row.facts,
             meets: row.meets(),
+            verdict: in_english(|| row.verdict()),
             whole: &row.whole,
             with_nodes_down: row.degraded.as_ref(),
             messages: row.messages,
@@ -52,6 +54,8 @@ impl Advice {
             "objective": self.objective.to_string(),
             "write_every": self.write_every,
             "down": self.down,
+            "reads_to": self.reads_to,
+            "left_out": in_english(Self::left_out),
             "trials": self.trials,
             "rows": rows,
         })
@@ -112,22 +116,30 @@ impl Advice {
         }
         // A reason has no quotation mark of its own.
         fields.push(("failures".to_owned(), format!("\"{}\"", reasons(row).join("; "))));
+        fields.push(("verdict".to_owned(), in_english(|| row.verdict()).to_owned()));
         fields
     }
 
-    /// Returns the advice as a Markdown table, best first, with the figures that a choice is made by.
+    /// Returns the advice as a Markdown table, best first, with the figures that a choice is made by, and the reasons
+    /// against it.
     pub fn markdown(&self) -> String {
-        let mut lines =
-            self.table().into_iter().map(|cells| format!("| {} |\n", cells.join(" | ")));
+        let why = ["why not".to_owned()]
+            .into_iter()
+            .chain(self.rows.iter().map(|row| reasons(row).join("; ")));
+        let mut lines = self
+            .table()
+            .into_iter()
+            .zip(why)
+            .map(|(cells, why)| format!("| {} | {why} |\n", cells.join(" | ")));
         let names = lines.next().unwrap_or_default();
-        let rule = format!("|{}\n", "---:|".repeat(names.matches(" | ").count() + 1));
+        let rule = format!("|{}---|\n", "---:|".repeat(names.matches(" | ").count()));
         [names, rule].into_iter().chain(lines).collect()
     }
 
     /// Returns the advice as the cells of a table with the figures that a choice is made by. The first row has the names of
     /// the columns: N, R and W; the share of fresh reads at once and at the times of the objective; the share of all reads
     /// that are stale; t-visibility at 99.9%; latencies; the messages of a read and a write together; and the replicas that
-    /// may be down for reads and for writes. Times are in milliseconds.
+    /// may be down for reads and for writes. Times are in milliseconds, and `?` is not measured.
     pub fn table(&self) -> Vec<Vec<String>> {
         let mut names: Vec<String> = ["N", "R", "W"].map(str::to_owned).into();
         let times = self.rows.first().map_or(&[][..], |row| &row.whole.p_fresh);
@@ -150,7 +162,7 @@ impl Advice {
                 ms(figures.write_ms.p99),
                 (row.messages.read + row.messages.write).to_string(),
                 format!("{}/{}", facts.reads_survive, facts.writes_survive),
-                if row.meets() { "yes" } else { "no" }.to_owned(),
+                if row.is_undecided() { "?" } else { in_english(|| row.verdict()) }.to_owned(),
             ]);
             cells
         };
@@ -160,7 +172,7 @@ impl Advice {
 
 /// Returns the reasons why a choice does not meet the objective, in English.
 fn reasons(row: &Row) -> Vec<String> {
-    in_english(|| row.failures.iter().map(Failure::words).collect())
+    in_english(|| row.reasons())
 }
 
 /// Lists figures with their names.

@@ -9,7 +9,7 @@
 //! use ringside_planning::advisor::{Advisor, Deployment};
 //! use ringside_lab::pbs::Preset;
 //!
-//! let deployment = Deployment::new(vec![Preset::LnkdSsd.legs()]);
+//! let deployment = Deployment::new(Preset::LnkdSsd.legs());
 //! let objective = "99% fresh after 1ms, stale <= 0.1%, read p99.9 <= 2ms".parse()?;
 //! // N from 2 to 5; the objective must also be met with one node down.
 //! let mut advisor = Advisor::new(deployment, objective, 2..=5, 1, 7)?;
@@ -32,16 +32,19 @@ mod predictions;
 mod ranking;
 mod row;
 mod traffic;
+mod typed;
 mod words;
 
 use std::ops::{Range, RangeInclusive};
 
 use ringside_language::text;
-use ringside_staleness::pbs::{Legs, MergeError, QuorumGrid};
+use ringside_sorted::sort_by_key;
+use ringside_staleness::pbs::{Legs, MergeError, QuorumGrid, ReadsTo};
 use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
-use predictions::Predictions;
+use crate::latencies::Ranges;
+use predictions::{Choice, Predictions};
 use ranking::rank;
 use ringside_lab::ScenarioError;
 use ringside_lab::promises::QuorumFacts;
@@ -64,10 +67,13 @@ pub struct Advisor {
     deployment: Deployment,
     objective: Objective,
     down: u16,
+    ranges: Ranges,
+    /// The times after a write at which the chance of a fresh read is predicted.
+    times_ms: Vec<f64>,
     sizes: Vec<Size>,
 }
 
-/// The predictions for one N, each for all R and W: one for each of the deployment's latencies.
+/// The predictions for one N, each for all R and W: one for each of the legs that the ranges need.
 #[derive(Clone, Debug)]
 struct Size {
     n: u16,
@@ -85,6 +91,8 @@ pub struct Advice {
     pub write_every: Duration,
     /// The number of a key's replicas that are down in [`Row::degraded`].
     pub down: u16,
+    /// The replicas that a read asks.
+    pub reads_to: ReadsTo,
     /// The number of trials behind each prediction.
     pub trials: u32,
     /// The choices, best first. Empty before the first trial.
@@ -113,9 +121,10 @@ impl Advisor {
             let reason = text!("n is {n}, but there are only {nodes} nodes", n = n.end());
             return Err(ScenarioError::new("n", reason));
         }
-        let times_ms = predictions::times_ms(&deployment, &objective);
+        let ranges = Ranges::new(&deployment.models);
+        let times_ms = ranges.times_ms(&objective.times_ms());
         let grids = |n, down| {
-            let legs = deployment.legs.iter();
+            let legs = ranges.legs.iter();
             let grid = |legs: &Legs| {
                 let wars = deployment.model(n, legs);
                 let wars = wars.map_err(|error| ScenarioError::new("", error.reason()))?;
@@ -129,7 +138,7 @@ impl Advisor {
             Ok(Size { n, whole: grids(n, 0)?, degraded })
         };
         let sizes = n.map(size).collect::<Result<_, ScenarioError>>()?;
-        Ok(Self { deployment, objective, down, sizes })
+        Ok(Self { deployment, objective, down, ranges, times_ms, sizes })
     }
 
     /// Runs the trials of a range of ordinals, except those already counted. With 200,000 in total a share is within 0.2
@@ -178,6 +187,7 @@ impl Advisor {
             objective: self.objective.clone(),
             write_every: self.deployment.write_every,
             down: self.down,
+            reads_to: self.deployment.reads_to,
             trials: trials.map_or(0, QuorumGrid::trials),
             rows,
         }
@@ -185,28 +195,31 @@ impl Advisor {
 
     /// Returns a row for each R and W of one N.
     fn rows<'a>(&'a self, size: &'a Size) -> impl Iterator<Item = Row> + 'a {
-        let times_ms = predictions::times_ms(&self.deployment, &self.objective);
         let pairs = (1..=size.n).flat_map(|r| (1..=size.n).map(move |w| (r, w)));
         pairs.filter_map(move |(r, w)| {
-            let of = |grids| Predictions {
-                deployment: &self.deployment,
-                grids,
-                r,
-                w,
-                times_ms: &times_ms,
+            let of = |grids: &'a [QuorumGrid], down: u16| Predictions {
+                ranges: &self.ranges,
+                choices: grids
+                    .iter()
+                    .map(|grid| Choice { grid, r, w, times_ms: &self.times_ms })
+                    .collect(),
+                write_every_ms: self.deployment.write_every.as_ms(),
+                overlaps: r + w > size.n.saturating_sub(down),
             };
-            let (whole, degraded) = (of(&size.whole), of(&size.degraded));
+            let (whole, degraded) = (of(&size.whole, 0), of(&size.degraded, self.down));
+            let asked = if self.deployment.reads_to == ReadsTo::Quorum { r } else { size.n };
             let facts = QuorumFacts::new(size.n, r, w).ok()?;
             let mut failures = whole.failures(&self.objective, 0);
             if self.down > 0 {
                 failures.extend(self.degraded_failures(facts, &degraded, &failures));
             }
+            sort_by_key(&mut failures, |it| matches!(it, Failure::Unknown { .. }));
             Some(Row {
                 facts,
                 whole: whole.figures(&self.objective)?,
                 degraded: degraded.figures(&self.objective),
-                messages: traffic::messages(size.n),
-                bytes: traffic::bytes(size.n, self.deployment.value_bytes),
+                messages: traffic::messages(size.n, asked),
+                bytes: traffic::bytes(size.n, asked, self.deployment.value_bytes),
                 failures,
                 is_on_front: false,
             })
@@ -229,7 +242,13 @@ impl Advisor {
                 .chain(no_writes.then_some(Failure::NoWrites { down }))
                 .collect();
         }
-        let is_new = |failure: &Failure| !known.iter().any(|it| it.part() == failure.part());
+        // A miss says more than that the same part is not measured.
+        let is_open = |it: &Failure| matches!(it, Failure::Unknown { .. });
+        let is_new = |failure: &Failure| {
+            !known
+                .iter()
+                .any(|it| it.part() == failure.part() && (!is_open(it) || is_open(failure)))
+        };
         degraded.failures(&self.objective, down).into_iter().filter(is_new).collect()
     }
 }
@@ -239,6 +258,15 @@ impl Advice {
     pub fn join(&mut self, other: Self) {
         self.rows.extend(other.rows);
         rank(&mut self.rows);
+    }
+
+    /// Lists the choices whose latencies were measured, each with the milliseconds of a read and a write by which it is
+    /// compared.
+    pub fn slowness(&self) -> impl Iterator<Item = (&Row, f64)> {
+        let has_p99 = ranking::has_p99(&self.rows);
+        let both = self.rows.iter().map(move |row| (row, ranking::losses(row, has_p99)));
+        both.map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))
+            .filter(|it| it.1.is_finite())
     }
 
     /// The number of choices that meet the objective. They are the first ones.

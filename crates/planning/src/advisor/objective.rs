@@ -1,9 +1,7 @@
 //! Objectives, in a form that people write: `95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms`.
 
 use std::fmt;
-use std::str::FromStr;
 
-use ringside_language::text;
 use ringside_staleness::slo::{Indicator, Slo};
 use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
@@ -11,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::Band;
 use ringside_lab::words;
 
-/// The greatest percentile of a latency: beyond it a prediction has too few trials.
-const MOST_PERCENTILE: f64 = 99.99;
+/// The fewest copies of which a lost disk leaves one.
+const TWO_COPIES: Part = Part::Copies { least: 2 };
 
 /// What a choice of N, R and W must achieve: parts that must all be met, at least one.
 ///
@@ -21,8 +19,9 @@ const MOST_PERCENTILE: f64 = 99.99;
 /// - `95% fresh after 500ms`: of the reads that begin this long after a write, so many return it
 /// - `stale <= 0.1%`: of all reads, no more miss the last write
 /// - `read p99.9 <= 20ms`, `write p99 <= 50ms`: a percentile of a latency
+/// - `copies >= 2`: so many replicas have a write when it is acknowledged
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Objective(Vec<Part>);
+pub struct Objective(pub(super) Vec<Part>);
 
 /// A part of an objective.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -53,6 +52,11 @@ pub enum Part {
         /// The longest latency.
         within: Duration,
     },
+    /// An acknowledged write has several copies.
+    Copies {
+        /// The least number.
+        least: u16,
+    },
 }
 
 /// A part of an objective's text that can't be read.
@@ -70,7 +74,7 @@ impl Objective {
     /// convergence, which depends on repair. `None` if it leaves out all.
     ///
     /// A limit for the staleness age of a share of reads becomes a chance of fresh reads at that time after a write, which
-    /// is stricter: most reads begin later than that.
+    /// is stricter: most reads begin later than that. A limit for lost writes becomes two copies.
     pub fn of_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let (mut parts, mut left_out) = (Vec::new(), Vec::new());
         for objective in &slo.objectives {
@@ -81,6 +85,7 @@ impl Objective {
                     after: words::duration(target),
                 }),
                 Indicator::StaleReadRate => parts.push(Part::Stale { percent: percent_of(target) }),
+                Indicator::LostWrites => parts.push(TWO_COPIES),
                 Indicator::Convergence { .. } => left_out.push(objective.indicator),
             }
         }
@@ -107,12 +112,15 @@ impl Objective {
 }
 
 impl Part {
-    /// Returns the share, from 0 to 1, that the part names: of fresh or stale reads, or that of a percentile.
+    /// Returns the share, from 0 to 1, that the part names: of fresh or stale reads, of a percentile, or all writes.
     pub fn share(&self) -> f64 {
-        let (Self::Fresh { percent, .. }
-        | Self::Stale { percent }
-        | Self::Read { percentile: percent, .. }
-        | Self::Write { percentile: percent, .. }) = self;
+        let percent = match self {
+            Self::Fresh { percent, .. }
+            | Self::Stale { percent }
+            | Self::Read { percentile: percent, .. }
+            | Self::Write { percentile: percent, .. } => *percent,
+            Self::Copies { .. } => 100.0,
+        };
         // Rounded, because 99.9 / 100 is not 0.999.
         (percent * 1e6).round() / 1e8
     }
@@ -123,79 +131,20 @@ impl Part {
             Self::Fresh { .. } => value.low >= self.share(),
             Self::Stale { .. } => value.high <= self.share(),
             Self::Read { within, .. } | Self::Write { within, .. } => value.high <= within.as_ms(),
-        }
-    }
-
-    /// Reads a part, or returns the reason why it can't be read.
-    fn parse(text: &str) -> Result<Self, String> {
-        let spaced = text.to_lowercase().replace('≤', "<=").replace("<=", " <= ");
-        let words: Vec<&str> = spaced.split_whitespace().collect();
-        let around = |separator: &[&str]| {
-            let at = words.windows(separator.len()).position(|it| it == separator)?;
-            Some((&words[..at], words[at + separator.len()..].concat()))
-        };
-        if let Some((share, after)) = around(&["fresh", "after"]) {
-            let (percent, after) = (percent(&share.concat())?, duration(&after)?);
-            return if percent > 0.0 {
-                Ok(Self::Fresh { percent, after })
-            } else {
-                Err(text!("a share of fresh reads is above 0%").to_owned())
-            };
-        }
-        match around(&["<="]) {
-            Some((["stale"], share)) => Ok(Self::Stale { percent: percent(&share)? }),
-            Some((["read", name], within)) => {
-                Ok(Self::Read { percentile: percentile(name)?, within: duration(&within)? })
-            }
-            Some((["write", name], within)) => {
-                Ok(Self::Write { percentile: percentile(name)?, within: duration(&within)? })
-            }
-            _ => Err(text!(
-                "a part is one of \"95% fresh after 500ms\", \"stale <= 0.1%\", \"read p99.9 <= 20ms\" and \"write p99 <= 50ms\""
-            )
-            .to_owned()),
+            Self::Copies { least } => value.low >= f64::from(*least),
         }
     }
 }
 
 /// Returns a share as a percentage, as people write it.
-fn percent_of(share: f64) -> f64 {
+pub(super) fn percent_of(share: f64) -> f64 {
     (share * 1e8).round() / 1e6
 }
 
-/// Reads a decimal number without a sign or an exponent.
-fn number(text: &str) -> Option<f64> {
-    let is_plain = text.chars().all(|it| it.is_ascii_digit() || it == '.');
-    text.parse().ok().filter(|_| is_plain)
-}
-
-fn percent(text: &str) -> Result<f64, String> {
-    let number = text.strip_suffix('%').and_then(number);
-    number.filter(|percent| *percent <= 100.0).ok_or_else(|| {
-        text!("\"{text}\" is no share: write a number from 0 to 100 with a percent sign")
-    })
-}
-
-fn percentile(text: &str) -> Result<f64, String> {
-    let number = text.strip_prefix('p').and_then(number);
-    number.filter(|it| *it > 0.0 && *it <= MOST_PERCENTILE).ok_or_else(|| {
-        text!("\"{text}\" is no percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}")
-    })
-}
-
-fn duration(text: &str) -> Result<Duration, String> {
-    text.parse().map_err(|error| format!("{error}"))
-}
-
-impl FromStr for Objective {
-    type Err = ObjectiveError;
-
-    fn from_str(text: &str) -> Result<Self, ObjectiveError> {
-        let part = |part: &str| {
-            let part = part.trim();
-            Part::parse(part).map_err(|reason| ObjectiveError { part: part.to_owned(), reason })
-        };
-        text.split(',').map(part).collect::<Result<_, _>>().map(Self)
+impl Default for Objective {
+    /// Returns the objective of the default SLO, which keeps two copies of each acknowledged write.
+    fn default() -> Self {
+        Self::of_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_COPIES]))
     }
 }
 
@@ -218,6 +167,7 @@ impl fmt::Display for Part {
             Self::Stale { percent } => write!(f, "stale <= {percent}%"),
             Self::Read { percentile, within } => write!(f, "read p{percentile} <= {within}"),
             Self::Write { percentile, within } => write!(f, "write p{percentile} <= {within}"),
+            Self::Copies { least } => write!(f, "copies >= {least}"),
         }
     }
 }
@@ -229,42 +179,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_objective_is_read_as_people_write_it() {
-        let text = " 95% Fresh after 500 ms,stale<=0.1 %, read p99.9 ≤ 20ms, write p50 <= 1.5s";
-        let objective: Objective = text.parse().expect("an objective");
-        let plain = "95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p50 <= 1500ms";
-        assert_eq!(objective.to_string(), plain);
-        assert_eq!(objective.times_ms(), [0.0, 500.0]);
-        let shares: Vec<f64> = objective.parts().iter().map(Part::share).collect();
-        assert_eq!(shares, [0.95, 0.001, 0.999, 0.5]);
-    }
-
-    #[test]
-    fn a_part_at_fault_is_named_with_the_reason() {
-        for (text, words) in [
-            ("", "\"\": a part is one of"),
-            ("stale <= 1%, quick", "\"quick\": a part is one of"),
-            ("stale <= 1", "\"stale <= 1\": \"1\" is no share"),
-            ("stale <= 101%", "\"101%\" is no share"),
-            ("stale <= -1%", "\"-1%\" is no share"),
-            ("99,9% fresh after 1s", "\"99\": a part is one of"),
-            ("0% fresh after 1s", "a share of fresh reads is above 0%"),
-            ("95% fresh after 500", "\"500\" is no duration"),
-            ("read p100 <= 1s", "\"p100\" is no percentile"),
-            ("read 99 <= 1s", "\"99\" is no percentile"),
-            ("write p1e1 <= 1s", "\"p1e1\" is no percentile"),
-            ("write p99 >= 1s", "a part is one of"),
-        ] {
-            let error = text.parse::<Objective>().expect_err(text).to_string();
-            assert!(error.contains(words), "{error} does not say {words}");
-        }
-    }
-
-    #[test]
     fn the_slo_of_a_scenario_becomes_an_objective() {
         let (objective, left_out) = Objective::of_slo(&Slo::default());
-        let text = objective.expect("two parts").to_string();
-        assert_eq!(text, "95% fresh after 500ms, stale <= 0.1%");
+        let text = objective.expect("three parts").to_string();
+        assert_eq!(text, "95% fresh after 500ms, stale <= 0.1%, copies >= 2");
         assert_eq!(left_out, [Indicator::Convergence { quantile: 0.999 }]);
         assert_eq!(Objective::of_slo(&Slo { objectives: vec![], ..Slo::default() }).0, None);
     }
@@ -275,6 +193,7 @@ mod tests {
         let time = || any::<u32>().prop_map(|us| Duration::from_us(us.into()));
         prop_oneof![
             (percent(), time()).prop_map(|(percent, after)| Part::Fresh { percent, after }),
+            (1..9_u16).prop_map(|least| Part::Copies { least }),
             percent().prop_map(|percent| Part::Stale { percent }),
             (percentile(), time())
                 .prop_map(|(percentile, within)| Part::Read { percentile, within }),

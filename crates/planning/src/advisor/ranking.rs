@@ -2,31 +2,41 @@
 
 use ringside_sorted::sort_by_key;
 
-use super::{Percentiles, Row};
+use super::{Failure, Percentiles, Row};
 
-/// Sorts choices: first those that miss fewer parts of the objective, and so those that meet it; then by cost. Marks those
-/// on the Pareto front.
+/// Sorts choices: first those that miss fewer parts of the objective, and of these the ones that leave fewer parts open;
+/// then by cost. Marks those on the Pareto front.
 pub(super) fn rank(rows: &mut [Row]) {
-    let all: Vec<[f64; 3]> = rows.iter().map(losses).collect();
+    let has_p99 = has_p99(rows);
+    let all: Vec<[f64; 3]> = rows.iter().map(|row| losses(row, has_p99)).collect();
     for (row, own) in rows.iter_mut().zip(&all) {
         row.is_on_front = !all.iter().any(|other| is_better(other, own));
     }
     sort_by_key(rows, |row| {
-        let [read_ms, write_ms, _] = losses(row);
+        let [read_ms, write_ms, _] = losses(row, has_p99);
         // The bits of floats that are not negative have the order of the floats.
         let latency = (read_ms + write_ms).to_bits();
         let messages = row.messages.read + row.messages.write;
+        let missed =
+            row.failures.iter().filter(|it| !matches!(it, Failure::Unknown { .. })).count();
         let facts = row.facts;
-        (row.failures.len() as u64, messages, facts.n, latency, facts.r, facts.w)
+        (missed, row.failures.len(), messages, facts.n, latency, facts.r, facts.w)
     });
 }
 
-/// Returns the figures by which choices are compared, less being better: the 99th percentiles of the latencies of reads
-/// and writes, and the share of stale reads.
-fn losses(row: &Row) -> [f64; 3] {
+/// Whether the 99th percentiles of any choice were measured. If not, choices are compared by their medians.
+pub(super) fn has_p99(rows: &[Row]) -> bool {
+    rows.iter().any(|row| row.whole.read_ms.p99.and(row.whole.write_ms.p99).is_some())
+}
+
+/// Returns the figures by which choices are compared, less being better: the latencies of reads and writes, which are
+/// infinite if they were not measured, and the share of stale reads.
+pub(super) fn losses(row: &Row, has_p99: bool) -> [f64; 3] {
     let figures = &row.whole;
-    let p99 = |of: Percentiles| of.p99.or(of.p50).map_or(0.0, |band| band.high);
-    [p99(figures.read_ms), p99(figures.write_ms), figures.p_stale.high]
+    let ms = |of: Percentiles| {
+        if has_p99 { of.p99 } else { of.p50 }.map_or(f64::INFINITY, |band| band.high)
+    };
+    [ms(figures.read_ms), ms(figures.write_ms), figures.p_stale.high]
 }
 
 /// Whether a choice is as good as another one in everything, and better in something.

@@ -18,7 +18,7 @@ pub struct Row {
     pub messages: PerOperation,
     /// The bytes of these messages.
     pub bytes: PerOperation,
-    /// The reasons why the choice does not meet the objective. Empty if it does.
+    /// The reasons why the choice does not meet the objective, the certain ones first. Empty if it does.
     pub failures: Vec<Failure>,
     /// Whether no other choice is better in one of the latencies of reads, the latencies of writes and staleness, and as
     /// good in the others.
@@ -86,15 +86,20 @@ pub enum Failure {
     Missed {
         /// The part.
         part: Part,
-        /// The predicted value: a share from 0 to 1, or milliseconds.
+        /// The predicted value: a share from 0 to 1, a number of copies, or milliseconds, which have no end if they were not
+        /// measured that far.
         value: Band,
         /// The number of replicas that are down then.
         down: u16,
     },
-    /// A part of the objective is about a percentile that was not measured.
+    /// A part of the objective depends on times above the last percentile that was measured.
     Unknown {
         /// The part.
         part: Part,
+        /// The range of the value.
+        value: Band,
+        /// The number of replicas that are down then.
+        down: u16,
     },
     /// Reads find fewer than R replicas.
     NoReads {
@@ -108,6 +113,12 @@ pub enum Failure {
     },
 }
 
+impl From<[f64; 2]> for Band {
+    fn from([low, high]: [f64; 2]) -> Self {
+        Self { low, high }
+    }
+}
+
 impl Percentiles {
     /// Returns the upper end of the greatest percentile that is known, or zero if none is.
     pub(super) fn greatest(self) -> f64 {
@@ -119,6 +130,11 @@ impl Row {
     /// Whether the choice meets the objective with each of the latencies, also while nodes are down.
     pub const fn meets(&self) -> bool {
         self.failures.is_empty()
+    }
+
+    /// Whether the choice neither meets nor misses the objective, because what decides was not measured.
+    pub fn is_undecided(&self) -> bool {
+        !self.meets() && self.failures.iter().all(|it| matches!(it, Failure::Unknown { .. }))
     }
 
     /// The number of copies that an acknowledged write has for sure.
@@ -137,7 +153,7 @@ impl Failure {
     /// The part of the objective that is not met, or `None` if operations fail.
     pub const fn part(&self) -> Option<&Part> {
         match self {
-            Self::Missed { part, .. } | Self::Unknown { part } => Some(part),
+            Self::Missed { part, .. } | Self::Unknown { part, .. } => Some(part),
             Self::NoReads { .. } | Self::NoWrites { .. } => None,
         }
     }

@@ -10,16 +10,15 @@ use super::PerOperation;
 /// A key as YCSB makes them.
 const KEY: &str = "user6284781860667377211";
 
-/// Returns the number of messages between nodes. The coordinator asks all N replicas, whatever R and W are, and is none
-/// of them; each answers.
-pub(super) fn messages(n: u16) -> PerOperation {
-    let messages = 2 * u64::from(n);
-    PerOperation { read: messages, write: messages }
+/// Returns the number of messages between nodes. The coordinator writes to all N replicas, reads from `asked` of them, and is
+/// none of them; each answers.
+pub(super) fn messages(n: u16, asked: u16) -> PerOperation {
+    PerOperation { read: 2 * u64::from(asked), write: 2 * u64::from(n) }
 }
 
 /// Returns the bytes of these messages, for values of a size. Each replica sends the one version that it holds, whose
 /// writer had seen one other.
-pub(super) fn bytes(n: u16, value_bytes: u32) -> PerOperation {
+pub(super) fn bytes(n: u16, asked: u16, value_bytes: u32) -> PerOperation {
     let (request, key) = (RequestId(0), Key::new(KEY));
     let dot = Dot { actor: Actor { node: NodeId(0), generation: 0 }, counter: 2 };
     let mut past = Context::new();
@@ -32,9 +31,9 @@ pub(super) fn bytes(n: u16, value_bytes: u32) -> PerOperation {
         Message::ReadAnswer { request, siblings: siblings.clone() },
     ];
     let write = [Message::Write { request, key, dot, siblings }, Message::WriteAck { request }];
-    let of = |messages: [Message; 2]| {
+    let of = |messages: [Message; 2], replicas: u16| {
         let bytes = messages.iter().filter_map(Message::operation_bytes).sum::<u64>();
-        u64::from(n) * (bytes + u64::from(value_bytes))
+        u64::from(replicas) * (bytes + u64::from(value_bytes))
     };
-    PerOperation { read: of(read), write: of(write) }
+    PerOperation { read: of(read, asked), write: of(write, n) }
 }

@@ -5,7 +5,28 @@ use ringside_language::{count, text};
 use super::{Advice, Band, Failure, Part, Percentiles, Row};
 use ringside_lab::words::{duration, length, percent, span};
 
+impl Advice {
+    /// Returns the sentence on what no prediction has.
+    pub fn left_out() -> &'static str {
+        text!("Not in these numbers: more load, failures but a silent replica, and repair.")
+    }
+}
+
 impl Row {
+    /// Returns the answer to whether the choice meets the objective: `yes`, `no` or `not measured`.
+    pub fn verdict(&self) -> &'static str {
+        match (self.meets(), self.is_undecided()) {
+            (true, _) => text!("yes"),
+            (false, true) => text!("not measured"),
+            (false, false) => text!("no"),
+        }
+    }
+
+    /// Describes the reasons why the choice does not meet the objective.
+    pub fn reasons(&self) -> Vec<String> {
+        self.failures.iter().map(Failure::words).collect()
+    }
+
     /// Answers the four questions that are asked of every choice, each in a sentence or two: are reads consistent, how
     /// many nodes can fail unnoticed, how many without a loss of data, and what share of the data each node holds.
     /// `nodes` is the number of nodes, if it is known.
@@ -82,10 +103,15 @@ impl Failure {
     /// Describes the reason, as a clause: `read p99 <= 2ms: 4.12 ms`.
     pub fn words(&self) -> String {
         match self {
-            Self::Missed { part, value, down } => {
+            Self::Missed { part, value, down } | Self::Unknown { part, value, down } => {
                 let value = match part {
                     Part::Fresh { .. } | Part::Stale { .. } => share(*value),
                     Part::Read { .. } | Part::Write { .. } => time(*value),
+                    Part::Copies { .. } => value.low.to_string(),
+                };
+                let value = match self {
+                    Self::Unknown { .. } => text!("not measured, {value}"),
+                    _ => value,
                 };
                 match down {
                     0 => format!("{part}: {value}"),
@@ -96,7 +122,6 @@ impl Failure {
                     ),
                 }
             }
-            Self::Unknown { part } => text!("{part}: the latencies were not measured that far"),
             Self::NoReads { down } => {
                 count!(*down, "reads fail with # node down", "reads fail with # nodes down")
             }
@@ -112,8 +137,11 @@ fn share(band: Band) -> String {
     range(&percent(band.low), &percent(band.high))
 }
 
-/// Formats a range of times in milliseconds: `4.1 ms`, `4.1 ms to 12.0 ms`.
+/// Formats a range of times in milliseconds: `4.1 ms`, `4.1 ms to 12.0 ms`, `at least 4.1 ms`.
 fn time(band: Band) -> String {
+    if band.high.is_infinite() {
+        return text!("at least {time}", time = length(duration(band.low)));
+    }
     range(&length(duration(band.low)), &length(duration(band.high)))
 }
 

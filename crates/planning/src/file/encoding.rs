@@ -44,35 +44,11 @@ pub enum NotText {
 
 const ZEROES: NotText = NotText::Binary(label!("it has zero bytes"));
 
-/// Decodes a text in UTF-8 or UTF-16, without its byte order mark.
+/// Decodes a text in UTF-8 or UTF-16, without its byte order mark, and without copying what is UTF-8 already.
 ///
 /// A text in UTF-16 is known by its byte order mark or, without one, by its first character, which is ASCII in
 /// every file that Ringside reads.
-///
-/// ```
-/// use ringside_planning::encoding::decode;
-///
-/// assert_eq!(decode(b"\xef\xbb\xbfw,ars"), Ok("w,ars".to_owned()));
-/// assert_eq!(decode(b"\xff\xfew\0"), Ok("w".to_owned()));
-/// assert_eq!(
-///     decode(b"w\nd\xe9lai").unwrap_err().to_string(),
-///     "line 2 is not UTF-8, but has the byte 0xe9: save the file as UTF-8",
-/// );
-/// ```
-///
-/// # Errors
-///
-/// Refuses binary files, and texts in other encodings with the first line at fault.
-pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
-    text_of(bytes).map(Cow::into_owned)
-}
-
-/// Decodes a text as [`decode`] does, without copying what is UTF-8 already.
-///
-/// # Errors
-///
-/// The errors of [`decode`].
-pub(crate) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
+pub(super) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     if let Some((_, kind)) = BINARY.iter().find(|(beginning, _)| bytes.starts_with(beginning)) {
         return Err(NotText::Binary(*kind));
     }
@@ -116,6 +92,16 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    fn decode(bytes: &[u8]) -> Result<String, NotText> {
+        text_of(bytes).map(Cow::into_owned)
+    }
+
+    #[test]
+    fn another_encoding_is_refused_with_the_line() {
+        let error = decode(b"w\nd\xe9lai").expect_err("Latin-1").to_string();
+        assert_eq!(error, "line 2 is not UTF-8, but has the byte 0xe9: save the file as UTF-8");
+    }
 
     /// Encodes a text in UTF-16, in either byte order.
     fn encoded(text: &str, bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {

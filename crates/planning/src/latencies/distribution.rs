@@ -1,7 +1,9 @@
 //! Distributions of measured times, as wide as the buckets that they were counted in.
 
 use libm::pow;
-use ringside_staleness::pbs::Delay;
+use serde::{Deserialize, Serialize};
+
+use super::level::Waiting;
 
 /// The number of equally likely delays that stand for a distribution. It leaves ten of them to the last
 /// thousandth.
@@ -13,8 +15,11 @@ const WIDE: f64 = 4.0;
 /// The relative error of a sum of shares.
 const ERROR: f64 = 1e-9;
 
+/// The time that stands for one without a bound, in milliseconds: 116 days.
+pub(super) const UNMEASURED_MS: f64 = 1e10;
+
 /// A range of times, and how many were measured in it.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Bucket {
     /// The shortest time, in milliseconds.
     pub from_ms: f64,
@@ -39,7 +44,7 @@ impl Bucket {
 }
 
 /// A distribution of times.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Distribution {
     /// The buckets, ascending. None is empty.
     buckets: Vec<Bucket>,
@@ -132,31 +137,56 @@ impl Distribution {
             }
             // At a percentile of a table, the next bucket begins where the source's bucket does.
             let is_end = up_to - rank < 2.0 * slack;
-            let next = buckets.peek().filter(|next| is_end && next.from_ms < bucket.to_ms);
-            let from_ms = next.map_or(bucket.from_ms, |next| next.from_ms.max(bucket.from_ms));
+            let next = buckets
+                .peek()
+                .filter(|next| is_end && (next.from_ms < bucket.to_ms || !self.is_counted));
+            let from_ms = next
+                .map_or(bucket.from_ms, |next| next.from_ms.clamp(bucket.from_ms, bucket.to_ms));
             return bucket.to_ms.is_finite().then_some((from_ms, bucket.to_ms));
         }
         None
     }
 
-    /// Returns a distribution that predictions can draw from. Times are spread evenly within their buckets; those
-    /// above the last bound count as long as the bound.
-    pub fn to_delay(&self) -> Delay {
-        Delay::Table(self.table())
+    /// Returns the upper end of the median's bucket in milliseconds, or its lower end if it has no other one.
+    pub(super) fn median_ms(&self) -> f64 {
+        let mut up_to = 0.0;
+        let median = self.buckets.iter().find(|it| {
+            up_to += it.weight;
+            up_to >= self.total * (0.5 - ERROR)
+        });
+        median.map_or(0.0, |it| it.at(1.0))
     }
 
-    /// Returns equally likely times in milliseconds, ascending.
+    /// Returns equally likely times in milliseconds, ascending. Times are spread evenly within their buckets; those above
+    /// the last bound count as long as the bound.
     pub(super) fn table(&self) -> Vec<f64> {
+        self.draws(|bucket, within, _| bucket.at(within))
+    }
+
+    /// Returns such times at the lower ends of their buckets, and at the upper ends, which are [`UNMEASURED_MS`] above the
+    /// greatest known quantile.
+    pub(super) fn ends(&self) -> [Vec<f64>; 2] {
+        let most = |bucket: &Bucket, _, quantile: f64| {
+            if quantile > self.known_to { UNMEASURED_MS } else { bucket.to_ms.min(UNMEASURED_MS) }
+        };
+        [self.draws(|bucket, _, _| bucket.from_ms), self.draws(most)]
+    }
+
+    /// Returns the ascending times of equally likely draws, given each one's bucket, its place in that, and its quantile.
+    fn draws(&self, time_ms: impl Fn(&Bucket, f64, f64) -> f64) -> Vec<f64> {
         let mut buckets = self.buckets.iter();
         let (mut bucket, mut before) = (buckets.next(), 0.0);
         let time_ms = |draw: u32| {
-            let rank = (f64::from(draw) + 0.5) / f64::from(DRAWS) * self.total;
+            let quantile = (f64::from(draw) + 0.5) / f64::from(DRAWS);
+            let rank = quantile * self.total;
             while let Some(passed) = bucket.filter(|it| before + it.weight < rank) {
                 let Some(next) = buckets.next() else { break };
                 before += passed.weight;
                 bucket = Some(next);
             }
-            bucket.map_or(0.0, |it| it.at(((rank - before) / it.weight).clamp(0.0, 1.0)))
+            bucket.map_or(0.0, |it| {
+                time_ms(it, ((rank - before) / it.weight).clamp(0.0, 1.0), quantile)
+            })
         };
         let mut drawn: Vec<f64> = (0..DRAWS).map(time_ms).collect();
         // The buckets of a table of percentiles overlap.
@@ -164,12 +194,56 @@ impl Distribution {
         drawn
     }
 
-    /// Returns the distribution of the times of both, or `None` if one of them has shares only, so that nothing tells
-    /// how much it weighs.
-    pub(super) fn and(&self, other: &Self) -> Option<Self> {
-        let is_counted = self.is_counted && other.is_counted;
-        let both = || [&self.buckets[..], &other.buckets].concat();
-        is_counted.then(both).and_then(|buckets| Self::new(buckets, true))
+    /// Returns the share of the times above the greatest known quantile, and the longest that they can be, in milliseconds.
+    /// `None` if each time was counted in a bucket with an end.
+    pub(super) fn open_tail(&self) -> Option<(f64, f64)> {
+        let longest_ms = self.buckets.last()?.to_ms;
+        let is_open = self.known_to < 1.0 && (!self.is_counted || longest_ms.is_infinite());
+        is_open.then_some((1.0 - self.known_to, longest_ms.min(UNMEASURED_MS)))
+    }
+
+    /// Returns the distribution of the times of all, or `None` if one of them has shares only, so that nothing tells how
+    /// much it weighs.
+    pub(super) fn sum<'a>(all: impl Iterator<Item = &'a Self>) -> Option<Self> {
+        let buckets: Vec<&[Bucket]> =
+            all.map(|it| it.is_counted.then_some(&it.buckets[..])).collect::<Option<_>>()?;
+        Self::new(buckets.concat(), true)
+    }
+
+    /// Returns the distribution with more milliseconds in each time, or fewer down to zero.
+    pub(super) fn shifted(&self, ms: f64) -> Self {
+        let shifted = |it: &Bucket| Bucket {
+            from_ms: (it.from_ms + ms).max(0.0),
+            to_ms: (it.to_ms + ms).max(0.0),
+            ..*it
+        };
+        Self { buckets: self.buckets.iter().map(shifted).collect(), ..*self }
+    }
+
+    /// Returns the distribution of one replica's times, if these are of operations that waited for several.
+    pub(super) fn of_one_replica(&self, waiting: Waiting) -> Self {
+        if waiting.asked == 1 {
+            return self.clone();
+        }
+        // No operation has shown the slowest replica, unless it waited for all.
+        let longest_ms = self.buckets.last().filter(|_| waiting.needed == waiting.asked);
+        let longest_ms = longest_ms.map_or(f64::INFINITY, |it| it.to_ms);
+        let (mut buckets, mut up_to, mut known_to) = (Vec::new(), 0.0, 0.0);
+        let mut from_ms = 0.0;
+        for bucket in &self.buckets {
+            up_to += bucket.weight / self.total;
+            from_ms = bucket.from_ms;
+            let share = waiting.of_one(up_to.min(self.known_to));
+            if share > known_to + ERROR {
+                buckets.push(Bucket { weight: share - known_to, ..*bucket });
+                known_to = share;
+            }
+            if up_to > self.known_to + ERROR {
+                break;
+            }
+        }
+        buckets.push(Bucket { from_ms, to_ms: longest_ms, weight: 1.0 - known_to });
+        Self { buckets, total: 1.0, known_to, is_counted: false }
     }
 }
 
@@ -238,7 +312,7 @@ mod tests {
                 Distribution::new(buckets.collect(), true).expect("it has times")
             };
             let (one, other) = (of(&one, 1.0), of(&other, 4.0));
-            let both = one.and(&other).expect("both are counted");
+            let both = Distribution::sum([&one, &other].into_iter()).expect("both are counted");
             let sum = |it: &Distribution| it.count().expect("it is counted");
             prop_assert!((sum(&both) - sum(&one) - sum(&other)).abs() < 1e-6);
             prop_assert!(both.buckets().windows(2).all(|pair| pair[0].to_ms <= pair[1].from_ms));

@@ -1,11 +1,12 @@
-//! Histograms of `HdrHistogram`, as its logs have them: compressed, in version 2 of its format.
+//! Histograms of `HdrHistogram`, as its logs have them: compressed, in any version of its format.
 //!
 //! ```text
 //! Base64( cookie: u32 | length: u32 | zlib( header: 40 bytes | counts ) )
 //! ```
 //!
-//! All numbers are big-endian. The counts are `ZigZag` numbers in at most nine bytes each; a negative one skips empty
-//! buckets. Buckets double their width with every power of two.
+//! All numbers are big-endian. In version 2 the counts are `ZigZag` numbers in at most nine bytes each, and a negative one
+//! skips empty buckets. In version 1, which YCSB writes, each bucket has a count of the size that the cookie names; version 0
+//! has these too, behind a header of 32 bytes. Buckets double their width with every power of two.
 
 use base64::Engine as _;
 use base64::alphabet::STANDARD;
@@ -24,10 +25,9 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
 const WINDOW_BITS: u8 = 15;
 /// The bits of a cookie that name the version. The others are the size of a count.
 const VERSION: u32 = !0xf0;
+const V0: u32 = 0x1c84_9308;
+const V1: u32 = 0x1c84_9301;
 const V2: u32 = 0x1c84_9303;
-const V2_COMPRESSED: u32 = 0x1c84_9304;
-const V1: [u32; 2] = [0x1c84_9301, 0x1c84_9302];
-const V0: [u32; 2] = [0x1c84_9308, 0x1c84_9309];
 /// The cookies of histograms of fractions.
 const DOUBLE: [u32; 2] = [0x0c72_124e, 0x0c72_124f];
 /// The length of the longest histogram that is unpacked, in bytes.
@@ -55,13 +55,17 @@ impl Decoder {
     pub(super) fn add(&mut self, base64: &str, sums: &mut Vec<Counts>) -> Result<(), String> {
         let damaged = || text!("its histogram is damaged or cut off").to_owned();
         let length = self.unpack(base64)?.ok_or_else(damaged)?;
-        let (layout, counts) = header(&self.plain[..length]).ok_or_else(damaged)?;
+        let (layout, size, counts) = header(&self.plain[..length]).ok_or_else(damaged)?;
         let found = sums.iter().position(|sum| sum.layout == layout);
         let index = found.unwrap_or(sums.len());
         if found.is_none() {
             sums.push(Counts { layout, counts: Vec::new() });
         }
-        sums[index].add(counts, &mut self.room).ok_or_else(damaged)
+        let added = match size {
+            Some(size) => sums[index].add_fixed(counts, size, &mut self.room),
+            None => sums[index].add(counts, &mut self.room),
+        };
+        added.ok_or_else(damaged)
     }
 
     /// Unpacks a histogram, and returns its length, or `None` if it is damaged.
@@ -71,20 +75,15 @@ impl Decoder {
         let mut packed = &self.packed[..length];
         let cookie = take(&mut packed).map(u32::from_be_bytes);
         let version = cookie.unwrap_or_default() & VERSION;
-        if V0.contains(&version) || V1.contains(&version) {
-            return Err(text!(
-                "its histogram is of version {version} of the format, but only version 2 is read: copy the log with \
-                 HistogramLogReader and HistogramLogWriter of a newer HdrHistogram for Java",
-                version = u32::from(V1.contains(&version))
-            ));
-        }
         if DOUBLE.iter().any(|double| cookie == Some(*double)) {
             let reason =
                 text!("its histogram is of fractions (DoubleHistogram), which are not read");
             return Err(reason.to_owned());
         }
         let stream = take(&mut packed).and_then(|it| packed.get(..u32::from_be_bytes(it) as usize));
-        let Some(stream) = stream.filter(|_| version == V2_COMPRESSED) else { return Ok(None) };
+        // The cookie of a compressed histogram follows that of its version.
+        let is_compressed = [V0, V1, V2].contains(&version.wrapping_sub(1));
+        let Some(stream) = stream.filter(|_| is_compressed) else { return Ok(None) };
         loop {
             self.inflater.reset(true);
             let result = self.inflater.decompress(stream, &mut self.plain, InflateFlush::Finish);
@@ -100,24 +99,31 @@ impl Decoder {
     }
 }
 
-/// Reads a histogram's header, and returns its buckets and the bytes of its counts. `None` if it is damaged, or if its
-/// buckets are shifted or scaled, which those of logs are not.
-fn header(mut plain: &[u8]) -> Option<(Layout, &[u8])> {
-    let version = u32::from_be_bytes(take(&mut plain)?) & VERSION;
-    let length = u32::from_be_bytes(take(&mut plain)?) as usize;
-    let shift = u32::from_be_bytes(take(&mut plain)?);
+/// Reads a histogram's header, and returns its buckets, the size of a count if it is fixed, and the bytes of its counts. `None`
+/// if it is damaged, or if its buckets are shifted or scaled, which those of logs are not.
+fn header(mut plain: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
+    let cookie = u32::from_be_bytes(take(&mut plain)?);
+    let version = cookie & VERSION;
+    let (mut length, mut is_plain) = (plain.len().checked_sub(28)?, version == V0);
+    if version != V0 {
+        length = u32::from_be_bytes(take(&mut plain)?) as usize;
+        let shift = u32::from_be_bytes(take(&mut plain)?);
+        is_plain = [V1, V2].contains(&version) && shift == 0;
+    }
     let digits = u32::from_be_bytes(take(&mut plain)?);
     let lowest = u64::from_be_bytes(take(&mut plain)?);
     let _highest: [u8; 8] = take(&mut plain)?;
+    // Version 0 has the number of all times here.
     let scale = f64::from_be_bytes(take(&mut plain)?);
-    let is_plain = version == V2 && shift == 0 && scale.total_cmp(&1.0).is_eq();
-    if !is_plain || digits > 5 || lowest == 0 {
+    is_plain &= version == V0 || scale.total_cmp(&1.0).is_eq();
+    let size = (version != V2).then_some((cookie & !VERSION) as usize >> 4);
+    if !is_plain || digits > 5 || lowest == 0 || size.is_some_and(|it| ![2, 4, 8].contains(&it)) {
         return None;
     }
     // Two units in the last digit stay apart.
     let half_bits = (2 * 10_u64.pow(digits)).next_power_of_two().ilog2() - 1;
     let layout = Layout { unit_bits: lowest.ilog2(), half_bits };
-    (layout.unit_bits + half_bits < 62).then_some((layout, plain.get(..length)?))
+    (layout.unit_bits + half_bits < 62).then_some((layout, size, plain.get(..length)?))
 }
 
 /// Takes the first bytes of a slice.
@@ -176,7 +182,7 @@ pub(super) struct Counts {
 impl Counts {
     /// Adds the counts of a histogram. Returns `None` if they are damaged.
     fn add(&mut self, mut bytes: &[u8], room: &mut usize) -> Option<()> {
-        let (mut index, most) = (0_usize, self.layout.buckets());
+        let mut index = 0_usize;
         while !bytes.is_empty() {
             // Nearly all numbers are small, and whether one is a count or skips buckets can't be foreseen: so both are done, one
             // of them with nothing, and the processor has no branch to guess.
@@ -197,18 +203,33 @@ impl Counts {
                 index = index.checked_add(usize::try_from(half).ok()?.checked_add(1)?)?;
                 continue;
             }
-            if index >= most {
-                return None;
-            }
-            if half > 0 && index >= self.counts.len() {
-                let length = (index + 1).next_power_of_two().min(most);
-                *room = room.checked_sub(length - self.counts.len())?;
-                self.counts.resize(length, 0);
-            }
-            if let Some(count) = self.counts.get_mut(index) {
-                *count = count.saturating_add(half);
-            }
+            self.count(index, half, room)?;
             index += 1;
+        }
+        Some(())
+    }
+
+    /// Adds counts of a fixed size, one for each bucket. Returns `None` if they are damaged.
+    fn add_fixed(&mut self, bytes: &[u8], size: usize, room: &mut usize) -> Option<()> {
+        let number = |bytes: &[u8]| bytes.iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
+        let mut filled = bytes.chunks_exact(size).map(number).enumerate().filter(|it| it.1 > 0);
+        filled.try_for_each(|(index, times)| self.count(index, times, room))
+    }
+
+    /// Adds times to a bucket. Returns `None` if there is no such bucket, or no room for it.
+    #[inline]
+    fn count(&mut self, index: usize, times: u64, room: &mut usize) -> Option<()> {
+        let most = self.layout.buckets();
+        if index >= most {
+            return None;
+        }
+        if times > 0 && index >= self.counts.len() {
+            let length = (index + 1).next_power_of_two().min(most);
+            *room = room.checked_sub(length - self.counts.len())?;
+            self.counts.resize(length, 0);
+        }
+        if let Some(count) = self.counts.get_mut(index) {
+            *count = count.saturating_add(times);
         }
         Some(())
     }
@@ -259,16 +280,47 @@ mod tests {
     }
 
     #[test]
-    fn other_versions_are_named() {
+    fn older_versions_have_the_same_times() {
+        let mut histogram = Histogram::<u64>::new(2).expect("two digits");
+        let mut counts = [0_u64; 400];
+        // From 256 on, a bucket is two wide.
+        for (value, bucket, count) in [(3, 3, 7), (300, 278, 500)] {
+            histogram.record_n(value, count).expect("it grows");
+            counts[bucket] = count;
+        }
+        let sums = |payload: String| {
+            let mut sums = Vec::new();
+            Decoder::new().add(&payload, &mut sums).expect("it is read");
+            distribution(&sums)
+        };
+        let bounds =
+            [&2_u32.to_be_bytes()[..], &1_u64.to_be_bytes(), &1_000_u64.to_be_bytes()].concat();
+        for size in [2_u32, 8] {
+            let counts: Vec<u8> = counts
+                .iter()
+                .flat_map(|it| it.to_be_bytes()[8 - size as usize..].to_vec())
+                .collect();
+            let zero = [&bounds[..], &507_u64.to_be_bytes()].concat();
+            let one =
+                [&(400 * size).to_be_bytes()[..], &[0; 4], &bounds, &1_f64.to_be_bytes()].concat();
+            for (version, header) in [(V0, zero), (V1, one)] {
+                let cookie = version + (size << 4);
+                let plain = [&cookie.to_be_bytes()[..], &header, &counts].concat();
+                let packed = miniz_oxide::deflate::compress_to_vec_zlib(&plain, 1);
+                let head = [cookie + 1, packed.len() as u32].map(u32::to_be_bytes).concat();
+                assert_eq!(sums(BASE64.encode([head, packed].concat())), sums(encoded(&histogram)));
+            }
+        }
+    }
+
+    #[test]
+    fn other_kinds_are_named() {
         let refused = |bytes: &[u8]| {
             let payload = BASE64.encode(bytes);
             Decoder::new().add(&payload, &mut Vec::new()).expect_err("it is not read")
         };
         for (cookie, words) in [
-            (0x1c84_9301_u32, "of version 1 of the format, but only version 2 is read"),
-            (0x1c84_9382, "of version 1 of the format"),
-            (0x1c84_9389, "of version 0 of the format"),
-            (0x0c72_124f, "DoubleHistogram"),
+            (0x0c72_124f_u32, "DoubleHistogram"),
             (0x1c84_9314, "damaged or cut off"),
             (7, "damaged or cut off"),
         ] {

@@ -11,176 +11,182 @@
 //! ```
 //!
 //! Columns are found by their names, because their order differs between versions. Those of a table are the work of
-//! one node, without the network.
+//! one node, without the network. A table is read word by word, because a mail breaks its long lines.
 
 use ringside_language::{count, text};
+use ringside_sorted::sort_by;
 
-use super::distribution::Distribution;
+use super::percentiles::{self, CASSANDRA_WIDTH, Percentiles};
 use super::selection::Selection;
-use super::series::{Series, What};
-use super::{Latencies, Options, Unit, Unread};
+use super::series::{self, Series, What};
+use super::{Format, Latencies, Options, Unit, Unread};
 
-/// The ratio of two neighbouring bounds in Cassandra's histograms. A percentile is the upper bound of its bucket.
-const WIDTH: f64 = 1.2;
-/// The last words of the columns' names.
+/// The last words of the columns' names, and the words before them.
 const LAST_WORDS: [&str; 4] = ["Latency", "SSTables", "Size", "Count"];
-const TITLE: &str = " histograms";
+const FIRST_WORDS: [&str; 9] =
+    ["Read", "Write", "Range", "CAS", "View", "Partition", "Cell", "Row", "Column"];
 
-/// Whether a line is the title or the header of such a table.
-pub(super) fn is_line(line: &str) -> bool {
-    line.trim_end().ends_with(TITLE) || is_header(line)
-}
-
-fn is_header(line: &str) -> bool {
-    line.starts_with("Percentile") && line.contains("Latency")
+/// Whether a line is the header of such a table.
+pub(super) fn is_header(line: &str) -> bool {
+    let mut words = series::words(line);
+    let is_known = |word| LAST_WORDS.contains(&word) || FIRST_WORDS.contains(&word);
+    words.next() == Some("Percentile") && line.contains("Latency") && words.all(is_known)
 }
 
 /// One table of percentiles.
-struct Table<'text> {
-    /// The title: `proxy`, or the names of a keyspace and a table.
-    title: &'text str,
-    columns: Vec<Column>,
-    unit: Option<Unit>,
-    is_whole: bool,
-}
-
-/// A column of latencies, in the unit of the file.
-struct Column {
+#[derive(Default)]
+struct Table {
+    /// The title: `proxy`, or the names of a keyspace and a table. Equal ones are numbered.
+    title: String,
+    /// Whether commas separate its cells, as a spreadsheet saves it.
+    has_commas: bool,
+    columns: Vec<(String, Percentiles)>,
+    /// The words of a column's name that has not ended yet.
     name: String,
-    least: f64,
-    percentiles: Vec<(f64, f64)>,
-    greatest: f64,
-}
-
-impl Column {
-    /// Whether it has latencies. Cassandra writes zeros, or NaN, where nothing was measured.
-    fn is_measured(&self) -> bool {
-        self.greatest > 0.0 && self.percentiles.iter().all(|(_, it)| it.is_finite())
-    }
+    unit: Option<Unit>,
+    /// The share of the row that is being read, and the number of its cells so far.
+    row: Option<(f64, usize)>,
+    is_whole: bool,
 }
 
 /// Reads the columns of latencies of all tables.
 pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
     let tables = tables(text)?;
-    let selection = Selection::new(options.tag.as_deref(), tables.iter().map(|it| it.title))?;
-    let tables: Vec<&Table<'_>> = tables.iter().filter(|it| selection.has(it.title)).collect();
+    let selection = Selection::new(options.tag.as_deref(), tables.iter().map(|it| &*it.title))?;
+    let tables: Vec<&Table> = tables.iter().filter(|it| selection.has(&it.title)).collect();
     let mut series = Vec::new();
-    let mut found_unit = None;
+    let mut found_unit = Unit::Microseconds;
     for table in &tables {
-        let is_local = table.columns.iter().any(|column| column.name == "SSTables");
-        for column in table.columns.iter().filter(|column| column.name.ends_with("Latency")) {
-            if !column.is_measured() {
-                continue;
-            }
-            let of = |unit_ms: f64| {
-                let percentiles: Vec<(f64, f64)> =
-                    column.percentiles.iter().map(|(share, it)| (*share, it * unit_ms)).collect();
-                let [least_ms, greatest_ms] =
-                    [column.least, column.greatest].map(|it| it * unit_ms);
-                Distribution::of_percentiles(least_ms, &percentiles, greatest_ms, WIDTH)
+        let is_local = table.columns.iter().any(|(name, _)| name == "SSTables");
+        for (name, percentiles) in table.columns.iter().filter(|it| it.0.ends_with("Latency")) {
+            let of = |unit_ms| {
+                percentiles.distribution(name, unit_ms, CASSANDRA_WIDTH).map_err(Unread::new)
             };
-            let unit = options.unit(table.unit, of(1.0).as_ref())?;
-            found_unit = Some(unit);
+            let Some(raw) = of(1.0)? else { continue };
+            found_unit = options.unit(table.unit, Some(&raw))?;
             let local = if is_local { "local " } else { "" };
-            series.extend(of(unit.ms()).map(|distribution| Series {
-                name: format!("{}: {}", table.title, column.name),
-                what: What::of(&format!("{local}{}", column.name)),
+            series.extend(of(found_unit.ms())?.map(|distribution| Series {
+                name: table.title.clone(),
+                what: What::of(&format!("{local}{name}")),
                 distribution,
             }));
         }
     }
+    if series.is_empty() {
+        return Err(Unread::new(text!(
+            "all of its latencies are zero: the node has served no requests lately, so run nodetool under load"
+        )));
+    }
     let count = count!(tables.len() as u64, "# table", "# tables");
-    let unit = found_unit.unwrap_or(Unit::Microseconds).name();
-    let found = text!("percentiles of nodetool, {count}, {unit}");
-    Latencies::measured(name, found, series, Vec::new())
+    let found = format!("{}, {count}, {}", Format::Nodetool.name(), found_unit.name());
+    Ok(Latencies { is_cassandra: true, ..Latencies::measured(name, found, series, Vec::new())? })
 }
 
-/// Reads all tables of a text.
-fn tables(text: &str) -> Result<Vec<Table<'_>>, Unread> {
-    let (mut tables, mut title) = (Vec::<Table<'_>>::new(), "proxy");
+/// Reads all tables of a text, and skips what stands between them.
+fn tables(text: &str) -> Result<Vec<Table>, Unread> {
+    let (mut tables, mut title) = (Vec::<Table>::new(), None);
     let mut last = 1;
     for (number, line) in (1..).zip(text.lines()) {
-        // A table without files has a line that says so above its title.
-        if line.trim().is_empty() || line.starts_with("No SSTables") {
-            continue;
+        let mut words = line
+            .split(|it: char| it.is_whitespace() || ",;\"".contains(it))
+            .filter(|it| !it.is_empty());
+        let titled = words.next().filter(|_| words.eq(["histograms"]));
+        if titled.is_some() || is_header(line) {
+            tables
+                .last_mut()
+                .map_or(Ok(()), Table::end)
+                .map_err(|error| Unread::at(last, &error))?;
+            if titled.is_some() {
+                title = titled;
+                continue;
+            }
+            let title = title.take().unwrap_or("proxy").to_owned();
+            tables.push(Table { title, has_commas: line.contains(','), ..Table::default() });
         }
-        last = number;
-        if let Some(name) = line.trim_end().strip_suffix(TITLE) {
-            title = name;
-        } else if is_header(line) {
-            let columns = names(line).into_iter().map(|name| Column {
-                name,
-                least: 0.0,
-                percentiles: Vec::new(),
-                greatest: 0.0,
-            });
-            let columns = columns.collect();
-            tables.push(Table { title, columns, unit: None, is_whole: false });
-        } else if let Some(table) = tables.last_mut().filter(|table| !table.is_whole) {
-            table.read_row(line).map_err(|error| Unread::at(number, &error))?;
-        } else if !tables.is_empty() {
-            return Err(Unread::at(number, text!("this is behind the end of the table")));
+        if let Some(table) = tables.last_mut().filter(|table| !table.is_whole) {
+            last = if line.trim().is_empty() { last } else { number };
+            table.read_line(line).map_err(|error| Unread::at(number, &error))?;
         }
     }
-    if tables.is_empty() || tables.iter().any(|table| !table.is_whole) {
-        return Err(Unread::at(last, text!("the table ends before its last row, which is Max")));
-    }
+    let Some(table) = tables.last_mut() else {
+        return Err(Unread::new(text!(
+            "there is no table in it whose header begins with Percentile"
+        )));
+    };
+    table.end().map_err(|error| Unread::at(last, &error))?;
+    number_repeated(&mut tables);
     Ok(tables)
 }
 
-/// Returns the names of the columns behind that of the percentiles. Some have one space between them, as the words
-/// within a name do.
-fn names(header: &str) -> Vec<String> {
-    let mut names = Vec::new();
-    let mut name = Vec::new();
-    for word in header.split_whitespace().skip(1) {
-        name.push(word);
-        if LAST_WORDS.contains(&word) {
-            names.push(name.join(" "));
-            name.clear();
+/// Numbers the tables that have one title, as those of several nodes do.
+fn number_repeated(tables: &mut [Table]) {
+    let mut order: Vec<&mut Table> = tables.iter_mut().collect();
+    sort_by(&mut order, |one, other| one.title.cmp(&other.title));
+    for equal in order.chunk_by_mut(|one, other| one.title == other.title).filter(|it| it.len() > 1)
+    {
+        for (number, table) in (1_u32..).zip(equal) {
+            table.title = format!("{} {number}", table.title);
         }
     }
-    names
 }
 
-impl Table<'_> {
-    /// Reads a row below the header: the units, or the values of a percentile.
-    fn read_row(&mut self, line: &str) -> Result<(), String> {
-        let mut cells = line.split_whitespace();
-        if line.trim_start().starts_with('(') {
-            self.unit = cells.find_map(|cell| Unit::find(cell.trim_matches(['(', ')'])));
-            return Ok(());
-        }
-        let label = cells.next().unwrap_or_default();
-        // A decimal comma comes from the language of the system.
-        let values = cells.map(|cell| cell.replace(',', ".").parse::<f64>());
-        let values: Option<Vec<f64>> = values.map(Result::ok).collect();
-        let values = values.filter(|values| values.len() == self.columns.len());
-        let percent = label.strip_suffix('%').and_then(|it| it.parse::<f64>().ok());
-        let share = percent.map(|it| it / 100.0).filter(|share| (0.0..1.0).contains(share));
-        let (Some(values), true) = (values, share.is_some() || ["Min", "Max"].contains(&label))
-        else {
-            return Err(count!(
-                self.columns.len() as u64,
-                "this is no row of the table: it has a percentile, and a number for # column",
-                "this is no row of the table: it has a percentile, and a number for each of # columns"
-            ));
-        };
-        for (column, value) in self.columns.iter_mut().zip(values) {
-            match (share, column.percentiles.last()) {
-                (Some(share), Some((before, least))) if *before >= share || *least > value => {
-                    return Err(text!(
-                        "{name} falls from one percentile to the next: this row is of another table",
-                        name = column.name
-                    ));
-                }
-                (Some(share), _) => column.percentiles.push((share, value)),
-                (None, _) if label == "Min" => column.least = value,
-                (None, _) => column.greatest = value,
+impl Table {
+    fn read_line(&mut self, line: &str) -> Result<(), String> {
+        let has_commas = self.has_commas;
+        let mut is_quoted = false;
+        let cells = line.split(|it: char| {
+            is_quoted ^= it == '"';
+            it.is_whitespace() || "\";|".contains(it) || (it == ',' && has_commas && !is_quoted)
+        });
+        // Documents have rules between the rows.
+        let mut cells = cells.filter(|cell| !cell.chars().all(|it| "-=+:*".contains(it)));
+        cells.try_for_each(|cell| if self.is_whole { Ok(()) } else { self.read_cell(cell) })
+    }
+
+    /// Reads a word of the header, a unit, the label of a row, or a value.
+    fn read_cell(&mut self, cell: &str) -> Result<(), String> {
+        // A spreadsheet may write 50% as 0.5.
+        let fraction = || percentiles::number(cell).filter(|it| *it > 0.0 && *it < 1.0);
+        match self.row {
+            Some((share, cells)) if cells < self.columns.len() => {
+                // A decimal comma comes from the language of the system.
+                let value = cell.replace(',', ".").parse().map_err(|_| self.no_row())?;
+                self.columns[cells].1.0.push((share, value));
+                self.row = Some((share, cells + 1));
+                self.is_whole = share >= 1.0 && cells + 1 == self.columns.len();
             }
+            None if cell == "Percentile" => {}
+            None if FIRST_WORDS.contains(&cell) => self.name = format!("{}{cell} ", self.name),
+            None if LAST_WORDS.contains(&cell) => {
+                self.columns.push((std::mem::take(&mut self.name) + cell, Percentiles::default()));
+            }
+            None if cell.starts_with('(') || Unit::find(cell).is_some() => {
+                self.unit = self.unit.or_else(|| Unit::in_name(cell));
+            }
+            _ => match percentiles::share(cell).or_else(fraction) {
+                Some(share) => self.row = Some((share, 0)),
+                // Words follow a table of which somebody has left out the last rows.
+                None if self.row.is_some() && cell.starts_with(char::is_alphabetic) => {
+                    self.is_whole = true;
+                }
+                None => return Err(self.no_row()),
+            },
         }
-        self.is_whole = label == "Max";
         Ok(())
+    }
+
+    fn no_row(&self) -> String {
+        count!(
+            self.columns.len() as u64,
+            "this is no row of the table: it has a percentile, and a number for # column",
+            "this is no row of the table: it has a percentile, and a number for each of # columns"
+        )
+    }
+
+    /// Ends the table, unless it lacks rows or cells.
+    fn end(&mut self) -> Result<(), String> {
+        self.is_whole = self.row.is_some_and(|(_, cells)| cells == self.columns.len());
+        if self.is_whole { Ok(()) } else { Err(text!("the table is cut off").to_owned()) }
     }
 }
 
@@ -227,16 +233,11 @@ Max             3.00         464228.84          74975.55               258      
         let proxy = series(PROXY).expect("a table");
         let whats: Vec<What> = proxy.iter().map(|it| it.what).collect();
         assert_eq!(whats, [What::Read, What::Write, What::Unknown]);
-        assert_eq!(proxy[1].name, "proxy: Write Latency");
+        assert_eq!(proxy[1].name, "proxy");
         let (low, high) = proxy[1].distribution.quantile(0.99).expect("it ends at 99%");
         assert!((high - 4.05527).abs() < 1e-9 && (low - high / 1.2).abs() < 1e-9);
         assert_eq!(proxy[1].distribution.quantile(0.999), None);
 
-        let header = OLD_TABLE.lines().nth(1).expect("a header");
-        assert_eq!(
-            names(header),
-            ["SSTables", "Write Latency", "Read Latency", "Partition Size", "Cell Count"]
-        );
         // Cassandra 4 has the latencies first.
         let moved = |line: &str| {
             let names =
@@ -263,25 +264,55 @@ Max             3.00         464228.84          74975.55               258      
     }
 
     #[test]
-    fn tables_of_odd_forms_are_refused_with_the_line() {
-        let cut = PROXY.lines().take(9).collect::<Vec<_>>().join("\n");
-        let twice = PROXY.replace("98%                    943.13", "98%                    545.79");
-        let foreign = PROXY.replace("75% ", "3/4 ");
-        for (text, words) in [
-            ("proxy histograms\n", "line 1: the table ends before its last row, which is Max"),
-            (&cut, "line 9: the table ends before its last row"),
-            (&twice, "line 7: Read Latency falls from one percentile to the next"),
-            (
-                &foreign,
-                "line 5: this is no row of the table: it has a percentile, and a number for",
-            ),
-            (&format!("{PROXY}hello\n"), "line 11: this is behind the end of the table"),
-            (&PROXY.replace("943.13", "0.00").replace("545.79", "NaN"), ""),
+    fn a_table_is_the_same_after_a_mail_or_a_spreadsheet() {
+        let each = |change: &dyn Fn(&str) -> String| {
+            PROXY.lines().map(change).collect::<Vec<_>>().join("\n")
+        };
+        let cells = |line: &str| -> Vec<String> {
+            let line = line.replace("Latency ", "Latency  ");
+            line.split("  ").map(str::trim).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+        };
+        let broken = |line: &str| match line.char_indices().skip(68).find(|it| it.1 == ' ') {
+            Some((at, _)) => format!("{}\n{}", &line[..at], line[at..].trim()),
+            None => line.to_owned(),
+        };
+        for text in [
+            each(&broken),
+            each(&|line| format!("    {line}\n")),
+            each(&|line| cells(line).join(",")),
+            each(&|line| cells(line).join(";").replace('.', ",").replace("50%", "0,5")),
+            each(&|line| format!("\"{}\"", cells(line).join("\",\"").replace('.', ","))),
+            format!("Here it is:\n{PROXY}Is that slow? 99% seems so.\n"),
         ] {
-            match series(text) {
-                Err(error) => assert!(error.starts_with(words) && !words.is_empty(), "{error}"),
-                Ok(series) => assert!(words.is_empty() && series[0].what == What::Write, "{words}"),
-            }
+            assert_eq!(series(&text), series(PROXY), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_tables_of_two_nodes_are_numbered() {
+        let names: Vec<String> =
+            series(&PROXY.repeat(2)).expect("tables").into_iter().map(|it| it.name).collect();
+        assert_eq!([&names[0], &names[5]], ["proxy 1", "proxy 2"]);
+    }
+
+    #[test]
+    fn tables_of_odd_forms_are_refused_with_the_line() {
+        let falling =
+            PROXY.replace("98%                    943.13", "98%                    545.79");
+        let idle = "Percentile Read Latency\n(micros)\n50% 0.00\n99% 0.00\nMax NaN";
+        for (text, words) in [
+            ("proxy histograms\n", "there is no table in it"),
+            (&PROXY[..PROXY.len() - 30], "line 10: the table is cut off"),
+            (&falling, "Read Latency falls from one percentile to the next, at p98"),
+            (
+                &PROXY.replace("75% ", "3/4 "),
+                "line 5: this is no row of the table: it has a percentile",
+            ),
+            (&PROXY.replace("654.95", ""), "line 6: this is no row of the table"),
+            (idle, "all of its latencies are zero"),
+        ] {
+            let error = series(text).expect_err(words);
+            assert!(error.starts_with(words), "{error}");
         }
     }
 }

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 
 use ringside_language::text;
 
-use super::Unread;
-use ringside_lab::words::first_few;
+use super::{Setting, Unread};
+use ringside_lab::words::{first_few, list};
 
 /// The most names that an error lists.
 const LISTED: usize = 12;
 
 /// The names that a tag selects: the one that equals it, or else all that have it as a part, as `dc1` is one of
-/// `latency{dc="dc1"}`. Without a tag, all of them.
+/// `latency{dc="dc1"}`; of a tag with commas, all of its parts. Without a tag, all of them.
 pub(super) struct Selection<'text> {
     names: Option<BTreeSet<&'text str>>,
 }
@@ -32,12 +32,13 @@ impl<'text> Selection<'text> {
         let equal = all.iter().copied().filter(|name| *name == tag);
         let mut names: BTreeSet<&str> = equal.collect();
         if names.is_empty() {
-            names.extend(all.iter().copied().filter(|name| has_part(name, tag)));
+            let has_all = |name: &&str| tag.split(',').all(|part| has_part(name, part.trim()));
+            names.extend(all.iter().copied().filter(has_all));
         }
         match (names.is_empty(), all.is_empty()) {
             (false, _) => Ok(Self { names: Some(names) }),
-            (true, true) => Err(Unread::Reason(text!("there are no tags in it").to_owned())),
-            (true, false) => Err(Unread::Reason(text!(
+            (true, true) => Err(Unread::new(text!("there are no tags in it").to_owned())),
+            (true, false) => Err(Unread::new(text!(
                 "there is no tag {tag} in it, but {names}",
                 names = first_few(&all, LISTED)
             ))),
@@ -48,6 +49,25 @@ impl<'text> Selection<'text> {
     pub(super) fn has(&self, name: &str) -> bool {
         self.names.as_ref().is_none_or(|names| names.contains(name))
     }
+}
+
+/// Lists names without repetitions, in their order.
+pub(super) fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let mut known = BTreeSet::new();
+    names.filter(|name| known.insert(*name)).map(str::to_owned).collect()
+}
+
+/// Asks for one of some series that can't be added up.
+pub(super) fn choose<'a>(names: impl Iterator<Item = &'a str>) -> Unread {
+    let choices = distinct(names);
+    if let [name] = &choices[..] {
+        return Unread::new(text!(
+            "it has {name} twice, and these times can't be added up: give one of them"
+        ));
+    }
+    let names = if choices.len() > LISTED { first_few(&choices, LISTED) } else { list(&choices) };
+    let reason = text!("it has {names}: choose one of them as its tag");
+    Unread { choices, ..Unread::asking(Setting::Tag, reason) }
 }
 
 /// Whether a part of a name stands between characters that are neither letters nor digits.

@@ -3,10 +3,21 @@
 use super::distribution::Distribution;
 
 /// Names of reads, of writes, and of operations that are neither plain ones nor successful.
-const READS: [&str; 6] = ["read", "reads", "get", "gets", "select", "selects"];
-const WRITES: [&str; 10] = [
-    "write", "writes", "put", "puts", "insert", "inserts", "update", "updates", "mutation",
+const READS: [&str; 8] =
+    ["read", "reads", "readlatency", "get", "gets", "getitem", "select", "selects"];
+const WRITES: [&str; 12] = [
+    "write",
+    "writes",
+    "put",
+    "puts",
+    "insert",
+    "inserts",
+    "update",
+    "updates",
+    "mutation",
     "upsert",
+    "putitem",
+    "writelatency",
 ];
 const OTHERS: [&str; 9] =
     ["cas", "lwt", "paxos", "range", "scan", "view", "failed", "wt", "speculative"];
@@ -17,7 +28,7 @@ const LOCAL: [&str; 8] =
 /// The times of one kind of operation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Series {
-    /// The name in the file.
+    /// The name in the file, which is also the tag that chooses it.
     pub name: String,
     /// The operations that were measured.
     pub what: What,
@@ -44,7 +55,7 @@ impl What {
     /// Returns the operations that a name is for.
     pub(super) fn of(name: &str) -> Self {
         let name = name.to_lowercase();
-        let words: Vec<&str> = name.split(|it: char| !it.is_alphanumeric()).collect();
+        let words: Vec<&str> = words(&name).collect();
         let has = |names: &[&str]| words.iter().any(|word| names.contains(word));
         let is_local = has(&LOCAL) && !words.contains(&"coordinator");
         match (has(&READS), has(&WRITES), has(&OTHERS), is_local) {
@@ -55,6 +66,16 @@ impl What {
             _ => Self::Unknown,
         }
     }
+}
+
+/// The words of a name.
+pub(super) fn words(name: &str) -> impl Iterator<Item = &str> {
+    name.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+/// Whether a name has one of some words, in any case.
+pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
+    words(name).any(|word| wanted.iter().any(|it| it.eq_ignore_ascii_case(word)))
 }
 
 /// Returns the series that legs are made from: those of named operations, if there are any.

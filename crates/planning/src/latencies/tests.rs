@@ -38,7 +38,7 @@ fn files_without_latencies_are_refused() {
         ("{\"a\"", "line 1, column "),
         ("{\n\"w\": {\"constant\": 4},\n\"a\": {}, \"r\": {}, \"s\": {}}", "line 2: w.constant: "),
         ("{\"w\": {\"constant\": \"1ms\"}}", "leg a is missing"),
-        ("hello", "line 1: `hello` is neither a delay"),
+        ("hello", "line 1: `hello` is neither a time"),
     ] {
         let error = read_text(text).expect_err("no latencies");
         assert!(error.starts_with(words), "{text:?}: {error:?} is not {words:?}");
@@ -50,7 +50,8 @@ fn two_files_complete_each_other() {
     let reads = read_text(METRICS).expect("metrics");
     let writes = read_text(&METRICS.replace("read", "write")).expect("metrics");
     let says = |latencies: &Latencies, words: &str| {
-        latencies.notes.iter().any(|note| note.contains(words))
+        let models = latencies.models(&Setup::default()).expect("whole operations");
+        models.notes.iter().any(|note| note.words.contains(words))
     };
     assert!(says(&reads, "it has no writes") && says(&writes, "it has no reads"));
     let both = reads.join(writes).expect("both were measured");
@@ -62,7 +63,129 @@ fn two_files_complete_each_other() {
 fn options_without_an_effect_are_mentioned() {
     let options = Options { tag: Some("a".to_owned()), ..Options::default() };
     let latencies = read("x", b"ms\n1", &options).expect("a table");
-    assert!(latencies.notes[0].starts_with("all of it is read"), "{:?}", latencies.notes);
+    assert!(latencies.notes[1].words.starts_with("all of it is read"), "{:?}", latencies.notes);
+}
+
+/// Returns each series of a text with its operations and the upper end of a quantile, in microseconds.
+fn quantiles(text: &str, quantile: f64) -> Vec<(What, u32)> {
+    let Content::Measured(series) = read_text(text).expect(text).content else { panic!("{text}") };
+    let us = |it: &Series| {
+        it.distribution.quantile(quantile).map_or(0, |ends| (ends.1 * 100.0).round() as u32 * 10)
+    };
+    series.iter().map(|it| (it.what, us(it))).collect()
+}
+
+#[test]
+fn tables_of_percentiles_have_one_meaning() {
+    for text in [
+        "percentile;read ms;write ms\n50;1,3;0,8\n99;9,2;5,1\n99,9;23,5;14,8",
+        "Latencies of March\n\nQuantile,Reads,Writes\n,(us),(us)\n0.5,1300,800\n0.99,9200,5100\nmean,1,1",
+        "|  | get | put |\n|---|---|---|\n| median | 1.3 ms | 800 us |\n| p99 | 9.2 ms | 5.1 ms |",
+        "Percentile  Read Latency (ms)  Write Latency (ms)\n50%  1.3  0.8\n99%  9.2  5.1",
+        "op,count,p50 (ms),99th percentile (ms)\nread,7,1.3,9.2\nwrite,8,0.8,5.1",
+        "read_p50_ms\tread_p99_ms\twrite_p50_ms\twrite_p99_ms\n1.3\t9.2\t0.8\t5.1",
+    ] {
+        assert_eq!(quantiles(text, 0.99), [(What::Read, 9_200), (What::Write, 5_100)], "{text}");
+    }
+}
+
+#[test]
+fn percentiles_without_a_header_keep_their_first_row() {
+    for text in ["p50 1.5ms\np95 4ms\np99 9ms", "p50: 1.5 ms\np99: 9 ms", "50%,1500us\n99%,9ms"] {
+        assert_eq!(quantiles(text, 0.5), [(What::Unknown, 1_500)], "{text}");
+    }
+}
+
+#[test]
+fn tables_of_operations_are_not_doubled() {
+    for text in [
+        "host,operation,latency_ms\na,GET,1.5\na,PUT,2.5\nb,GET,1.5\nb,PUT,2.5",
+        "Read latency of March\nread;write\nus;us\n1500;2500\n1500;2500",
+        "read_latency write_latency\n1.5ms 2.5 ms\n1500us 2.5ms",
+    ] {
+        assert_eq!(quantiles(text, 0.5), [(What::Read, 1_500), (What::Write, 2_500)], "{text}");
+    }
+}
+
+#[test]
+fn a_unit_below_a_single_name_is_no_header_of_delays() {
+    assert_eq!(quantiles("read latency\nms\n1.5\n1.5", 0.5), [(What::Read, 1_500)]);
+}
+
+#[test]
+fn a_file_that_leaves_something_open_names_the_setting() {
+    let both = format!("{METRICS}Percentile Read Latency\n(micros)\n50% 700\n99% 900\n");
+    for (text, setting, choices) in [
+        (
+            "50;1,4;0,6;2,2\n95;5,3;1,9;8,7\n99;11,8;3,6;19,5",
+            Setting::Format,
+            &["percentiles", "delays"][..],
+        ),
+        (&both, Setting::Format, &["nodetool", "prometheus"]),
+        ("latency\n1.5\n2.5", Setting::Unit, &[]),
+        ("percentile,read\n50,1\n99,2", Setting::Unit, &[]),
+        (&METRICS.replace("read_ms", "us_east_read"), Setting::Unit, &[]),
+        ("elapsed_ms,latency_ms\n2,1", Setting::Tag, &["elapsed_ms", "latency_ms"]),
+    ] {
+        let error = read("x", text.as_bytes(), &Options::default()).expect_err(text);
+        assert_eq!(
+            (error.setting, &error.choices),
+            (Some(setting), &choices.iter().map(ToString::to_string).collect()),
+            "{text}"
+        );
+    }
+    let options = Options { format: Some(Format::Nodetool), ..Options::default() };
+    assert!(read("x", both.as_bytes(), &options).is_ok());
+}
+
+#[test]
+fn summaries_are_named_with_what_to_give_in_their_place() {
+    for (text, words) in [
+        (
+            "[OVERALL], RunTime(ms), 20\n[READ], AverageLatency(us), 811.4",
+            "measurementtype=hdrhistogram",
+        ),
+        ("Results:\nLatency 99th percentile   :   14.1 ms", "hdrfile"),
+        ("{\"node_get_fsm_time_99\": 5630}", "statistics of Riak"),
+        ("node_put_fsm_time_mean : 1713", "statistics of Riak"),
+        ("Keyspace : shop\n\tRead Latency: 0.4 ms", "nodetool proxyhistograms"),
+        ("latency_ms,frequency\n1,500", "`frequency` is a column of a summary"),
+        ("time,read_avg_ms\n1,2", "`read_avg_ms` is a column of a summary"),
+    ] {
+        let error = read_text(text).expect_err(text);
+        assert!(error.contains(words), "{error}");
+    }
+}
+
+#[test]
+fn times_that_no_store_has_raise_a_doubt() {
+    let has_doubt = |text: &str| read_text(text).expect(text).notes.iter().any(|it| it.is_doubt);
+    assert!(
+        has_doubt("latency_s\n900\n800")
+            && has_doubt("latency_ns\n900\n800")
+            && has_doubt("ms\n90000")
+    );
+    assert!(!has_doubt("latency_us\n900\n800") && !has_doubt("local_read_us\n9\n8"));
+}
+
+#[test]
+fn the_place_of_a_measurement_decides_what_the_network_adds() {
+    let latencies = read_text("latency_ms\n8\n8").expect("a table");
+    let round_trip_ms = |place, rtt: Option<u64>| {
+        let setup = Setup {
+            place: Some(place),
+            rtt: rtt.map(ringside_store::Duration::from_ms),
+            ..Setup::default()
+        };
+        let legs = latencies.models(&setup).map_err(|it| it.setting)?.all.remove(0).legs;
+        Ok((legs.w.mean_ms() + legs.a.mean_ms()).round() as u32)
+    };
+    let places = [Place::Client, Place::Coordinator, Place::Replica];
+    assert_eq!(places.map(|it| round_trip_ms(it, Some(2))), [Ok(6), Ok(8), Ok(10)]);
+    assert_eq!(
+        places.map(|it| round_trip_ms(it, None)),
+        [Err(Some(Setting::RoundTrip)), Ok(8), Err(Some(Setting::RoundTrip))]
+    );
 }
 
 proptest! {
@@ -70,7 +193,7 @@ proptest! {
     fn any_text_is_read_or_refused(
         start in prop::sample::select(vec![
             "", "Tag=a,1,1,1,HISTFAAA", "#[StartTime: 1", "proxy histograms\nPercentile Read Latency\n",
-            "READ,1700000000000,", "# TYPE a histogram\na_ms_bucket{", "[{\"metric\":{\"le\":\"1\"},",
+            "percentile,ms\n50,1\n", "p50,p99\n", "latency\n", "READ,1700000000000,", "# TYPE a histogram\na_ms_bucket{", "[{\"metric\":{\"le\":\"1\"},",
         ]),
         text in "(?s).{0,60}",
         near in "([0-9]{1,3}|[,.%\n =\"{}\\[\\]:-]|Min|Max|le|value|\\+Inf|AAA){0,30}",
@@ -78,8 +201,7 @@ proptest! {
         for end in [text, near] {
             let options = Options { unit: Some(Unit::Milliseconds), ..Options::default() };
             if let Ok(latencies) = read("x", format!("{start}{end}").as_bytes(), &options) {
-                let precision = latencies.precision();
-                prop_assert!(precision.ratios[0] <= 1.0 && precision.ratios[1] >= 1.0);
+                prop_assert!(!latencies.found.is_empty());
             }
         }
     }

@@ -1,6 +1,14 @@
 //! Units of measured times.
 
+use ringside_lab::words::{duration, length, rounded};
 use ringside_language::text;
+
+use super::{Content, Distribution, Note, Options, Setting, Unread, What, series};
+
+/// The median in milliseconds below which no operation crosses a network.
+const TOO_SHORT_MS: f64 = 0.02;
+/// The median in milliseconds above which clients would have given up.
+const TOO_LONG_MS: f64 = 10_000.0;
 
 /// A unit of the times in a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,14 +31,24 @@ impl Unit {
     /// Finds a unit by one of its names, such as `us`, `micros` or `microseconds`.
     pub fn find(name: &str) -> Option<Self> {
         Some(match name {
-            "ns" | "nanos" | "nanosecond" | "nanoseconds" => Self::Nanoseconds,
-            "us" | "\u{b5}s" | "\u{3bc}s" | "micros" | "microsecond" | "microseconds" => {
+            "ns" | "nsec" | "nanos" | "nanosecond" | "nanoseconds" => Self::Nanoseconds,
+            "us" | "\u{b5}s" | "\u{3bc}s" | "usec" | "micros" | "microsecond" | "microseconds" => {
                 Self::Microseconds
             }
-            "ms" | "millis" | "millisecond" | "milliseconds" => Self::Milliseconds,
-            "s" | "secs" | "second" | "seconds" => Self::Seconds,
+            "ms" | "msec" | "millis" | "millisecond" | "milliseconds" => Self::Milliseconds,
+            "s" | "sec" | "secs" | "second" | "seconds" => Self::Seconds,
             _ => return None,
         })
+    }
+
+    /// Finds the unit in a name of several words: a symbol at its end or in brackets, or a whole word anywhere. The `us` of
+    /// `us_east_latency` is none.
+    pub(super) fn in_name(name: &str) -> Option<Self> {
+        let name = name.to_lowercase();
+        let words = || series::words(&name);
+        let bracketed = name.split(['(', '[']).skip(1).filter_map(|it| it.split([')', ']']).next());
+        let whole = words().filter(|word| word.len() > 3 && *word != "second");
+        bracketed.chain(words().last()).chain(whole).find_map(Self::find)
     }
 
     /// Returns the symbol, which [`Self::find`] finds: `us`.
@@ -60,6 +78,79 @@ impl Unit {
             Self::Microseconds => 1e-3,
             Self::Milliseconds => 1.0,
             Self::Seconds => 1e3,
+        }
+    }
+}
+
+impl Options {
+    /// Returns the unit of a file that states one, or else the given one. `raw` has its times as they stand there.
+    pub(super) fn unit(
+        &self,
+        stated: Option<Unit>,
+        raw: Option<&Distribution>,
+    ) -> Result<Unit, Unread> {
+        match (stated, self.unit) {
+            (Some(stated), Some(given)) if stated != given => Err(Unread::new(text!(
+                "its times are in {stated}, not in {given}",
+                stated = stated.name(),
+                given = given.name()
+            ))),
+            (Some(unit), _) | (None, Some(unit)) => Ok(unit),
+            (None, None) => Err(Unread::asking(
+                Setting::Unit,
+                text!(
+                    "the file does not name the unit of its times, half of which are below {median}",
+                    median = rounded(raw.map_or(0.0, Distribution::median_ms), 4)
+                ),
+            )),
+        }
+    }
+
+    /// Returns the given unit, or else the one that the file's program usually has, if operations are possible in it.
+    pub(super) fn unit_or(&self, usual: Unit, raw: Option<&Distribution>) -> Result<Unit, Unread> {
+        let is_possible = raw.is_none_or(|it| it.median_ms() * usual.ms() >= TOO_SHORT_MS);
+        self.unit((self.unit.is_none() && is_possible).then_some(usual), raw)
+    }
+}
+
+/// Returns a doubt about the unit of times that are too long or too short for a store.
+pub(super) fn doubt(content: &Content) -> Option<Note> {
+    let usual_ms = match content {
+        Content::Legs(legs) => {
+            Some(&legs.w).filter(|it| it.chance_above(TOO_LONG_MS) > 0.5)?.mean_ms()
+        }
+        Content::Measured(all) => series::used(all).find_map(|it| {
+            // A replica's own work may take microseconds.
+            let is_local = matches!(it.what, What::LocalRead | What::LocalWrite);
+            let least_ms = if is_local { TOO_SHORT_MS / 100.0 } else { TOO_SHORT_MS };
+            Some(it.distribution.median_ms()).filter(|ms| !(least_ms..=TOO_LONG_MS).contains(ms))
+        })?,
+    };
+    let time = if usual_ms < 1.0 {
+        format!("{} ms", rounded(usual_ms, 6))
+    } else {
+        length(duration(usual_ms))
+    };
+    let words = text!("a usual time in it is {time}: is the unit right?");
+    Some(Note { is_doubt: true, ..Note::on(Setting::Unit, words) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_unit_is_no_part_of_a_name() {
+        for (name, unit) in [
+            ("read_latency_us", Some(Unit::Microseconds)),
+            ("Latency (ms) of reads", Some(Unit::Milliseconds)),
+            ("request_seconds_read", Some(Unit::Seconds)),
+            ("us_east_read_latency", None),
+            ("k8s_ns_s_latency", None),
+            ("second_replica_latency", None),
+            ("status", None),
+        ] {
+            assert_eq!(Unit::in_name(name), unit, "{name}");
         }
     }
 }

@@ -12,15 +12,25 @@ use ringside_language::{count, text};
 use super::distribution::{Bucket, Distribution};
 use super::selection::Selection;
 use super::series::{Series, What};
-use super::{Latencies, Options, Unit, Unread};
+use super::sheet::DecimalMark;
+use super::{Format, Latencies, Options, Unit, Unread};
 
-const HEADER: &str = " latency raw data: op, timestamp(ms), latency(us)";
+/// The words of a header that no spreadsheet changes.
+const HEADER: &str = " latency raw data: op";
+const SEPARATORS: [char; 3] = [',', ';', '\t'];
 
-/// Whether a line is one of such a file.
-pub(super) fn is_line(line: &str) -> bool {
+/// Whether the first lines of a file are such data. Rows below a header that names another unit are those of a table.
+pub(super) fn fits(lines: &[&str]) -> bool {
     // Milliseconds since 1970 have 13 digits for centuries.
-    line.trim_end().ends_with(HEADER)
-        || operation(line).is_some_and(|(_, time_ms, _)| time_ms.ilog10() == 12)
+    let is_row =
+        |line: &&str| operation(line).is_some_and(|(_, time_ms, _)| time_ms.ilog10() == 12);
+    let has_microseconds = |first: usize| {
+        let header = lines[..first].iter().rfind(|it| !it.is_empty());
+        let unit = header.and_then(|it| Unit::in_name(it.rsplit(SEPARATORS).next()?));
+        unit.is_none_or(|it| it == Unit::Microseconds)
+    };
+    lines.iter().any(|line| line.contains(HEADER))
+        || lines.iter().position(is_row).is_some_and(has_microseconds)
 }
 
 /// Reads the latencies of each kind of operation.
@@ -32,10 +42,13 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     for (number, line) in (1..).zip(text.lines()) {
         let Some((name, time_ms, latency_us)) = operation(line) else {
             // The standard output has other lines before the first header, and the summary in brackets.
-            let is_header = line.trim_end().ends_with(HEADER);
+            let is_header = line.contains(HEADER);
             is_begun |= is_header;
-            let is_other = !is_begun || is_header || line.starts_with('[');
-            if is_other || line.trim().is_empty() {
+            let is_damaged = cells(line).count() == 3 && cells(line).any(|it| whole(it).is_some());
+            let is_other = !(is_begun || is_damaged)
+                || is_header
+                || line.trim_start_matches('"').starts_with('[');
+            if is_other || !line.contains(char::is_alphanumeric) {
                 continue;
             }
             let error = text!("this is no measurement, such as READ,1700000000123,345");
@@ -60,17 +73,38 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     let series: Vec<Series> = series.collect();
     let measured: f64 = series.iter().filter_map(|it| it.distribution.count()).sum();
     let count = count!(measured as u64, "# measurement", "# measurements");
-    let found = text!("raw data of YCSB, {count}, {unit}", unit = unit.name());
+    let found = format!("{}, {count}, {}", Format::Ycsb.name(), unit.name());
     Latencies::measured(name, found, series, Vec::new())
 }
 
 /// Reads an operation, with its time in milliseconds since 1970 and its latency in microseconds.
 fn operation(line: &str) -> Option<(&str, u64, u64)> {
-    let mut cells = line.trim_end().split(',');
-    let name = cells.next().filter(|it| it.starts_with(|it: char| it.is_ascii_alphabetic()))?;
-    let time_ms = cells.next()?.trim().parse::<u64>().ok().filter(|it| *it > 0)?;
-    let latency_us: u32 = cells.next()?.trim().parse().ok()?;
-    cells.next().is_none().then_some((name, time_ms, latency_us.into()))
+    let mut cells = cells(line);
+    let name = cells.next().filter(|it| it.starts_with(char::is_alphabetic))?;
+    let time_ms = whole(cells.next()?).filter(|it| *it > 0)?;
+    let latency_us = whole(cells.next()?).filter(|it| u32::try_from(*it).is_ok())?;
+    cells.all(str::is_empty).then_some((name, time_ms, latency_us))
+}
+
+/// Splits a line at the kind of separator that comes first in it.
+fn cells(line: &str) -> impl Iterator<Item = &str> {
+    let separator = line.chars().find(|it| SEPARATORS.contains(it));
+    let mut is_quoted = false;
+    let cells = line.split(move |it| {
+        is_quoted ^= it == '"';
+        Some(it) == separator && !is_quoted
+    });
+    cells.map(|cell| cell.trim().trim_matches('"'))
+}
+
+/// Reads a whole number, also as spreadsheets write it: `1500.0`, `1,500`, `1.7E+12`.
+fn whole(cell: &str) -> Option<u64> {
+    cell.parse().ok().or_else(|| {
+        let numbers =
+            [DecimalMark::Point, DecimalMark::Comma].into_iter().filter_map(|mark| mark.read(cell));
+        // Of two meanings, one has thousands.
+        numbers.filter(|it| it.fract() == 0.0 && *it >= 0.0).map(|it| it as u64).max()
+    })
 }
 
 #[cfg(test)]
@@ -83,7 +117,7 @@ mod tests {
             let name = if at.is_multiple_of(2) { "READ" } else { "UPDATE" };
             format!("{name},{},{}\n", 1_700_000_000_000 + at * 10, at + 1)
         };
-        let header = |name: &str| format!("{name}{HEADER}\n");
+        let header = |name: &str| format!("{name}{HEADER}, timestamp(ms), latency(us)\n");
         let rows: String = (0..2_000).map(row).collect();
         format!(
             "Raw data measurement: stdout\n{}{rows}{}[READ], p1, 3\n",
@@ -100,6 +134,22 @@ mod tests {
         assert_eq!([series[0].what, series[1].what], [What::Read, What::Write]);
         let (low_ms, high_ms) = series[1].distribution.quantile(0.99).expect("it is known");
         assert!((low_ms - 1.98).abs() < 1e-9 && (high_ms - 1.981).abs() < 1e-9, "{low_ms}");
+    }
+
+    #[test]
+    fn a_spreadsheet_changes_nothing() {
+        let of = |text: &str| crate::latencies::read("x", text.as_bytes(), &Options::default());
+        let plain = of("READ,1700000000000,500\nREAD,1700000000001,700\n");
+        assert!(plain.is_ok());
+        for text in [
+            "READ,\"1,700,000,000,000\",500.0\nREAD;1.700.000.000.001;700,00\n",
+            "READ;1,7E+12;500;\nREAD;1,7E+12;700;\n;;;\n",
+            "\"READ\",\"1700000000000\",\"500\"\nREAD\t1700000000001\t700\n",
+        ] {
+            assert_eq!(of(text), plain, "{text}");
+        }
+        let table = of("op,time,latency_ms\nREAD,1700000000000,5\n").expect("a table");
+        assert_eq!(table.found, "table of operations, 1 measurement, milliseconds");
     }
 
     #[test]

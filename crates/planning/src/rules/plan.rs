@@ -21,7 +21,7 @@ pub(super) struct Plan {
     pub(super) store: Store,
     /// The objectives over the metrics of Ringside's instruments.
     pub(super) measured: Vec<Goal>,
-    /// The objectives over the nearest metrics of the store.
+    /// The objectives over the nearest metrics of the store, as far as it has any.
     pub(super) proxies: Vec<Goal>,
 }
 
@@ -68,7 +68,9 @@ impl Plan {
         let title = scenario.title.split_whitespace().collect::<Vec<_>>().join(" ");
         let goals = |store: Option<Store>| {
             let mut goals: Vec<Goal> = Vec::new();
-            for objective in &scenario.slo.objectives {
+            let is_there =
+                |it: &&Objective| store.is_none_or(|store| store.proxy(it.indicator).is_some());
+            for objective in scenario.slo.objectives.iter().filter(is_there) {
                 let indicator = name(&indicator_name(objective.indicator));
                 let mut unique = indicator.clone();
                 let mut number = 1;
@@ -135,10 +137,8 @@ impl Goal {
     /// Converts an objective, over the metrics of Ringside's instruments or of a store.
     fn new(name: String, objective: &Objective, parts: WindowParts, store: Option<Store>) -> Self {
         let indicator = objective.indicator;
-        let sli = |limit| match store {
-            Some(store) => store.proxy(indicator),
-            None => Sli::measured(indicator, limit),
-        };
+        let proxy = store.and_then(|store| store.proxy(indicator));
+        let sli = |limit| proxy.clone().unwrap_or_else(|| Sli::measured(indicator, limit));
         let condition = |rule: AlertRule, severity| Condition {
             severity,
             sli: sli(rule.above),
@@ -192,7 +192,7 @@ pub(super) fn limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
         let limits = match objective.indicator {
             Indicator::StalenessAge { .. } => &mut limits[0],
             Indicator::Convergence { .. } => &mut limits[1],
-            Indicator::StaleReadRate => continue,
+            Indicator::StaleReadRate | Indicator::LostWrites => continue,
         };
         for limit in [objective.warning.above, objective.page.above] {
             if !limits.contains(&limit) {

@@ -8,9 +8,11 @@ use super::sli::{Count, Sli};
 use super::yaml::{Yaml, comment};
 
 /// The metrics that a store has to export for the rules of the first group.
-const TEMPLATE: [&str; 9] = [
+const TEMPLATE: [&str; 11] = [
     "  ringside_reads_total            counter: reads that met their quorum",
     "  ringside_reads_stale_total      counter: those that missed an acknowledged write",
+    "  ringside_writes_total           counter: writes that were acknowledged",
+    "  ringside_writes_lost_total      counter: those that no disk and no hint has any more",
     "  ringside_staleness_age_seconds  histogram: for every read, the time since the acknowledgement",
     "                                  of the oldest write that it missed; 0 for a fresh read",
     "  ringside_convergence_seconds    histogram: for every write, the time from its acknowledgement",

@@ -106,6 +106,13 @@ impl Sli {
                 Count::of(&["ringside_reads_stale_total"]),
                 Count::of(&["ringside_reads_total"]),
             ),
+            Indicator::LostWrites => (
+                "writes-lost".to_owned(),
+                "writes",
+                "were lost after their acknowledgement".to_owned(),
+                Count::of(&["ringside_writes_lost_total"]),
+                Count::of(&["ringside_writes_total"]),
+            ),
             Indicator::StalenessAge { .. } => {
                 let (shown, metric) =
                     (indicator_value(indicator, limit), "ringside_staleness_age_seconds");
@@ -152,7 +159,7 @@ pub(super) fn allowed(indicator: Indicator, limit: f64) -> f64 {
             // The result is the number nearest to the decimal one, to which shares can be equal.
             ((1.0 - quantile) * 1e12).round() / 1e12
         }
-        Indicator::StaleReadRate => limit,
+        Indicator::StaleReadRate | Indicator::LostWrites => limit,
     }
 }
 

@@ -79,20 +79,21 @@ impl Store {
         }
     }
 
-    /// Returns the nearest indicator that the store has.
-    pub(super) fn proxy(self, indicator: Indicator) -> Sli {
+    /// Returns the nearest indicator that the store has, or `None` for lost writes, which leave no trace in it.
+    pub(super) fn proxy(self, indicator: Indicator) -> Option<Sli> {
         let proxy = match indicator {
             Indicator::StalenessAge { .. } | Indicator::StaleReadRate => self.stale_reads(),
             Indicator::Convergence { .. } => self.late_writes(),
+            Indicator::LostWrites => return None,
         };
-        Sli {
+        Some(Sli {
             name: format!("{}-{}", self.id(), proxy.name),
             subject: proxy.subject,
             were_bad: proxy.were_bad.to_owned(),
             bad: Count::of(proxy.bad),
             events: Count::of(proxy.events),
             misses: Some(proxy.misses),
-        }
+        })
     }
 
     const fn stale_reads(self) -> Proxy {
@@ -176,14 +177,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_store_has_a_proxy_for_every_indicator_and_says_what_it_misses() {
+    fn every_store_has_a_proxy_for_staleness_and_convergence_and_says_what_it_misses() {
         for store in Store::ALL {
             for indicator in [
                 Indicator::StaleReadRate,
                 Indicator::StalenessAge { quantile: 0.95 },
                 Indicator::Convergence { quantile: 0.999 },
             ] {
-                let sli = store.proxy(indicator);
+                let sli = store.proxy(indicator).expect("it has one");
                 assert!(sli.misses.is_some_and(|misses| misses.contains("Missed: ")));
                 let metrics = sli.bad.counters.iter().chain(&sli.events.counters);
                 assert!(metrics.map(|(_, metric)| metric).all(|it| it.starts_with(store.id())));

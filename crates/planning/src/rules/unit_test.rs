@@ -221,22 +221,28 @@ impl RulesTest {
         };
         let (age, converged) = ("ringside_staleness_age_seconds", "ringside_convergence_seconds");
         let pending = "ringside_writes_pending_age_seconds";
-        ["ringside_reads_total", "ringside_reads_stale_total"]
-            .map(ToOwned::to_owned)
-            .into_iter()
-            .chain(buckets(age, ages))
-            .chain([format!("{age}_count")])
-            .chain(buckets(converged, convergence))
-            .chain([format!("{converged}_count")])
-            .chain(buckets(pending, convergence))
-            .chain([format!("{pending}_bucket{{le=\"+Inf\"}}")])
-            .collect()
+        [
+            "ringside_reads_total",
+            "ringside_reads_stale_total",
+            "ringside_writes_total",
+            "ringside_writes_lost_total",
+        ]
+        .map(ToOwned::to_owned)
+        .into_iter()
+        .chain(buckets(age, ages))
+        .chain([format!("{age}_count")])
+        .chain(buckets(converged, convergence))
+        .chain([format!("{converged}_count")])
+        .chain(buckets(pending, convergence))
+        .chain([format!("{pending}_bucket{{le=\"+Inf\"}}")])
+        .collect()
     }
 
     /// Returns the values of the series at the end of a second.
     fn sample(&self, end: Instant) -> Vec<u64> {
         let Some(metrics) = self.lab.metrics() else { return Vec::new() };
-        let mut sample = vec![metrics.reads, metrics.stale_reads];
+        let mut sample =
+            vec![metrics.reads, metrics.stale_reads, metrics.writes, metrics.lost_writes];
         for buckets in [&metrics.ages, &metrics.convergence] {
             sample.extend(&buckets.within);
             sample.push(buckets.count);

@@ -100,7 +100,7 @@ pub struct PartError {
 impl Cells {
     /// Adds the cells of a part file from its text, header included.
     ///
-    /// Several part files may be concatenated in one text. A last line without a line feed is ignored: its
+    /// Several part files may be concatenated in one text, and empty lines are skipped. A last line without a line feed is ignored: its
     /// writer was stopped before the end of the line.
     ///
     /// # Errors
@@ -112,9 +112,12 @@ impl Cells {
         let mut new = Self::default();
         let whole = text.rfind('\n').map_or("", |end| &text[..end]);
         let mut header = "";
-        for (index, line) in whole.lines().enumerate() {
+        for (index, line) in whole.lines().map(str::trim).enumerate() {
             let error = |reason| PartError { line: index + 1, reason };
-            if index > 0 && !Sweep::is_header(line) {
+            if line.is_empty() {
+                continue;
+            }
+            if !header.is_empty() && !Sweep::is_header(line) {
                 self.take(sweep, header, line, &mut new).map_err(error)?;
                 continue;
             }

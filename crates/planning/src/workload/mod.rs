@@ -21,6 +21,7 @@ use ringside_language::{Label, label, text};
 use thiserror::Error;
 
 use ringside_lab::scenario::Load;
+pub use stress::profile_of;
 
 /// A workload as the load of a scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -128,9 +129,21 @@ pub fn preset(name: &str) -> Option<Result<Workload, WorkloadError>> {
 ///
 /// The line that is not understood, or that asks for what this store does not have.
 pub fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
+    read_with(name, text, None)
+}
+
+/// Reads a workload as [`read`] does, given the text of the file that [`profile_of`] names.
+///
+/// # Errors
+///
+/// The errors of [`read`].
+pub fn read_with(name: &str, text: &str, profile: Option<&str>) -> Result<Workload, WorkloadError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let workload =
-        if stress::is_stress(text) { stress::read(name, text) } else { ycsb::read(name, text) }?;
+    let workload = if stress::is_stress(text) {
+        stress::read(name, text, profile)
+    } else {
+        ycsb::read(name, text)
+    }?;
     workload
         .load
         .check()

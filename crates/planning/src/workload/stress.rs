@@ -1,7 +1,7 @@
 //! The mix of operations of cassandra-stress, from a command and the profile with its queries.
 //!
 //! A profile defines queries; the command that uses it says how often each of them runs, and profiles have that command
-//! in a comment, as Cassandra's own example does. Of the YAML this reads the names of the queries and the first word of
+//! in a comment, as Cassandra's own example does. The commands `read`, `write` and `mixed` need no profile. Of the YAML this reads the names of the queries and the first word of
 //! their CQL, and nothing else.
 
 use std::collections::BTreeMap;
@@ -44,12 +44,24 @@ pub(super) fn is_stress(text: &str) -> bool {
     text.lines().any(|line| is_section(line) || line.contains(COMMAND))
 }
 
+/// Returns the name of the profile that a command of cassandra-stress needs, if the text does not have its queries.
+pub fn profile_of(text: &str) -> Option<String> {
+    let command =
+        last_mix(text).filter(|_| !text.lines().any(|it| it.starts_with("queries:")))?.command;
+    command.split_whitespace().find_map(|word| word.strip_prefix("profile=")).map(str::to_owned)
+}
+
 /// Reads the mix of the last command that has one.
-pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
-    let queries = queries(text)?;
+pub(super) fn read(
+    name: &str,
+    text: &str,
+    profile: Option<&str>,
+) -> Result<Workload, WorkloadError> {
+    let in_profile = |error| WorkloadError { line: None, reason: text!("its profile: {error}") };
+    let queries = profile.map_or_else(|| queries(text), |it| queries(it).map_err(in_profile))?;
     let Some(Mix { line, command }) = last_mix(text) else {
         let reason = text!(
-            "the profile does not say how often each query runs: add the command in a comment, such as \
+            "the profile does not say how often each query runs: give its command, or add that in a comment, such as \
              # cassandra-stress user profile=this.yaml ops(insert=1,simple1=9)"
         );
         return Err(WorkloadError { line: None, reason: reason.to_owned() });
@@ -95,8 +107,8 @@ fn statement(
     line: u32,
 ) -> Result<Statement, WorkloadError> {
     match operation {
-        "insert" | "write" => return Ok(Statement::Write),
-        "read" => return Ok(Statement::Read),
+        "insert" | "write" | "counter_write" => return Ok(Statement::Write),
+        "read" | "counter_read" => return Ok(Statement::Read),
         _ => {}
     }
     let Some(Query { line, cql }) = queries.get(operation) else {
@@ -174,7 +186,7 @@ fn queries(text: &str) -> Result<BTreeMap<&str, Query<'_>>, WorkloadError> {
     Ok(queries)
 }
 
-/// Finds the last command that has ratios, in a comment or not. It may go on in further lines.
+/// Finds the last command that has ratios or implies them, in a comment or not. It may go on in further lines.
 fn last_mix(text: &str) -> Option<Mix> {
     let mut lines = (1..).zip(text.lines());
     let mut last = None;
@@ -190,9 +202,15 @@ fn last_mix(text: &str) -> Option<Mix> {
         }
         // A shell needs marks before brackets, or quotes around them.
         command.retain(|letter| !matches!(letter, '\\' | '"' | '\''));
-        if command.contains("ops(") || command.contains("ratio(") {
-            last = Some(Mix { line, command });
+        let verb = command.split(COMMAND).last().and_then(|it| it.split_whitespace().next());
+        match verb {
+            _ if command.contains("ops(") || command.contains("ratio(") => {}
+            Some("read" | "counter_read") => command += " ratio(read=1)",
+            Some("write" | "counter_write") => command += " ratio(write=1)",
+            Some("mixed") => command += " ratio(read=1,write=1)",
+            _ => continue,
         }
+        last = Some(Mix { line, command });
     }
     last
 }
@@ -236,7 +254,7 @@ fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Gi
                     notes.push(text!("All keys are equally popular here, in place of {value}."));
                 }
             }
-            "user" | "mixed" | "profile" | "-rate" | "-pop" => {}
+            "user" | "mixed" | "read" | "write" | "profile" | "-rate" | "-pop" => {}
             _ => without_effect.push(word),
         }
     }

@@ -16,49 +16,19 @@ const ZIPF: f64 = 0.99;
 /// them over the keys (`ScrambledZipfianGenerator`).
 const FIRST_OF_TEN_BILLION: f64 = 1.0 / 26.469_028;
 
-/// The properties without a meaning here. Those with a dot are of the measurements and of single databases.
-const WITHOUT_EFFECT: [&str; 41] = [
-    "columnfamily",
-    "core_workload_insertion_retry_interval",
-    "core_workload_insertion_retry_limit",
-    "dataintegrity",
-    "db",
-    "dotransactions",
-    "exporter",
-    "exportfile",
-    "fieldcount",
-    "fieldlength",
-    "fieldlengthdistribution",
-    "fieldlengthhistogram",
-    "fieldnameprefix",
-    "hosts",
-    "insertcount",
-    "insertorder",
-    "insertstart",
-    "label",
-    "latencytrackederrors",
-    "maxexecutiontime",
-    "maxscanlength",
-    "measurementtype",
-    "minfieldlength",
-    "minscanlength",
-    "operationcount",
-    "password",
-    "port",
-    "readallfields",
-    "readallfieldsbyname",
-    "reportlatencyforeacherror",
-    "scanlengthdistribution",
-    "status",
-    "table",
-    "url",
-    "user",
-    "username",
-    "warmupexecutiontime",
-    "warmupoperationcount",
-    "writeallfields",
-    "workload",
-    "zeropadding",
+/// The properties that have a meaning here. YCSB and its bindings have many others.
+const READ: [&str; 11] = [
+    "hotspotdatafraction",
+    "hotspotopnfraction",
+    "insertproportion",
+    "readmodifywriteproportion",
+    "readproportion",
+    "recordcount",
+    "requestdistribution",
+    "scanproportion",
+    "target",
+    "threadcount",
+    "updateproportion",
 ];
 
 /// The properties of a file by name. As for YCSB, the last one of a name counts.
@@ -109,41 +79,38 @@ impl<'text> Properties<'text> {
         }
     }
 
-    /// Lists the properties without a meaning here, and refuses those that nobody knows.
+    /// Lists the properties without a meaning here. Refuses another class, scans, and a slip in a name that has one.
     fn without_effect(&self) -> Result<Vec<&'text str>, WorkloadError> {
-        const READ: [&str; 10] = [
-            "hotspotdatafraction",
-            "hotspotopnfraction",
-            "insertproportion",
-            "readmodifywriteproportion",
-            "readproportion",
-            "recordcount",
-            "requestdistribution",
-            "target",
-            "threadcount",
-            "updateproportion",
-        ];
+        if let Some((line, value)) =
+            self.0.get("workload").filter(|it| !it.1.ends_with("CoreWorkload"))
+        {
+            return Err(WorkloadError::at(*line, text!("{value} is no core workload of YCSB")));
+        }
+        if self.number("scanproportion", 0.0)? > 0.0 {
+            return Err(no_scans(self.0.get("scanproportion").map(|it| it.0)));
+        }
         let mut names = Vec::new();
-        for (&name, &(line, value)) in &self.0 {
-            let core = value.ends_with("CoreWorkload");
-            match name {
-                "workload" if !core => {
-                    let reason = text!("{value} is no core workload of YCSB");
-                    return Err(WorkloadError::at(line, reason));
-                }
-                "workload" => {}
-                _ if READ.contains(&name) => {}
-                _ if WITHOUT_EFFECT.contains(&name) || name.contains('.') => names.push(name),
-                "scanproportion" => {
-                    if self.number(name, 0.0)? > 0.0 {
-                        return Err(no_scans(Some(line)));
-                    }
-                }
-                _ => {
-                    let reason = text!("{name} is no property of YCSB\u{2019}s core workload");
-                    return Err(WorkloadError::at(line, reason));
-                }
+        for (&name, &(line, _)) in
+            self.0.iter().filter(|it| !READ.contains(it.0) && *it.0 != "workload")
+        {
+            let lower = name.to_lowercase();
+            let is_near = |known: &&str| {
+                known.len().abs_diff(lower.len()) < 3
+                    && strsim::osa_distance(known, &lower) <= known.len() / 6
+            };
+            let meant = READ.into_iter().find(is_near);
+            if meant.is_some() || (lower.ends_with("proportion") && !lower.contains('.')) {
+                let reason = text!("{name} is no property of YCSB\u{2019}s core workload");
+                let reason =
+                    meant.map_or_else(|| reason.clone(), |meant| text!("{reason}, but {meant} is"));
+                return Err(WorkloadError::at(line, reason));
             }
+            names.push(name);
+        }
+        if names.len() == self.0.len() {
+            let reason =
+                text!("it has no property of a workload, such as readproportion=0.5").to_owned();
+            return Err(WorkloadError { line: None, reason });
         }
         Ok(names)
     }

@@ -96,7 +96,7 @@ impl Indicator {
         let (name, quantile) = match self {
             Self::StalenessAge { quantile } => ("staleness_age", quantile),
             Self::Convergence { quantile } => ("convergence", quantile),
-            Self::StaleReadRate => return Ok(()),
+            Self::StaleReadRate | Self::LostWrites => return Ok(()),
         };
         if quantile > 0.0 && quantile < 1.0 {
             return Ok(());
@@ -107,7 +107,9 @@ impl Indicator {
 
     fn check_limit(self, path: &str, limit: f64) -> Result<(), SloError> {
         let (is_possible, fault) = match self {
-            Self::StaleReadRate => ((0.0..1.0).contains(&limit), SloFault::NotAShare(limit)),
+            Self::StaleReadRate | Self::LostWrites => {
+                ((0.0..1.0).contains(&limit), SloFault::NotAShare(limit))
+            }
             _ => ((0.0..=LONGEST_MS).contains(&limit), SloFault::NotATime(limit)),
         };
         if is_possible { Ok(()) } else { Err(SloError::new(path, fault)) }

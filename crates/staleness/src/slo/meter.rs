@@ -101,6 +101,10 @@ impl ObjectiveMeter {
                 counted.over.iter_mut().for_each(|over| *over += u64::from(read.is_stale()));
                 return;
             }
+            (Indicator::LostWrites, Finding::Write(_)) => return counted.events += 1,
+            (Indicator::LostWrites, Finding::Lost { .. }) => {
+                return counted.over.iter_mut().for_each(|over| *over += 1);
+            }
             _ => return,
         };
         counted.events += 1;
@@ -119,7 +123,7 @@ impl ObjectiveMeter {
             Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
                 1.0 - quantile
             }
-            Indicator::StaleReadRate => self.limits[0],
+            Indicator::StaleReadRate | Indicator::LostWrites => self.limits[0],
         }
     }
 }
@@ -155,6 +159,8 @@ impl<'a> Span<'a> {
             let over = meter.limits_us.map(|limit_us| pending.older_than(limit_us));
             counted.add(&ObjectiveCounts { events: pending.total, over });
         }
+        // A write that is lost in this span may have been acknowledged before it.
+        counted.events = counted.events.max(counted.over[0]);
         Self { meter, counted, bins, pending }
     }
 
@@ -176,7 +182,7 @@ impl<'a> Span<'a> {
             Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
                 events - over[limit] < rank(quantile, events)
             }
-            Indicator::StaleReadRate => {
+            Indicator::StaleReadRate | Indicator::LostWrites => {
                 over[limit] as f64 / events as f64 > self.meter.limits[limit]
             }
         }

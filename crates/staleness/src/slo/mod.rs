@@ -74,6 +74,9 @@ pub enum Indicator {
         /// Which quantile, above 0 and below 1.
         quantile: f64,
     },
+    /// The share of acknowledged writes that are lost, from 0 to 1. A loss counts when it happens, also if its write is
+    /// older than the window.
+    LostWrites,
 }
 
 /// The condition of an alert.
@@ -132,6 +135,10 @@ pub enum RunbookEntry {
     Partitions,
     /// A replica that no longer accepts writes: take it out of rotation.
     StuckReplica,
+    /// Lost disks, against the copies that W guarantees.
+    LostDisks,
+    /// Clocks that differ, where the last write wins.
+    Clocks,
 }
 
 /// The severity of an objective's state: the gravest of its broken rules.

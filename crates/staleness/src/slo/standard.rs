@@ -6,9 +6,9 @@ const MINUTE_MS: f64 = 60_000.0;
 
 impl Default for Slo {
     /// Returns an SLO that promises, over an hour: 95% of reads see data that is at most 500 ms stale, at
-    /// most 0.1% of reads are stale, and 99.9% of writes converge within 5 s.
+    /// most 0.1% of reads are stale, 99.9% of writes converge within 5 s, and at most 0.01% of acknowledged writes are lost.
     fn default() -> Self {
-        Self { window_ms: 60.0 * MINUTE_MS, objectives: vec![age(), rate(), convergence()] }
+        Self { window_ms: 60.0 * MINUTE_MS, objectives: vec![age(), rate(), convergence(), lost()] }
     }
 }
 
@@ -54,5 +54,16 @@ fn convergence() -> Objective {
             RunbookEntry::Partitions,
             RunbookEntry::StuckReplica,
         ],
+    }
+}
+
+/// Any loss is a warning.
+fn lost() -> Objective {
+    Objective {
+        indicator: Indicator::LostWrites,
+        target: 0.000_1,
+        warning: AlertRule { above: 0.0, lasting: Lasting::AtOnce },
+        page: AlertRule { above: 0.000_1, lasting: Lasting::AtOnce },
+        look_at: vec![RunbookEntry::LostDisks, RunbookEntry::Clocks],
     }
 }

@@ -162,7 +162,8 @@ impl SloWatch {
                 // All of them are above every limit, for longer than any rule takes to break.
                 let is_stuck = track.counted.over == [pending; 1 + RULES]
                     && track.running.iter().all(|parts| *parts > longest);
-                counted.events == 0 && (is_quiet || (track.meter.counts_pending() && is_stuck))
+                *counted == ObjectiveCounts::default()
+                    && (is_quiet || (track.meter.counts_pending() && is_stuck))
             })
     }
 

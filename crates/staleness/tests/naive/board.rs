@@ -40,6 +40,13 @@ impl Span {
         let values_us = match indicator {
             Indicator::StalenessAge { .. } => reads(inside, |read| read.age_us),
             Indicator::StaleReadRate => reads(inside, |read| u64::from(read.lag > 0)),
+            Indicator::LostWrites => {
+                let count =
+                    |is_it: fn(&Finding) -> bool| inside.iter().filter(|it| is_it(&it.1)).count();
+                let mut values = vec![1; count(|it| matches!(it, Finding::Lost { .. }))];
+                values.resize(values.len().max(count(|it| matches!(it, Finding::Write(_)))), 0);
+                values
+            }
             Indicator::Convergence { .. } => {
                 let mut values = convergence(inside);
                 // The least age of the write, by the second of its acknowledgement.
@@ -61,7 +68,7 @@ impl Span {
             Indicator::StalenessAge { quantile: it } | Indicator::Convergence { quantile: it } => {
                 quantile(&self.values_us, (it * 1_000.0).round() as u64).map(ms)
             }
-            Indicator::StaleReadRate => {
+            Indicator::StaleReadRate | Indicator::LostWrites => {
                 let stale: u64 = self.values_us.iter().sum();
                 let reads = self.values_us.len();
                 (reads > 0).then(|| stale as f64 / reads as f64)
@@ -75,7 +82,7 @@ impl Span {
 
     fn bad(&self, target: f64) -> u64 {
         match self.indicator {
-            Indicator::StaleReadRate => self.values_us.iter().sum(),
+            Indicator::StaleReadRate | Indicator::LostWrites => self.values_us.iter().sum(),
             _ => self.values_us.iter().filter(|us| ms(**us) > target).count() as u64,
         }
     }
@@ -157,7 +164,7 @@ impl Naive {
             standing.events = window.values_us.len() as u64;
             standing.bad = window.bad(objective.target);
             let allowed = match objective.indicator {
-                Indicator::StaleReadRate => objective.target,
+                Indicator::StaleReadRate | Indicator::LostWrites => objective.target,
                 Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
                     1.0 - quantile
                 }

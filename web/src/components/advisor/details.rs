@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_language::{count, text};
-use ringside_planning::advisor::{Advice, Failure, Figures, Percentiles, Row};
+use ringside_planning::advisor::{Advice, Band, Figures, Percentiles, Row};
 use yew::prelude::*;
 
 use super::table::span;
@@ -54,9 +54,9 @@ pub(super) fn Details(props: &Props) -> Html {
                 <button type="button" onclick={on_compare}>{ text!("Compare") }</button>
             </div>
             if !row.meets() {
-                <p>{ text!("It does not meet the objective:") }</p>
+                <p>{ if row.is_undecided() { text!("What decides was not measured:") } else { text!("It does not meet the objective:") } }</p>
                 <ul class="advisor-notes">
-                    { for row.failures.iter().map(|failure| html! { <li>{ Failure::words(failure) }</li> }) }
+                    { for row.reasons().into_iter().map(|reason| html! { <li>{ reason }</li> }) }
                 </ul>
             }
             <ul class="advisor-answers">
@@ -71,7 +71,10 @@ pub(super) fn Details(props: &Props) -> Html {
 /// Renders the percentiles with all replicas, and while some are down.
 fn percentiles(advice: &Advice, row: &Row) -> Html {
     let line = |name: String, of: Percentiles| {
-        let cell = |band| html! { <td>{ Cell::figure(Option::map(band, span), format::length_ms).text }</td> };
+        let cell = |band: Option<Band>| {
+            let known = band.map(|it| Cell::figure(Some(span(it)), format::length_ms).text);
+            html! { <td>{ known.unwrap_or_else(|| text!("not measured").to_owned()) }</td> }
+        };
         html! { <tr><th scope="row">{ name }</th>{ for [of.p50, of.p99, of.p99_9].map(cell) }</tr> }
     };
     let lines = |figures: &Figures, down: &str| {

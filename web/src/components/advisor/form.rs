@@ -56,15 +56,21 @@ pub(super) fn Form(props: &Props) -> Html {
         let choices = (from..=to).map(|it| Choice::new(it.to_string(), it.to_string()));
         select_field(&engine, state, field, label, choices.collect())
     };
+    let asked = [
+        ("", text!("as the latencies suggest")),
+        ("all", text!("all replicas")),
+        ("quorum", text!("R replicas only")),
+    ];
     html! {
         <div class="advisor-form" role="group" aria-label={text!("Objective")}>
             { text_field(state, Field::Objective, text!("Objective"),
-                text!("Parts with commas between them: 95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p99 <= 50ms")) }
+                text!("Parts with commas between them: 95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p99 <= 50ms, copies >= 2")) }
             { number(Field::Least, text!("N from"), 1, MOST_REPLICAS) }
             { number(Field::Greatest, text!("N to"), 1, MOST_REPLICAS) }
             { number(Field::Down, text!("Replicas down"), 0, MOST_DOWN) }
             { text_field(state, Field::WriteEvery, text!("Key written every"), text!("on average")) }
             { text_field(state, Field::Nodes, text!("Nodes"), text!("if you know it")) }
+            { select_field(&engine, state, Field::ReadsTo, text!("A read asks"), asked.map(|(id, name)| Choice::new(id, name)).into()) }
         </div>
     }
 }

@@ -6,7 +6,7 @@ use ringside_lab::Quorum;
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Plot, Point, Points, Stroke};
 use ringside_language::text;
-use ringside_planning::advisor::{Advice, Band, Row};
+use ringside_planning::advisor::{Advice, Row};
 use yew::prelude::*;
 
 use crate::components::compare::sizes;
@@ -34,18 +34,15 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
 }
 
 fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
-    let point = |row: &Row| {
-        let high = |band: Option<Band>| band.map_or(0.0, |band| band.high);
-        let [read, write] =
-            [row.whole.read_ms, row.whole.write_ms].map(|it| high(it.p99.or(it.p50)));
+    let point = |(row, ms): (&Row, f64)| {
         let value = row.whole.p_stale.high;
         let label = quorum(row).filter(|it| row.is_on_front || Some(*it) == selected).map(sizes);
-        let at = (read + write).max(LEAST_MS);
+        let at = ms.max(LEAST_MS);
         Point { at, value, low: value, high: value, is_faint: !row.is_on_front, label }
     };
     // The selected one is first, so that it keeps its label.
     let rows = |is_selected| {
-        advice.rows.iter().filter(move |row| (quorum(row) == selected) == is_selected)
+        advice.slowness().filter(move |(row, _)| (quorum(row) == selected) == is_selected)
     };
     let points: Vec<Point> = rows(true).chain(rows(false)).map(point).collect();
     let latencies = || points.iter().map(|it| it.at);

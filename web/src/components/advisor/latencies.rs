@@ -3,8 +3,9 @@
 use std::rc::Rc;
 
 use ringside_lab::pbs::Preset;
+use ringside_lab::words::brief;
 use ringside_language::text;
-use ringside_planning::latencies::Unit;
+use ringside_planning::latencies::{Format, Note, Setting, Unit};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
@@ -81,8 +82,8 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
                 <input ref={input} type="file" hidden={true} aria-label={text!("Latency file")} onchange={on_file} />
                 if state.latencies.is_none() && state.file.is_none() {
                     <p class="advisor-hint">
-                        { text!("Logs of HdrHistogram, YCSB or cassandra-stress, percentiles of nodetool, histograms of Prometheus, \
-                            or a CSV table. You can also drop the file on the page. It stays in your browser.") }
+                        { text!("Logs of HdrHistogram, YCSB or cassandra-stress, percentiles of nodetool, metrics of Prometheus, \
+                            or a table of percentiles, operations or delays. You can also drop the file on the page. It stays in your browser.") }
                     </p>
                 }
             </div>
@@ -106,7 +107,7 @@ fn open(engine: Engine, file: File) {
 /// Returns the file if it is in use, or if something is missing before it can be.
 fn shown_file(state: &AdvisorState) -> Option<&LatencyFile> {
     let is_used = matches!(state.latencies, Some((Source::File, _)));
-    state.file.as_ref().filter(|file| is_used || file.content.split.is_err())
+    state.file.as_ref().filter(|file| is_used || file.content.models.is_err())
 }
 
 fn choose(engine: &Engine, readings: &InstrumentReadings, value: &str) {
@@ -127,43 +128,31 @@ fn choose(engine: &Engine, readings: &InstrumentReadings, value: &str) {
     }
 }
 
-/// Describes the file's content and the assumptions, and asks for missing facts.
+/// Describes the file's content and the assumptions, and asks for what it leaves open.
 fn describe(engine: &Engine, state: &AdvisorState, file: &LatencyFile) -> Html {
-    let LatencyFile { job, content, tags } = file;
-    let units = || {
-        let first = [Choice::new("", text!("Choose\u{2026}"))].into_iter();
-        first.chain(Unit::ALL.into_iter().map(|it| Choice::new(it.symbol(), it.name()))).collect()
+    let LatencyFile { job, content, .. } = file;
+    let models = content.models.as_ref().ok();
+    let splittings = models.map_or(&[][..], |it| &it.all[..]);
+    let assumed = splittings.iter().map(|it| &it.assumption).filter(|words| !words.is_empty());
+    let notes = || content.notes.iter().chain(models.iter().flat_map(|it| &it.notes));
+    let question = content.models.as_ref().err().map(|it| &it.reason);
+    let problems = notes().filter(|it| it.is_doubt).map(|it| &it.words).chain(question);
+    let problem = |words: &String| {
+        let end = if words.ends_with('?') { "" } else { "." };
+        html! { <p class="advisor-problem" role="alert">{ brief(&format!("{}: {words}{end}", job.name)) }</p> }
     };
-    let series = || {
-        let first = [Choice::new("", text!("all"))].into_iter();
-        first.chain(tags.iter().map(|it| Choice::new(it.clone(), it.clone()))).collect()
-    };
-    let splittings = content.split.as_ref().map_or(&[][..], |split| &split.legs[..]);
-    let assumed = splittings.iter().map(|(words, _)| words).filter(|words| !words.is_empty());
+    let item = |note: &Note| html! { <li>{ brief(&note.words) }</li> };
     html! {
         <div class="advisor-file">
             if !content.found.is_empty() {
                 <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.found) }</p>
             }
-            if let Err(reason) = &content.split {
-                <p class="advisor-problem" role="alert">{ format!("{}: {reason}.", job.name) }</p>
-            }
-            <div class="advisor-form">
-                if content.asks_unit {
-                    { select_field(engine, state, Field::Unit, text!("Unit of the times"), units()) }
-                }
-                if tags.len() > 1 {
-                    { select_field(engine, state, Field::Tag, text!("Series" in "file"), series()) }
-                }
-                if content.has_round_trips {
-                    { text_field(state, Field::RoundTrip, text!("Network round trip"),
-                        text!("such as 0.5ms")) }
-                }
-            </div>
+            { for problems.map(problem) }
+            { settings(engine, state, file) }
             <details>
                 <summary>{ text!("What is assumed") }</summary>
                 <ul class="advisor-notes">
-                    { for content.notes.iter().map(|note| html! { <li>{ note }</li> }) }
+                    { for notes().filter(|it| !it.is_doubt).map(item) }
                     { for assumed.map(|words| html! { <li>{ words }</li> }) }
                 </ul>
                 if splittings.len() > 1 {
@@ -171,6 +160,38 @@ fn describe(engine: &Engine, state: &AdvisorState, file: &LatencyFile) -> Html {
                         ways = splittings.len()) }</p>
                 }
             </details>
+        </div>
+    }
+}
+
+/// Renders a field for each thing that the file leaves open.
+fn settings(engine: &Engine, state: &AdvisorState, file: &LatencyFile) -> Html {
+    let LatencyFile { job, content, tags } = file;
+    let select = |field: Field, label: &'static str, none: &'static str, choices: Vec<Choice>| {
+        select_field(engine, state, field, label, [vec![Choice::new("", none)], choices].concat())
+    };
+    let by_file = text!("as the file says");
+    let places = [
+        ("client", text!("a client")),
+        ("coordinator", text!("a coordinator")),
+        ("replica", text!("a replica")),
+    ];
+    html! {
+        <div class="advisor-form">
+            if content.asks(Setting::Format) || !job.format.is_empty() {
+                { select(Field::Format, text!("Read it as"), text!("Choose\u{2026}"), Format::ALL.map(|it| Choice::new(it.id(), it.name())).into()) }
+            }
+            if content.asks(Setting::Unit) || !job.unit.is_empty() {
+                { select(Field::Unit, text!("Unit of the times"), text!("Choose\u{2026}"), Unit::ALL.map(|it| Choice::new(it.symbol(), it.name())).into()) }
+            }
+            if tags.len() > 1 {
+                { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|it| Choice::new(it.clone(), it.clone())).collect()) }
+            }
+            if content.has_round_trips {
+                { select(Field::Place, text!("Measured at"), by_file, places.map(|(id, name)| Choice::new(id, name)).into()) }
+                { text_field(state, Field::Level, text!("Measured level"), text!("such as QUORUM")) }
+                { text_field(state, Field::RoundTrip, text!("Network round trip"), text!("such as 0.5ms")) }
+            }
         </div>
     }
 }

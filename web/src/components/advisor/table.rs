@@ -3,7 +3,7 @@
 use ringside_lab::Quorum;
 use ringside_lab::instruments::QuorumFigures;
 use ringside_language::text;
-use ringside_planning::advisor::{Advice, Band, Failure, FreshAfter, Row};
+use ringside_planning::advisor::{Advice, Band, FreshAfter, Row};
 use yew::prelude::*;
 
 use crate::components::compare::{
@@ -25,10 +25,9 @@ pub(super) fn choices(
 ) -> Html {
     let row = |row: &Row| {
         let quorum = quorum(row)?;
-        let failures: Vec<String> = row.failures.iter().map(Failure::words).collect();
         Some(ChoiceRow {
             quorum,
-            title: failures.join("; "),
+            title: row.reasons().join("; "),
             cells: cells(row, quorum, state.measured(quorum)),
         })
     };
@@ -42,6 +41,11 @@ pub(super) fn choices(
 
 pub(super) const fn span(band: Band) -> Span {
     (band.low, band.high)
+}
+
+/// Marks a figure as one that depends on times above the last percentile of the file.
+fn unmeasured(cell: &mut Cell) {
+    text!("not measured").clone_into(&mut cell.text);
 }
 
 /// Lists the shares of fresh reads at the objective's times after a write.
@@ -71,8 +75,7 @@ fn cells(row: &Row, quorum: Quorum, measured: Option<&QuorumFigures>) -> Vec<Cel
     let old = at_once.map(|it| (1.0 - it.share.high, 1.0 - it.share.low));
     let p99_ms = [whole.read_ms, whole.write_ms].map(|it| it.p99.map(span));
     let share = |band| Cell::figure(Some(span(band)), format::percent);
-    let mut cells =
-        vec![Cell::word(if row.meets() { text!("yes") } else { text!("no") }, row.failures.len())];
+    let mut cells = vec![Cell::word(row.verdict(), row.failures.len())];
     cells.extend(common_cells(quorum, Figures { old, p99_ms, measured }));
     cells.extend(later(row).map(|it| share(it.share)));
     cells.extend([
@@ -81,5 +84,6 @@ fn cells(row: &Row, quorum: Quorum, measured: Option<&QuorumFigures>) -> Vec<Cel
         Cell::count(row.messages.read + row.messages.write),
         Cell::count(row.bytes.read + row.bytes.write),
     ]);
+    cells.iter_mut().filter(|it| it.order.is_none()).for_each(unmeasured);
     cells
 }

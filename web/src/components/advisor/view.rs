@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::{Quorum, Scenario};
 use ringside_language::{count, text};
-use ringside_planning::advisor::Advice;
+use ringside_planning::advisor::{Advice, Row};
 use yew::prelude::*;
 
 use super::details::Details;
@@ -117,6 +117,7 @@ fn found(
                     { text!("from {trials} trials each", trials = thousands(advice.trials.into())) }
                 </span>
             </div>
+            <p class="advisor-hint">{ Advice::left_out() }</p>
             if let Some(row) = selected {
                 <Details state={Shared(state.clone())} advice={advice.clone()} row={row.clone()} />
             }
@@ -127,6 +128,10 @@ fn found(
 
 /// Describes how many choices meet the objective, and the cheapest of them.
 fn summary(advice: &Advice) -> String {
+    if advice.rows.first().is_some_and(Row::is_undecided) {
+        return text!("No choice is sure to meet the objective: what decides was not measured.")
+            .to_owned();
+    }
     let Some(best) = advice.rows.first().filter(|row| row.meets()) else {
         return text!(
             "No choice meets the objective. The first one misses the fewest parts of it."

@@ -48,7 +48,7 @@ pub(super) fn badge(standing: Standing) -> Html {
 pub(super) fn value(status: &ObjectiveStatus) -> Option<String> {
     let value = status.value?;
     Some(match status.objective.indicator {
-        Indicator::StaleReadRate => share_of(status.bad, status.events),
+        Indicator::StaleReadRate | Indicator::LostWrites => share_of(status.bad, status.events),
         indicator => indicator_value(indicator, value),
     })
 }

@@ -28,6 +28,22 @@ pub fn figures(look: RunbookEntry, frame: &Frame, measured: &Measured) -> String
         RunbookEntry::RepairThrottle => repair_throttle(frame, measured),
         RunbookEntry::Partitions => partitions(frame),
         RunbookEntry::StuckReplica => stuck_replica(frame),
+        RunbookEntry::LostDisks => count!(
+            measured.convergence_ms.lost,
+            "# acknowledged write is lost, W = {w}",
+            "# acknowledged writes are lost, W = {w}",
+            w = frame.quorum.w()
+        ),
+        RunbookEntry::Clocks => clocks(frame),
+    }
+}
+
+fn clocks(frame: &Frame) -> String {
+    let skews =
+        || frame.nodes.iter().filter(|node| !node.status.is_gone()).map(|node| node.skew_us);
+    match skews().max().zip(skews().min()).map_or(0, |(most, least)| most.abs_diff(least)) {
+        0 => text!("all clocks agree").to_owned(),
+        us => text!("clocks differ by up to {time}", time = length(Duration::from_us(us))),
     }
 }
 
@@ -230,6 +246,7 @@ mod tests {
         let (lab, measured) = (lab(), Measured::default());
         assert_eq!(line(&lab, RunbookEntry::NodesDown, &measured), "no node is down");
         assert_eq!(line(&lab, RunbookEntry::Partitions, &measured), "no link is cut");
+        assert_eq!(line(&lab, RunbookEntry::Clocks, &measured), "all clocks agree");
         assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "every node takes part");
         assert_eq!(
             line(&lab, RunbookEntry::LaggingReplicas, &measured),

@@ -12,6 +12,10 @@ pub struct Metrics {
     pub reads: u64,
     /// The reads that missed an acknowledged write.
     pub stale_reads: u64,
+    /// The writes that were acknowledged.
+    pub writes: u64,
+    /// Those of them that are lost.
+    pub lost_writes: u64,
     /// The staleness age of each read.
     pub ages: Buckets,
     /// The time that each converged write took.
@@ -32,7 +36,7 @@ impl Metrics {
     /// Creates the metrics of a run at time zero, with the limits of the buckets in milliseconds.
     pub fn new(ages_ms: Vec<f64>, convergence_ms: Vec<f64>) -> Self {
         let (ages, convergence) = (Buckets::new(ages_ms), Buckets::new(convergence_ms));
-        Self { reads: 0, stale_reads: 0, ages, convergence }
+        Self { reads: 0, stale_reads: 0, writes: 0, lost_writes: 0, ages, convergence }
     }
 
     /// Counts a finding.
@@ -43,6 +47,8 @@ impl Metrics {
                 self.stale_reads += u64::from(read.is_stale());
                 self.ages.record(read.age_us);
             }
+            Finding::Write(_) => self.writes += 1,
+            Finding::Lost { .. } => self.lost_writes += 1,
             Finding::Converged { took_us } => self.convergence.record(*took_us),
             _ => {}
         }

@@ -2,9 +2,19 @@ use proptest::prelude::*;
 use ringside_staleness::pbs::{Prediction, ReadsTo, Wars};
 
 use super::*;
+use crate::latencies::Content;
+
+/// Reads a table as its file.
+fn parse(text: &str) -> Result<Latencies, String> {
+    let options = Options { format: Some(Format::Delays), ..Options::default() };
+    crate::latencies::read("x", text.as_bytes(), &options).map_err(|error| error.reason)
+}
 
 fn read(text: &str) -> Result<Legs, String> {
-    parse(text).map(|table| table.legs)
+    match parse(text)?.content {
+        Content::Legs(legs) => Ok(legs),
+        Content::Measured(_) => Err("they are operations".to_owned()),
+    }
 }
 
 fn table(values: &[f64]) -> Delay {
@@ -37,6 +47,9 @@ fn tables_of_spreadsheets_have_one_meaning() {
         "w_s,ars\n0.0015,500us\n1.20025,2 ms",
         "Delays in March\nw,ars\n1.5,0.5\n1200.25,2",
         "Delays in March,\n,\nw,ars\n1.5,0.5\n1200.25,2",
+        "Delays, March\nRun;3\n\nw;ars\n(ms);(us)\n1,5;500\n1200,25;2000",
+        "| w | ars |\n|---|---:|\n| 1.5 | 0.5 |\n| 1200.25 | 2 |",
+        "w (ms)   ars\n1.5   0.5 ms\n1200.25 2",
     ] {
         assert_eq!(read(text), Ok(expected.clone()), "{text:?}");
     }
@@ -45,7 +58,9 @@ fn tables_of_spreadsheets_have_one_meaning() {
 
 #[test]
 fn whole_delays_without_a_header_are_read_with_a_doubt() {
-    let doubt = |text: &str| parse(text).expect("a table").notes.pop();
+    let doubt = |text: &str| {
+        parse(text).expect("a table").notes.pop().filter(|it| it.is_doubt).map(|it| it.words)
+    };
     let words = doubt("# two, or four?\n1,5,2,5\n1,7,2,2").expect("it has two meanings");
     assert!(
         words.starts_with("line 2: `1,5,2,5` are read as the delays of w, a, r and s"),
@@ -58,11 +73,16 @@ fn whole_delays_without_a_header_are_read_with_a_doubt() {
 
 #[test]
 fn columns_for_no_leg_are_left_out_with_a_note() {
-    let table = parse("host;w;Remarks;ars\nx1,5;1,5;slow, again;2\n;2,5;;1").expect("a table");
+    let table =
+        parse("host;w ms;Remarks;ars ms\nx1,5;1,5;slow, again;2\n;2,5;;1").expect("a table");
     let expected = Legs::slow_writes(Delay::Table(vec![1.5, 2.5]), Delay::Table(vec![2.0, 1.0]));
-    assert_eq!(table.legs, expected);
+    assert_eq!(table.content, Content::Legs(expected));
     assert_eq!(table.notes.len(), 2);
-    assert!(table.notes[1].starts_with("the column `Remarks` is left out"), "{:?}", table.notes);
+    assert!(
+        table.notes[1].words.starts_with("the column `Remarks` is left out"),
+        "{:?}",
+        table.notes
+    );
 }
 
 #[test]
@@ -72,18 +92,18 @@ fn the_line_at_fault_is_named_with_the_cure() {
         ("# nothing\n", "there are no delays in it"),
         ("w,ars\n1,\n", "line 2: the table ends, and leg a has no delays"),
         ("w,ars\n1,\n\n# end\n", "line 4: the table ends, and leg a has no delays"),
-        ("ms\n1\n\nfast\n", "line 4: `fast` is no delay in milliseconds; a cell without"),
-        ("ms\r\n1\r\n\r\n# note\r\nfast\r\n", "line 5: `fast` is no delay"),
-        ("ms\n1\n\"2\n3\"\n", "line 3: `2\n3` is no delay"),
-        ("ms\n1\n#REF!\n2", "line 3: `#REF!` is no delay"),
+        ("ms\n1\n\nfast\n", "line 4: `fast` is no time; a cell without"),
+        ("ms\r\n1\r\n\r\n# note\r\nfast\r\n", "line 5: `fast` is no time"),
+        ("ms\n1\n\"2\n3\"\n", "line 3: `2\n3` is no time"),
+        ("ms\n1\n#REF!\n2", "line 3: `#REF!` is no time"),
         ("1\n-2", "line 2: `-2` is below zero"),
-        ("1\nNaN", "line 2: `NaN` is no delay"),
+        ("1\nNaN", "line 2: `NaN` is no time"),
         ("1\n1e99", "line 2: `1e99` is longer than 1,000 days"),
         ("w,ars\n1,2,3", "line 2: `3` is in column 3, but there are names for 2 columns"),
         (",w,ars\n0,1,2", "line 2: `0` is in a column without a name"),
         ("1,2\n", "line 1: 2 columns need a header, such as w,ars; if a comma"),
-        ("#\nw,x\n", "line 2: `x` is neither a delay nor the name of a column"),
-        ("w,\"a,r\"\n", "line 1: `a,r` is neither a delay"),
+        ("#\nw,x\n", "line 2: `x` is neither a time nor the name of a column"),
+        ("w,\"a,r\"\n", "line 1: `a,r` is neither a time"),
         ("ms,count\n1,100\n", "line 1: `count` is a column of a summary"),
         ("w,ars,s\n", "line 1: leg s has a second column"),
         ("w,a,r\n", "line 1: leg s has no column"),
@@ -105,8 +125,8 @@ proptest! {
         near in "(?s)([was\",;#\t\n\r]|ms|ars|[0-9.,eE+-]{1,4}|inf|\u{e9}){0,60}",
     ) {
         for text in [text, near] {
-            if let Ok(table) = parse(&text) {
-                prop_assert_eq!(table.legs.check(), Ok(()), "{:?}", text);
+            if let Ok(legs) = read(&text) {
+                prop_assert_eq!(legs.check(), Ok(()), "{:?}", text);
             }
         }
     }

@@ -14,41 +14,82 @@ use super::distribution::Distribution;
 use super::hdr_histogram::Counts;
 use super::selection::Selection;
 use super::series::{Series, What};
-use super::{Latencies, Options, Unit, Unread};
+use super::{Format, Latencies, Options, Unit, Unread};
 
 /// A year in seconds. Times so much before the start of a log are offsets from it, as in the Java reader.
 const YEAR_S: f64 = 365.0 * 86_400.0;
-/// The programs that are known by a comment of their logs, with their unit.
-const PROGRAMS: [(&str, Unit); 3] = [
-    ("[Logging for: ", Unit::Microseconds),
-    ("Logging op latencies for Cassandra Stress", Unit::Nanoseconds),
-    ("[Logged with jHiccup", Unit::Nanoseconds),
-];
+/// The comment with which YCSB names the operation of a log in microseconds.
+const YCSB: &str = "[Logging for: ";
+/// The comment of cassandra-stress, which has nanoseconds. scylla-bench writes it too, in any unit.
+const STRESS: &str = "Logging op latencies for Cassandra Stress";
+/// The comment of jHiccup, which has nanoseconds.
+const JHICCUP: &str = "[Logged with jHiccup";
+/// The tag that chooses the intervals without one.
+const UNTAGGED: &str = "untagged";
+/// The marks between the fields of an interval, also after a spreadsheet has saved it.
+const SEPARATORS: [char; 4] = [',', ' ', ';', '\t'];
 
 /// Whether a line is one of such a log.
 pub(super) fn is_line(line: &str) -> bool {
-    let is_comment =
-        ["#[StartTime:", "#[BaseTime:", "#[Histogram log format", "\"StartTimestamp\""]
-            .iter()
-            .any(|beginning| line.starts_with(beginning));
-    let is_known = |comment: &str| PROGRAMS.iter().any(|(it, _)| comment.starts_with(it));
-    let is_comment = is_comment || line.strip_prefix('#').is_some_and(is_known);
-    is_comment || [",HIST", " HIST", ",DHIST", " DHIST"].iter().any(|it| line.contains(it))
+    let known = ["[StartTime:", "[BaseTime:", "[Histogram log format", YCSB, STRESS, JHICCUP];
+    let is_known = |comment: &str| known.iter().any(|it| comment.starts_with(it));
+    let is_legend = line.trim_start_matches('"').starts_with("StartTimestamp");
+    let is_interval = Interval::read(line).is_some_and(|it| it.histogram.contains("HIST"));
+    comment(line).is_some_and(is_known) || is_legend || is_interval
+}
+
+fn comment(line: &str) -> Option<&str> {
+    line.trim_start_matches([' ', '"']).strip_prefix('#')
+}
+
+/// The fields of an interval.
+struct Interval<'text> {
+    tag: &'text str,
+    time_s: f64,
+    length_s: f64,
+    histogram: &'text str,
+}
+
+impl<'text> Interval<'text> {
+    fn read(line: &'text str) -> Option<Self> {
+        let mut rest = line.trim().trim_end_matches(SEPARATORS);
+        // Between semicolons or tabs, a comma is a decimal mark.
+        let head = rest.find("HIST").map_or(rest, |end| &rest[..end]);
+        let separator = [';', '\t'].into_iter().find(|it| head.contains(*it));
+        let mut field = || {
+            let (field, others) = match separator {
+                Some(separator) => rest.split_once(separator),
+                None => rest.split_once(',').or_else(|| rest.split_once(' ')),
+            }?;
+            rest = others;
+            Some(field.trim().trim_matches('"'))
+        };
+        let first = field()?;
+        let tag = first.strip_prefix("Tag=");
+        let number = |field: &str| {
+            let number = field.parse().or_else(|_| field.replace(',', ".").parse());
+            number.ok().filter(|it: &f64| it.is_finite())
+        };
+        let time_s = number(if tag.is_some() { field()? } else { first })?;
+        let (length_s, _most) = (number(field()?)?, number(field()?)?);
+        let histogram = rest.trim().trim_matches('"');
+        Some(Self { tag: tag.unwrap_or(UNTAGGED), time_s, length_s, histogram })
+    }
 }
 
 /// Reads the intervals of a log, and adds them up for each tag.
 pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
-    let tags = text.lines().filter_map(|line| Some(line.strip_prefix("Tag=")?.split_once(',')?.0));
+    let tags = text.lines().filter_map(Interval::read).map(|it| it.tag);
     let selection = Selection::new(options.tag.as_deref(), tags)?;
     let mut log = Log::new(options, selection);
     for (number, line) in (1..).zip(text.lines()) {
         log.read(number, line).map_err(|error| Unread::at(number, &error))?;
     }
     // Histograms of tags that are left out need no decoding.
-    let histograms = log.tagged.iter().map(|it| match it.tag {
-        Some(tag) if log.is_repeated(tag) => &[][..],
-        _ => &it.histograms[..],
-    });
+    let histograms = log
+        .tagged
+        .iter()
+        .map(|it| if log.is_repeated(it.tag) { &[][..] } else { &it.histograms[..] });
     let decoded = part::decode(&part::parts(histograms));
     let sums = part::sums(log.tagged.len(), decoded);
     log.latencies(name, &sums.map_err(|(line, error)| Unread::at(line, &error))?)
@@ -63,7 +104,8 @@ struct Log<'text> {
     base_s: Option<f64>,
     /// The end of the latest interval, in seconds after the start.
     end_s: f64,
-    unit: Option<Unit>,
+    /// The comment by which its program is known.
+    program: Option<&'static str>,
     /// The operation of a log without tags.
     operation: Option<&'text str>,
     tagged: Vec<Tagged<'text>>,
@@ -71,7 +113,7 @@ struct Log<'text> {
 
 /// The intervals of one tag, or those without one.
 struct Tagged<'text> {
-    tag: Option<&'text str>,
+    tag: &'text str,
     /// The number of each histogram's line, and the histogram.
     histograms: Vec<(u32, &'text str)>,
 }
@@ -84,7 +126,7 @@ impl<'text> Log<'text> {
             start_s: None,
             base_s: None,
             end_s: 0.0,
-            unit: None,
+            program: None,
             operation: None,
             tagged: Vec::new(),
         }
@@ -92,29 +134,25 @@ impl<'text> Log<'text> {
 
     /// Reads a line, but not its histogram.
     fn read(&mut self, number: u32, line: &'text str) -> Result<(), String> {
-        if let Some(comment) = line.strip_prefix('#') {
+        if let Some(comment) = comment(line) {
             self.read_comment(comment);
             return Ok(());
         }
-        if line.starts_with('"') || line.trim().is_empty() {
-            return Ok(());
-        }
-        let (tag, interval) = match line.strip_prefix("Tag=").and_then(|it| it.split_once(',')) {
-            Some((tag, interval)) => (Some(tag), interval),
-            None => (None, line),
-        };
-        let mut fields = interval.splitn(4, [',', ' ']);
-        let mut time = || fields.next()?.parse::<f64>().ok().filter(|it| it.is_finite());
-        let numbers = (time(), time(), time());
-        let (Some(time_s), Some(length_s), Some(_)) = numbers else {
+        let Some(Interval { tag, time_s, length_s, histogram }) = Interval::read(line) else {
+            // Words may stand around a log.
+            let start = line.trim_start_matches([' ', '"']);
+            let is_begun =
+                start.starts_with("Tag=") || start.starts_with(|it: char| it.is_ascii_digit());
+            if !is_begun && !line.contains("HIST") {
+                return Ok(());
+            }
             let reason = text!(
                 "this is no interval: it begins with its start, its length and its maximum, and ends with its \
                  histogram"
             );
             return Err(reason.to_owned());
         };
-        let histogram = fields.next().unwrap_or_default().trim();
-        if !self.is_chosen(time_s, length_s) || !self.selection.has(tag.unwrap_or_default()) {
+        if !self.is_chosen(time_s, length_s) || !self.selection.has(tag) {
             return Ok(());
         }
         let found = self.tagged.iter().position(|it| it.tag == tag);
@@ -131,10 +169,10 @@ impl<'text> Log<'text> {
             |name: &str| comment.strip_prefix(name)?.split_whitespace().next()?.parse::<f64>().ok();
         self.start_s = seconds("[StartTime:").or(self.start_s);
         self.base_s = seconds("[BaseTime:").or(self.base_s);
-        if let Some((program, unit)) = PROGRAMS.iter().find(|(it, _)| comment.starts_with(it)) {
-            self.unit = Some(*unit);
-            self.operation = comment.strip_prefix(program).and_then(|it| it.strip_suffix(']'));
-        }
+        let program = [YCSB, STRESS, JHICCUP].into_iter().find(|it| comment.starts_with(it));
+        self.program = program.or(self.program);
+        let operation = comment.strip_prefix(YCSB).and_then(|it| it.split(']').next());
+        self.operation = operation.or(self.operation);
     }
 
     /// Whether an interval begins in the chosen part of the log.
@@ -152,7 +190,7 @@ impl<'text> Log<'text> {
     fn latencies(self, file: &str, sums: &[Vec<Counts>]) -> Result<Latencies, Unread> {
         let Some(intervals) = self.tagged.iter().map(|it| it.histograms.len() as u64).max() else {
             let end_s = self.end_s;
-            return Err(Unread::Reason(if end_s > 0.0 {
+            return Err(Unread::new(if end_s > 0.0 {
                 text!(
                     "no interval begins in this part of the log, which is {end_s:.0} seconds long"
                 )
@@ -162,42 +200,50 @@ impl<'text> Log<'text> {
         };
         let raw = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
         let raw = Distribution::new(raw.collect(), true);
-        let unit = self.options.unit(self.unit, raw.as_ref())?;
+        let unit = match self.program {
+            Some(YCSB) => self.options.unit(Some(Unit::Microseconds), None),
+            Some(STRESS) => self.options.unit_or(Unit::Nanoseconds, raw.as_ref()),
+            Some(_) => self.options.unit_or(Unit::Nanoseconds, None),
+            None => self.options.unit(None, raw.as_ref()),
+        }?;
+        let tags = self.tagged.iter().filter(|it| it.tag != UNTAGGED).count() as u64;
         let mut notes = Vec::new();
         let mut series = Vec::new();
         for (Tagged { tag, .. }, sums) in self.tagged.iter().zip(sums) {
-            if tag.is_some_and(|tag| self.is_repeated(tag)) {
-                notes.push(text!(
+            if self.is_repeated(tag) {
+                let note = text!(
                     "{name} is left out: it includes the time before a request was sent",
-                    name = tag.unwrap_or_default()
-                ));
+                    name = tag
+                );
+                notes.push(note.into());
                 continue;
             }
             let buckets = sums.iter().flat_map(|sum| sum.buckets(unit.ms())).collect();
-            let name = tag.or(self.operation).unwrap_or(file);
+            let name = self.operation.filter(|_| tags == 0).unwrap_or(tag);
             series.extend(Distribution::new(buckets, true).map(|distribution| Series {
                 name: name.to_owned(),
                 what: What::of(name),
                 distribution,
             }));
         }
-        let tags = self.tagged.iter().filter(|it| it.tag.is_some()).count() as u64;
         let found = [
-            Some(text!("HdrHistogram log").to_owned()),
+            Some(Format::Hdr.name().to_owned()),
             (tags > 0).then(|| count!(tags, "# tag", "# tags")),
             Some(count!(intervals, "# interval", "# intervals")),
             Some(unit.name().to_owned()),
         ];
         let found = found.into_iter().flatten().collect::<Vec<_>>().join(", ");
-        Latencies::measured(file, found, series, notes)
+        let is_cassandra = self.program == Some(STRESS);
+        Ok(Latencies { is_cassandra, ..Latencies::measured(file, found, series, notes)? })
     }
 
     /// Whether a tag of cassandra-stress is for the response times (`-rt`) or the waiting times (`-wt`) of operations
-    /// whose service times (`-st`) are there as well.
+    /// whose service times (`-st`) are there as well. scylla-bench calls them `co-fixed` and `raw`.
     fn is_repeated(&self, tag: &str) -> bool {
         let stem = tag.strip_suffix("-rt").or_else(|| tag.strip_suffix("-wt"));
-        let service = |other: &Tagged<'_>| other.tag.and_then(|it| it.strip_suffix("-st")) == stem;
-        stem.is_some() && self.tagged.iter().any(service)
+        let service = stem.map(|it| format!("{it}-st"));
+        let service = service.or_else(|| Some(format!("raw{}", tag.strip_prefix("co-fixed")?)));
+        service.is_some_and(|service| self.tagged.iter().any(|it| it.tag == service))
     }
 }
 

@@ -7,7 +7,7 @@ use hdrhistogram::serialization::interval_log::{IntervalLogWriterBuilder, Tag};
 use super::*;
 use crate::latencies::hdr_histogram::Counts;
 use crate::latencies::hdr_log::part::Part;
-use crate::latencies::{Bucket, Content};
+use crate::latencies::{Bucket, Content, Setting};
 
 /// Reads a log as its file.
 fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
@@ -174,12 +174,10 @@ fn logs_of_odd_forms_are_refused_with_the_line() {
     let cut = good.trim_end();
     let cases = [
         (good.lines().next().expect("a comment").to_owned(), "the log has no interval"),
-        (replaced("HISTFAAA", "HISTggAA"), "line 2: its histogram is of version 1 of the format"),
-        (replaced("HISTFAAA", "HISTiQAA"), "line 2: its histogram is of version 0 of the format"),
         (replaced("HISTFAAA", "HIST*AAA"), "line 2: its histogram is damaged or cut off"),
         (cut[..cut.len() - 9].to_owned(), "line 61: its histogram is damaged or cut off"),
         (format!("{good}Tag=READ-st,1700"), "line 62: this is no interval"),
-        (format!("{good}hello"), "line 62: this is no interval"),
+        (format!("{good}1700.000,1.000"), "line 62: this is no interval"),
     ];
     for (text, words) in cases {
         let error = error(&text, &plain);
@@ -187,8 +185,56 @@ fn logs_of_odd_forms_are_refused_with_the_line() {
     }
     let unnamed = good.replace("Cassandra Stress", "tests");
     let error = read("x", &unnamed, &plain).expect_err("no unit");
-    assert!(matches!(error, Unread::Unit { median } if median > 1e6), "{error}");
-    let milliseconds = Options { unit: Some(Unit::Milliseconds), ..plain };
-    let error = read("x", &good, &milliseconds).expect_err("another unit").to_string();
-    assert_eq!(error, "its times are in nanoseconds, not in milliseconds");
+    assert_eq!(error.setting, Some(Setting::Unit), "{error}");
+}
+
+#[test]
+fn a_given_unit_is_before_the_usual_one_and_impossible_times_ask_for_it() {
+    let microseconds = Options { unit: Some(Unit::Microseconds), ..Options::default() };
+    assert!(series(&stress(), &microseconds).0.ends_with("microseconds"));
+    let (mut bytes, mut serializer) = (Vec::new(), V2DeflateSerializer::new());
+    let mut builder = IntervalLogWriterBuilder::new();
+    let mut writer = builder
+        .add_comment(STRESS)
+        .begin_log_with(&mut bytes, &mut serializer)
+        .expect("it is written");
+    let mut histogram = Histogram::<u64>::new(3).expect("three digits");
+    histogram.record_n(900, 50).expect("it grows");
+    for tag in ["raw-read", "co-fixed-read"] {
+        let written = writer.write_histogram(
+            &histogram,
+            Duration::ZERO,
+            Duration::from_secs(1),
+            Tag::new(tag),
+        );
+        written.expect("it is written");
+    }
+    let bench = String::from_utf8(bytes).expect("text");
+    assert!(error(&bench, &Options::default()).contains("half of which are below 901"));
+    assert_eq!(series(&bench, &microseconds).1.len(), 1, "the same reads are not counted twice");
+}
+
+#[test]
+fn the_intervals_without_a_tag_can_be_chosen() {
+    let mut builder = IntervalLogWriterBuilder::new();
+    let text = log(builder.add_comment("[Logged with jHiccup 2]"), START_S, &[("", 1), ("A", 5)])
+        .replace("Tag=,", "");
+    let latencies = read("x", &text, &Options::default()).expect("a log");
+    assert_eq!(latencies.tags(), ["untagged", "A"]);
+    let untagged = Options { tag: Some("untagged".to_owned()), ..Options::default() };
+    assert_eq!(series(&text, &untagged).1, series(&text, &Options::default()).1[..1]);
+}
+
+#[test]
+fn a_log_is_the_same_after_a_spreadsheet_and_between_words() {
+    let plain = series(&stress(), &Options::default());
+    let quoted: Vec<String> =
+        stress().lines().map(|it| format!("\"{}\",,", it.replace(',', "\",\""))).collect();
+    for text in [
+        stress().replace(',', ";").replace('.', ","),
+        quoted.join("\r\n"),
+        format!("Our log:\n{}Regards\n", stress()),
+    ] {
+        assert_eq!(series(&text, &Options::default()), plain, "{}", &text[..200]);
+    }
 }

@@ -10,7 +10,7 @@
 use ringside_language::text;
 use serde_json::Value;
 
-use super::{Histogram, Histograms, Latencies, Options, Unread, latencies};
+use super::{Histogram, Histograms, Latencies, Options, Unread, latencies, take_quantile};
 use crate::latencies::Bucket;
 
 /// Whether a JSON value is such an answer, its data, or the list of its results.
@@ -31,12 +31,12 @@ pub(in crate::latencies) fn read(
     options: &Options,
 ) -> Result<Latencies, Unread> {
     if let Some(error) = json["error"].as_str() {
-        return Err(Unread::Reason(text!("Prometheus answered with an error: {error}")));
+        return Err(Unread::new(text!("Prometheus answered with an error: {error}")));
     }
     let Some(results) = results(json).filter(|results| !results.is_empty()) else {
         let error =
             text!("Prometheus found nothing: query for buckets, such as latency_seconds_bucket");
-        return Err(Unread::Reason(error.to_owned()));
+        return Err(Unread::new(error.to_owned()));
     };
     let (mut histograms, mut is_counted) = (Histograms::new(), true);
     for (number, result) in results.iter().enumerate() {
@@ -50,11 +50,23 @@ pub(in crate::latencies) fn read(
         is_counted &= metric.is_some();
         let bound = label("le");
         let metric = metric.unwrap_or_default();
+        if bound.is_none()
+            && let Some((summary, share)) = take_quantile(&metric, &mut labels)
+        {
+            let time = latest(result, "value", "values").as_ref().and_then(self::number);
+            histograms
+                .entry((summary, labels))
+                .or_default()
+                .quantiles
+                .0
+                .extend(time.map(|it| (share, it)));
+            continue;
+        }
         let metric = metric.strip_suffix("_bucket").unwrap_or(&metric).to_owned();
         let histogram = histograms.entry((metric, labels)).or_default();
         add(histogram, bound.as_deref(), result).ok_or_else(|| {
-            Unread::Reason(text!(
-                "data.result[{number}] is neither a bucket, with a label le and a value, nor a native histogram"
+            Unread::new(text!(
+                "data.result[{number}] is neither a bucket, with a label le and a value, nor a native histogram: query for the buckets themselves, without histogram_quantile"
             ))
         })?;
     }
@@ -70,11 +82,7 @@ fn labels(metric: &Value) -> Vec<(String, String)> {
 
 /// Adds a result to its histogram, or returns `None` if it is no part of one.
 fn add(histogram: &mut Histogram, bound: Option<&str>, result: &Value) -> Option<()> {
-    let latest = |one: &str, all: &str| {
-        let sample = result.get(one).or_else(|| result.get(all)?.as_array()?.last())?;
-        sample.get(1).cloned()
-    };
-    if let Some(native) = latest("histogram", "histograms") {
+    if let Some(native) = latest(result, "histogram", "histograms") {
         for bucket in native.get("buckets")?.as_array()? {
             let [from_ms, to_ms, weight] = [1, 2, 3].map(|at| number(&bucket[at]));
             // The bucket of zero reaches below it.
@@ -83,9 +91,16 @@ fn add(histogram: &mut Histogram, bound: Option<&str>, result: &Value) -> Option
         }
         return Some(());
     }
-    let count = number(&latest("value", "values")?).filter(|it| it.is_finite() && *it >= 0.0)?;
+    let count =
+        number(&latest(result, "value", "values")?).filter(|it| it.is_finite() && *it >= 0.0)?;
     histogram.classic.push((number(&Value::from(bound?))?, count));
     Some(())
+}
+
+/// Returns the value of a result at one time, or its last one.
+fn latest(result: &Value, one: &str, all: &str) -> Option<Value> {
+    let sample = result.get(one).or_else(|| result.get(all)?.as_array()?.last())?;
+    sample.get(1).cloned()
 }
 
 /// Reads a number, which the API writes as a text.

@@ -4,30 +4,42 @@
 //! # TYPE request_duration_seconds histogram
 //! request_duration_seconds_bucket{op="read",le="0.005"} 24054
 //! request_duration_seconds_bucket{op="read",le="+Inf"} 144320
+//! request_latency_seconds{op="write",quantile="0.99"} 0.0028
 //! ```
 
 use ringside_language::text;
 
-use super::{Histograms, Latencies, Options, Unread, latencies};
+use super::{Histograms, Labels, Latencies, Options, Unit, Unread, latencies, take_quantile};
 
 /// The end of the names of buckets.
 const BUCKET: &str = "_bucket";
 
 /// Whether a line is one of this format.
 pub(in crate::latencies) fn is_line(line: &str) -> bool {
-    line.starts_with("# TYPE ") || line.starts_with("# HELP ") || line.contains("_bucket{")
+    let is_sample = ["_bucket{", "quantile=\"", "thpercentile"].iter().any(|it| line.contains(it));
+    line.starts_with("# TYPE ") || line.starts_with("# HELP ") || is_sample
 }
 
-/// Reads all histograms of a text.
+/// Reads all histograms and quantiles of a text.
 pub(in crate::latencies) fn read(
     file: &str,
     text: &str,
     options: &Options,
 ) -> Result<Latencies, Unread> {
     let mut histograms = Histograms::new();
-    for (number, line) in (1..).zip(text.lines()) {
-        let name = line.split(['{', ' ']).next().unwrap_or_default();
-        let Some(metric) = name.strip_suffix(BUCKET) else { continue };
+    let mut units = std::collections::BTreeMap::new();
+    for (number, line) in (1..).zip(text.lines().map(str::trim_start)) {
+        if let Some((metric, unit)) = line.strip_prefix("# UNIT ").and_then(|it| it.split_once(' '))
+        {
+            units.insert(metric, Unit::find(unit.trim()));
+        }
+        let name = line.split(['{', ' ', '\t']).next().unwrap_or_default();
+        let Some(metric) = name.strip_suffix(BUCKET) else {
+            if let Some((summary, quantile)) = quantile(name, &line[name.len()..]) {
+                histograms.entry(summary).or_default().quantiles.0.push(quantile);
+            }
+            continue;
+        };
         let bucket = labels(&line[name.len()..]).and_then(|(mut labels, rest)| {
             let at = labels.iter().position(|(label, _)| label == "le")?;
             let bound = labels.remove(at).1.parse::<f64>().ok().filter(|it| !it.is_nan())?;
@@ -43,14 +55,25 @@ pub(in crate::latencies) fn read(
         histograms.entry((metric.to_owned(), labels)).or_default().classic.push(bucket);
     }
     if histograms.is_empty() {
-        let error = text!("there is no histogram in it: the names of its metrics end in _bucket");
-        return Err(Unread::Reason(error.to_owned()));
+        return Err(Unread::new(text!(
+            "there is no histogram in it: give metrics whose names end in _bucket, or that have a label quantile"
+        )));
+    }
+    for ((metric, _), histogram) in &mut histograms {
+        histogram.unit = units.get(metric.as_str()).copied().flatten();
     }
     latencies(file, &histograms, true, options)
 }
 
+/// Reads the rest of a sample's line. Returns its summary, its share and its time, or `None` if it is no quantile.
+fn quantile(metric: &str, rest: &str) -> Option<((String, Labels), (f64, f64))> {
+    let (mut labels, rest) = labels(rest).unwrap_or((Vec::new(), rest));
+    let (summary, share) = take_quantile(metric, &mut labels)?;
+    Some(((summary, labels), (share, rest.split_whitespace().next()?.parse().ok()?)))
+}
+
 /// Reads labels in braces, and returns them with the rest of the line.
-fn labels(text: &str) -> Option<(Vec<(String, String)>, &str)> {
+fn labels(text: &str) -> Option<(Labels, &str)> {
     let mut rest = text.trim_start().strip_prefix('{')?;
     let mut labels = Vec::new();
     loop {

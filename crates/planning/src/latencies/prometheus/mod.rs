@@ -1,4 +1,4 @@
-//! Histograms of Prometheus: classic ones, whose buckets are metrics of their own, and native ones.
+//! Histograms of Prometheus: classic ones, whose buckets are metrics of their own, and native ones; and quantiles.
 
 mod api;
 mod exposition;
@@ -6,19 +6,21 @@ mod exposition;
 pub(super) use api::{is_answer, read as read_api};
 pub(super) use exposition::{is_line, read as read_exposition};
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use ringside_lab::words::list;
 use ringside_language::{count, text};
 
 use super::distribution::{Bucket, Distribution};
-use super::selection::Selection;
-use super::series::{Series, What};
-use super::{Latencies, Options, Unit, Unread};
-use ringside_lab::words::list;
+use super::percentiles::{self, CASSANDRA_WIDTH, Percentiles};
+use super::selection::{self, Selection};
+use super::series::{Series, What, has_word, words};
+use super::{Format, Latencies, Options, Unit, Unread};
 
 /// The labels whose values name operations.
-const OPERATIONS: [&str; 10] = [
+const OPERATIONS: [&str; 11] = [
     "scope",
+    "clientrequest",
     "operation",
     "op",
     "request_type",
@@ -29,11 +31,16 @@ const OPERATIONS: [&str; 10] = [
     "request",
     "verb",
 ];
-/// Words in the names of metrics that are no times.
-const NO_TIMES: [&str; 6] = ["bytes", "size", "rows", "count", "cells", "batch"];
+/// Words in the names of metrics that are no times of operations.
+const NO_TIMES: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "cells", "batch"];
 
+/// The relative error of a sum of rates.
+const ROUNDING: f64 = 1e-9;
+
+/// The labels of a metric, each with its value.
+type Labels = Vec<(String, String)>;
 /// The histograms of a file, by the name of their metric and their other labels.
-type Histograms = BTreeMap<(String, Vec<(String, String)>), Histogram>;
+type Histograms = BTreeMap<(String, Labels), Histogram>;
 
 /// One histogram: a metric with one set of labels.
 #[derive(Debug, Default)]
@@ -42,6 +49,10 @@ struct Histogram {
     classic: Vec<(f64, f64)>,
     /// Native buckets, whose bounds are in the unit of the file.
     native: Vec<Bucket>,
+    /// The quantiles of a summary.
+    quantiles: Percentiles,
+    /// The unit that a comment names.
+    unit: Option<Unit>,
 }
 
 impl Histogram {
@@ -59,16 +70,69 @@ impl Histogram {
             if at > 0 && classic[at - 1].0.total_cmp(&bound).is_eq() {
                 return Err(text!("the bucket le=\"{bound}\" is there twice"));
             }
-            if up_to < before {
+            if up_to < before * (1.0 - ROUNDING) {
                 return Err(text!(
                     "the bucket le=\"{bound}\" has fewer times than the one below it, which it includes"
                 ));
             }
             let to_ms = f64::max(bound, 0.0);
+            let up_to = if up_to > before * (1.0 + ROUNDING) { up_to } else { before };
             buckets.push(Bucket { from_ms, to_ms, weight: up_to - before });
             (from_ms, before) = (to_ms, up_to);
         }
         Ok(buckets)
+    }
+}
+
+/// Takes the share of a quantile from a sample: from its label `quantile`, or from the end of its name or of its label `name`,
+/// where exporters of JMX write `99thpercentile`. Returns it with the name of its summary.
+fn take_quantile(metric: &str, labels: &mut Labels) -> Option<(String, f64)> {
+    if let Some(at) = labels.iter().position(|(label, _)| label == "quantile") {
+        let share = labels.remove(at).1.parse().ok().filter(|it| (0.0..=1.0).contains(it))?;
+        return Some((metric.to_owned(), share));
+    }
+    let split = |name: &str| {
+        let (summary, last) = name.rsplit_once(['_', ':'])?;
+        Some((summary.to_owned(), percentiles::share(last)?))
+    };
+    let named = labels.iter().position(|(label, value)| label == "name" && split(value).is_some());
+    named.map_or_else(|| split(metric), |at| split(&labels.remove(at).1))
+}
+
+/// A histogram of times, with what it is of.
+struct Found<'a> {
+    metric: &'a str,
+    labels: &'a Labels,
+    histogram: &'a Histogram,
+    what: What,
+    /// Whether it is of one consistency level, as `Read-QUORUM` is.
+    is_of_level: bool,
+}
+
+impl<'a> Found<'a> {
+    fn new(((metric, labels), histogram): (&'a (String, Labels), &'a Histogram)) -> Self {
+        let operations = labels.iter().filter(|(label, _)| OPERATIONS.contains(&label.as_str()));
+        let names: Vec<&str> =
+            [metric.as_str()].into_iter().chain(operations.map(|(_, it)| it.as_str())).collect();
+        let names = names.join(" ").to_lowercase();
+        let is_of_level = names.contains("read-") || names.contains("write-");
+        Self { metric, labels, histogram, what: What::of(&names), is_of_level }
+    }
+
+    const fn is_summary(&self) -> bool {
+        self.histogram.classic.is_empty() && self.histogram.native.is_empty()
+    }
+
+    fn is_of_times(&self) -> bool {
+        let is_named = || {
+            self.metric.is_empty()
+                || Unit::in_name(self.metric).is_some()
+                || ["latency", "duration", "time"]
+                    .iter()
+                    .any(|it| self.metric.to_lowercase().contains(it))
+        };
+        let has_quantiles = self.histogram.quantiles.0.iter().any(|it| it.0 > 0.0 && it.0 < 1.0);
+        !has_word(self.metric, &NO_TIMES) && (!self.is_summary() || (has_quantiles && is_named()))
     }
 }
 
@@ -82,68 +146,95 @@ fn latencies(
     let names: Vec<String> =
         histograms.keys().map(|(metric, labels)| full(metric, labels)).collect();
     let selection = Selection::new(options.tag.as_deref(), names.iter().map(String::as_str))?;
-    let mut groups: BTreeMap<(What, &str), Vec<Bucket>> = BTreeMap::new();
-    let mut sum = 0_u64;
-    for (((metric, labels), histogram), name) in histograms.iter().zip(&names) {
-        if !selection.has(name) || words(metric).any(|word| NO_TIMES.contains(&word)) {
-            continue;
+    let selected = histograms.iter().zip(&names).filter(|(_, name)| selection.has(name));
+    let mut found: Vec<Found<'_>> =
+        selected.map(|(it, _)| Found::new(it)).filter(Found::is_of_times).collect();
+    let count = count!(found.len() as u64, "# histogram", "# histograms");
+    // The same operations may be there several times: buckets say more than quantiles, and all levels more than one.
+    let worse: [fn(&Found<'_>) -> bool; 3] =
+        [|it| it.what == What::Unknown, |it| it.is_summary(), |it| it.is_of_level];
+    for is_worse in worse {
+        if !found.iter().all(is_worse) {
+            found.retain(|it| !is_worse(it));
         }
-        let buckets = histogram.buckets();
-        let buckets = buckets.map_err(|error| Unread::Reason(format!("{name}: {error}")))?;
-        let operations = labels.iter().filter(|(label, _)| OPERATIONS.contains(&label.as_str()));
-        let names: Vec<&str> =
-            [metric.as_str()].into_iter().chain(operations.map(|(_, it)| it.as_str())).collect();
-        let what = What::of(&names.join(" "));
-        groups.entry((what, metric.as_str())).or_default().extend(buckets);
-        sum += 1;
     }
-    if groups.keys().any(|(what, _)| *what != What::Unknown) {
-        groups.retain(|(what, _), _| *what != What::Unknown);
-    }
-    // Two metrics of one kind may count the same operations at two places.
-    let kinds: Vec<&What> = groups.keys().map(|(what, _)| what).collect();
-    if kinds.windows(2).any(|pair| pair[0] == pair[1]) {
-        let names: BTreeSet<&str> = groups.keys().map(|(_, metric)| *metric).collect();
-        let names: Vec<&str> = names.into_iter().collect();
-        let error = text!("it has {names}: choose one of them as its tag", names = list(&names));
-        return Err(Unread::Reason(error));
-    }
-    let mut series = Vec::new();
-    let mut unit = None;
-    for ((what, metric), buckets) in groups {
-        let distribution = |unit_ms: f64| {
-            let buckets = buckets.iter().map(|it| Bucket {
-                from_ms: it.from_ms * unit_ms,
-                to_ms: it.to_ms * unit_ms,
-                weight: it.weight,
-            });
-            Distribution::new(buckets.collect(), is_counted)
+    let is_cassandra = found.iter().any(|it| has_word(it.metric, &["cassandra", "scylla", "mcac"]));
+    let mut groups: BTreeMap<What, Vec<Found<'_>>> = BTreeMap::new();
+    found.into_iter().for_each(|it| groups.entry(it.what).or_default().push(it));
+    let (mut series, mut unit) = (Vec::new(), Unit::Seconds);
+    for (what, group) in groups {
+        // Two metrics of one kind may count the same operations at two places.
+        if group.iter().any(|it| it.metric != group[0].metric) {
+            return Err(selection::choose(group.iter().map(|it| it.metric)));
+        }
+        let Some(raw) = distribution(&group, 1.0, is_counted)? else { continue };
+        let Found { metric, histogram, .. } = group[0];
+        unit = match histogram.unit.or_else(|| Unit::in_name(metric)) {
+            None if metric.starts_with("scylla_") => options.unit_or(Unit::Microseconds, None)?,
+            // The last letters of a name may be a region, so the user knows better.
+            Some(unit) if words(metric).last() == Some(unit.symbol()) => {
+                options.unit_or(unit, None)?
+            }
+            stated => options.unit(stated, Some(&raw))?,
         };
-        let Some(raw) = distribution(1.0) else { continue };
-        let of_metric = options.unit(unit_of(metric), Some(&raw))?;
-        unit = Some(of_metric);
         let name = if metric.is_empty() { file } else { metric };
-        let distribution = distribution(of_metric.ms());
-        series.extend(distribution.map(|it| Series {
+        let distribution = distribution(&group, unit.ms(), is_counted)?;
+        series.extend(distribution.map(|distribution| Series {
             name: name.to_owned(),
             what,
-            distribution: it,
+            distribution,
         }));
     }
-    let count = count!(sum, "# histogram", "# histograms");
-    let unit = unit.unwrap_or(Unit::Seconds).name();
-    Latencies::measured(file, text!("Prometheus metrics, {count}, {unit}"), series, Vec::new())
+    let names = selection::distinct(series.iter().map(|it| &*it.name).filter(|it| *it != file));
+    let notes = (!names.is_empty())
+        .then(|| text!("its times are those of {names}", names = list(&names)).into());
+    let found = format!("{}, {count}, {}", Format::Prometheus.name(), unit.name());
+    Ok(Latencies {
+        is_cassandra,
+        ..Latencies::measured(file, found, series, notes.into_iter().collect())?
+    })
 }
 
-/// Returns the unit that the name of a metric ends in or, of `ScyllaDB`'s, the one that it is known to have.
-fn unit_of(metric: &str) -> Option<Unit> {
-    let named = words(metric).filter_map(Unit::find).last();
-    named.or_else(|| metric.starts_with("scylla_").then_some(Unit::Microseconds))
-}
-
-/// The words of a metric's name.
-fn words(metric: &str) -> impl Iterator<Item = &str> {
-    metric.split(['_', ':'])
+/// Returns the sum of some histograms of one metric, or the only one of its summaries that has times.
+fn distribution(
+    group: &[Found<'_>],
+    unit_ms: f64,
+    is_counted: bool,
+) -> Result<Option<Distribution>, Unread> {
+    let (mut buckets, mut summaries) = (Vec::new(), Vec::new());
+    for found in group {
+        let name = full(found.metric, found.labels);
+        let more =
+            found.histogram.buckets().map_err(|error| Unread::new(format!("{name}: {error}")))?;
+        buckets.extend(more.into_iter().map(|it| Bucket {
+            from_ms: it.from_ms * unit_ms,
+            to_ms: it.to_ms * unit_ms,
+            ..it
+        }));
+        let width =
+            if has_word(found.metric, &["cassandra", "scylla"]) { CASSANDRA_WIDTH } else { 1.0 };
+        let quantiles = Some(&found.histogram.quantiles).filter(|_| found.is_summary());
+        let summary = quantiles.map_or(Ok(None), |it| it.distribution(&name, unit_ms, width));
+        summaries.extend(summary.map_err(Unread::new)?.map(|it| (found.labels, it)));
+    }
+    if let [(first, _), _, ..] = summaries[..] {
+        // Quantiles can't be added. Each summary is named by the labels in which they differ.
+        let differs: Vec<&String> = first
+            .iter()
+            .filter(|label| summaries.iter().any(|it| !it.0.contains(label)))
+            .map(|it| &it.0)
+            .collect();
+        let name = |labels: &Labels| {
+            let labels = labels.iter().filter(|it| differs.contains(&&it.0));
+            labels
+                .map(|(label, value)| format!("{label}=\"{value}\""))
+                .collect::<Vec<_>>()
+                .join(",")
+        };
+        let names: Vec<String> = summaries.iter().map(|it| name(it.0)).collect();
+        return Err(selection::choose(names.iter().map(String::as_str)));
+    }
+    Ok(summaries.pop().map(|it| it.1).or_else(|| Distribution::new(buckets, is_counted)))
 }
 
 /// Returns the name of a histogram as `PromQL` writes it.

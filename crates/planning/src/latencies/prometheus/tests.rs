@@ -1,7 +1,7 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::latencies::Content;
+use crate::latencies::{Content, Setting};
 
 fn series(latencies: Result<Latencies, Unread>) -> Vec<Series> {
     match latencies.expect("histograms").content {
@@ -70,11 +70,62 @@ fn rates_have_no_number_of_operations() {
         |le: &str, rate: &str| json!({"metric": {"le": le}, "values": [[1, "9"], [2, rate]]});
     let results = json!([result("0.01", "0.25"), result("+Inf", "0.25")]);
     let error = read_api("x", &results, &Options::default()).expect_err("it has no unit");
-    assert!(matches!(error, Unread::Unit { .. }), "{error}");
+    assert_eq!(error.setting, Some(Setting::Unit), "{error}");
     let options = Options { unit: Some(Unit::Seconds), ..Options::default() };
     let series = series(read_api("read.json", &results, &options));
     assert_eq!((series[0].what, series[0].distribution.count()), (What::Read, None));
     assert_eq!(series[0].distribution.quantile(0.999), Some((0.0, 10.0)));
+}
+
+#[test]
+fn rounding_errors_of_rates_are_no_fault() {
+    let result = |(le, rate): (&str, &str)| json!({"metric": {"le": le}, "value": [1, rate]});
+    let results = json!(
+        [("1", "0.30000000000000004"), ("2", "0.3"), ("+Inf", "0.30000000000000004")].map(result)
+    );
+    let options = Options { unit: Some(Unit::Milliseconds), ..Options::default() };
+    assert_eq!(
+        series(read_api("x", &results, &options))[0].distribution.quantile(0.999),
+        Some((0.0, 1.0))
+    );
+}
+
+#[test]
+fn quantiles_are_read_as_exporters_write_them() {
+    let options = Options { unit: Some(Unit::Milliseconds), ..Options::default() };
+    for form in [
+        "kv_latency{op=\"read\",quantile=\"0.Q\"} T",
+        "  kv_read_latency_Qthpercentile T 1700000000000",
+        "stats{dc=\"a\",name=\"kv:read:latency:Qthpercentile\",} T\nstats{name=\"kv:read-one:latency:Qthpercentile\"} 7",
+    ] {
+        let lines = [("50", "1.5"), ("99", "9")]
+            .map(|(share, time)| form.replace('Q', share).replace('T', time));
+        let series = series(read_exposition("x", &lines.join("\n"), &options));
+        let reads = &series[0].distribution;
+        assert_eq!((series.len(), series[0].what), (1, What::Read), "{form}");
+        assert_eq!(
+            [reads.quantile(0.99), reads.quantile(0.999)],
+            [Some((9.0, 9.0)), None],
+            "{form}"
+        );
+    }
+}
+
+#[test]
+fn the_quantiles_of_one_of_several_nodes_can_be_chosen() {
+    let lines = [("a", 0.5, 1), ("a", 0.9, 2), ("b", 0.5, 3), ("b", 0.9, 4)];
+    let text = lines
+        .map(|(node, share, ms)| {
+            format!("get_ms{{node=\"{node}\",job=\"kv\",quantile=\"{share}\"}} {ms}\n")
+        })
+        .concat();
+    let error = read_exposition("x", &text, &Options::default()).expect_err("two nodes");
+    assert_eq!(error.choices, ["node=\"a\"", "node=\"b\""]);
+    let options = Options { tag: error.choices.last().cloned(), ..Options::default() };
+    assert_eq!(
+        series(read_exposition("x", &text, &options))[0].distribution.quantile(0.9),
+        Some((4.0, 4.0))
+    );
 }
 
 #[test]
@@ -84,7 +135,7 @@ fn odd_forms_are_refused_with_the_place() {
         error.to_string()
     };
     for (text, words) in [
-        ("# TYPE a summary\na{quantile=\"0.5\"} 1\n", "there is no histogram in it"),
+        ("# TYPE a gauge\na 1\n", "there is no histogram in it"),
         ("a_ms_bucket{le=\"1\"} 1\n", "a_ms: the bucket le=\"+Inf\" is missing"),
         ("a_ms_bucket{le=\"1\"} 1\na_ms_bucket{le=\"+In", "line 2: this is no bucket"),
         ("a_ms_bucket{le=\"1\"} 3\na_ms_bucket{le=\"+Inf\"} 2", "le=\"inf\" has fewer times"),

@@ -3,15 +3,20 @@
 use ringside_language::text;
 use ringside_staleness::pbs::Delay;
 
-/// The units of delays, with their length in milliseconds. A name that ends in another one comes after it.
-const UNITS: [(&str, f64); 6] =
-    [("ns", 1e-6), ("us", 1e-3), ("\u{b5}s", 1e-3), ("\u{3bc}s", 1e-3), ("ms", 1.0), ("s", 1e3)];
+use crate::latencies::Unit;
 
 /// The mark between the whole number and its fraction. The other one of the two groups thousands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum DecimalMark {
+pub(in crate::latencies) enum DecimalMark {
     Point,
     Comma,
+}
+
+impl DecimalMark {
+    /// Reads a number that has this mark.
+    pub(in crate::latencies) fn read(self, text: &str) -> Option<f64> {
+        number(text, self)
+    }
 }
 
 /// The reason why a cell holds no delay.
@@ -27,7 +32,7 @@ impl NoDelay {
     pub(super) fn words(self, cell: &str) -> String {
         match self {
             Self::NoNumber => {
-                text!("{cell} is no delay in milliseconds; a cell without a delay is left empty")
+                text!("{cell} is no time; a cell without a time is left empty")
             }
             Self::Negative => text!(
                 "{cell} is below zero, as if a message arrived before it was sent: correct the clocks that \
@@ -38,16 +43,16 @@ impl NoDelay {
     }
 }
 
-/// Returns the length of a unit in milliseconds, or `None` if it has no such name.
-pub(super) fn unit_ms(name: &str) -> Option<f64> {
-    UNITS.iter().find(|(unit, _)| *unit == name).map(|(_, ms)| *ms)
+/// Splits a cell that ends in a unit into its number and the unit.
+pub(super) fn own_unit(cell: &str) -> Option<(&str, Unit)> {
+    let number = cell.trim_end_matches(char::is_alphabetic);
+    let letters = Some(&cell[number.len()..]).filter(|it| !it.is_empty())?;
+    Some((number, Unit::find(&letters.to_lowercase())?))
 }
 
 /// Reads a delay in milliseconds. `ms` is the length of the unit that a cell without a unit is in.
 pub(super) fn delay_ms(cell: &str, mark: DecimalMark, ms: f64) -> Result<f64, NoDelay> {
-    let lower = cell.to_lowercase();
-    let unit = UNITS.iter().find_map(|(unit, ms)| Some((lower.strip_suffix(unit)?, *ms)));
-    let (text, ms) = unit.unwrap_or((&lower, ms));
+    let (text, ms) = own_unit(cell).map_or((cell, ms), |(number, unit)| (number, unit.ms()));
     let value = number(text.trim(), mark).ok_or(NoDelay::NoNumber)? * ms;
     match (Delay::Constant { ms: value }).check() {
         Ok(()) => Ok(value),
@@ -57,6 +62,9 @@ pub(super) fn delay_ms(cell: &str, mark: DecimalMark, ms: f64) -> Result<f64, No
 }
 
 fn number(text: &str, mark: DecimalMark) -> Option<f64> {
+    if mark == DecimalMark::Point && text.bytes().all(|it| it.is_ascii_digit() || it == b'.') {
+        return text.parse().ok();
+    }
     let (point, comma) = match mark {
         DecimalMark::Point => ('.', ','),
         DecimalMark::Comma => (',', '.'),

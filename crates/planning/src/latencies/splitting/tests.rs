@@ -2,7 +2,13 @@ use ringside_random::Seed;
 use ringside_staleness::pbs::{Prediction, Preset, ReadsTo, Wars};
 
 use super::*;
-use crate::latencies::Bucket;
+use crate::latencies::{Bucket, Content, Distribution, Latencies, Series, Setup, What};
+
+/// Returns the legs under each assumption, with its words.
+fn legs(latencies: &Latencies, rtt: Option<Duration>) -> Result<Vec<(String, Legs)>, String> {
+    let models = latencies.models(&Setup { rtt, ..Setup::default() }).map_err(|it| it.reason)?;
+    Ok(models.all.into_iter().map(|it| (it.assumption, it.legs)).collect())
+}
 
 /// Returns the distribution of the sums of two independent legs, counted in whole microseconds.
 fn measured(one: &Delay, other: &Delay) -> Distribution {
@@ -26,6 +32,7 @@ fn latencies(series: Vec<(What, Distribution)>) -> Latencies {
         found: String::new(),
         content: Content::Measured(series.collect()),
         notes: Vec::new(),
+        is_cassandra: false,
     }
 }
 
@@ -67,8 +74,7 @@ fn the_papers_predictions_follow_from_round_trips_alone() {
         let writes = measured(&truth.w, &truth.a);
         let latencies = latencies(vec![(What::Read, reads), (What::Write, writes)]);
         let split = legs(&latencies, None).expect("both were measured");
-        let names: Vec<Option<Splitting>> = split.iter().map(|(splitting, _)| *splitting).collect();
-        assert_eq!(names, [Some(Splitting::Halves), Some(Splitting::EqualAnswers)]);
+        assert_eq!(split.len(), 2, "equal ways, and equal answers");
         let (fresh, read_ms) = predicted(&truth);
         let (of_halves, halves_ms) = predicted(&split[0].1);
         let (of_equal, _) = predicted(&split[1].1);
@@ -90,12 +96,11 @@ fn local_work_needs_the_time_of_the_network() {
     };
     let local = vec![(What::LocalRead, constant(3.0)), (What::LocalWrite, constant(1.0))];
     let local = latencies(local);
-    assert!(local.needs_round_trip());
     assert!(legs(&local, None).is_err());
     let rtt = Duration::from_ms(4);
     let split = legs(&local, Some(rtt)).expect("the network is known");
     assert_eq!(split.len(), 1);
-    assert_eq!(split[0].0, Some(Splitting::LocalAndNetwork { rtt }));
+    assert!(split[0].0.starts_with("the network takes 4ms"));
     let means = |legs: &Legs| [&legs.w, &legs.a, &legs.r, &legs.s].map(Delay::mean_ms);
     let close = |one: [f64; 4], other: [f64; 4]| {
         one.iter().zip(other).all(|(one, other)| (one - other).abs() < 1e-6)
@@ -135,5 +140,5 @@ fn one_kind_of_operation_stands_for_both_and_an_unclear_choice_is_refused() {
     assert!(legs(&latencies(inserts_and_updates), None).is_ok());
     let unnamed = vec![(What::Unknown, some(5.0)), (What::Unknown, some(5.0))];
     let error = legs(&latencies(unnamed), None).expect_err("two without a name");
-    assert_eq!(error, "it has Unknown and Unknown: choose one of them as its tag");
+    assert_eq!(error, "it has Unknown twice, and these times can't be added up: give one of them");
 }

@@ -1,0 +1,241 @@
+//! Objectives as people type them: `99,9 % of reads fresh within 10 ms; p99 read latency < 5ms and at least 2 copies`.
+
+use std::str::FromStr;
+
+use ringside_lab::words::shortened;
+use ringside_language::text;
+use ringside_store::Duration;
+
+use super::objective::{Objective, ObjectiveError, Part, percent_of};
+use crate::latencies::{Unit, percentile_share};
+
+/// The greatest percentile of a latency: beyond it a prediction has too few trials.
+const MOST_PERCENTILE: f64 = 99.99;
+/// Words that add nothing to a part.
+const FILLERS: [&str; 22] = [
+    "of",
+    "all",
+    "the",
+    "are",
+    "is",
+    "be",
+    "must",
+    "should",
+    "take",
+    "takes",
+    "at",
+    "than",
+    "after",
+    "within",
+    "in",
+    "latency",
+    "percentile",
+    "rate",
+    "a",
+    "per",
+    "keep",
+    "=",
+];
+/// Words for an upper limit, and for a lower one.
+const AT_MOST: [&str; 6] = ["<", "under", "below", "less", "most", "max"];
+const AT_LEAST: [&str; 5] = [">", "over", "above", "least", "min"];
+
+impl FromStr for Objective {
+    type Err = ObjectiveError;
+
+    fn from_str(text: &str) -> Result<Self, ObjectiveError> {
+        let text = with_points(text)?.replace(" and ", ",").replace(" AND ", ",");
+        let mut parts = Vec::new();
+        for part in text.split([',', ';', '&', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
+            parts.extend(read(part).map_err(|reason| error(part, reason))?);
+        }
+        if parts.is_empty() { Err(error("", forms())) } else { Ok(Self(parts)) }
+    }
+}
+
+fn error(part: &str, reason: String) -> ObjectiveError {
+    ObjectiveError { part: shortened(part, 80), reason }
+}
+
+fn forms() -> String {
+    text!(
+        "a part is one of \"95% fresh after 500ms\", \"stale <= 0.1%\", \"read p99.9 <= 20ms\", \"write p99 <= 50ms\" and \
+         \"copies >= 2\""
+    )
+    .to_owned()
+}
+
+/// Replaces each comma between two digits by a decimal point.
+fn with_points(text: &str) -> Result<String, ObjectiveError> {
+    let is_digit = |it: char| it.is_ascii_digit();
+    let mut pieces = text.split(',');
+    let mut plain = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let whole = &plain[plain.trim_end_matches(is_digit).len()..];
+        let (fraction, rest) =
+            piece.split_at(piece.len() - piece.trim_start_matches(is_digit).len());
+        let is_decimal = !whole.is_empty() && !fraction.is_empty();
+        if is_decimal && fraction.len() == 3 && whole != "0" && !rest.trim_start().starts_with('%')
+        {
+            let reason = text!(
+                "this may be a fraction or thousands: write it with a decimal point, or without a comma"
+            );
+            return Err(error(&format!("{whole},{fraction}"), reason.to_owned()));
+        }
+        plain.push(if is_decimal { '.' } else { ',' });
+        plain += piece;
+    }
+    Ok(plain)
+}
+
+/// Returns the words of a part in lower case, each number with its unit.
+fn words(text: &str) -> Vec<String> {
+    let spaced =
+        text.to_lowercase().replace(['<', '\u{2264}'], " < ").replace(['>', '\u{2265}'], " > ");
+    let spaced = spaced
+        .replace('=', " = ")
+        .replace("stale-", "stale ")
+        .replace([':', '_', '(', ')', '"', '\''], " ");
+    let mut words: Vec<String> = Vec::new();
+    for word in spaced.split_whitespace() {
+        let unit = Unit::find(word)
+            .map(Unit::symbol)
+            .or_else(|| ["%", "min", "h", "d"].into_iter().find(|it| *it == word));
+        match (words.last_mut(), unit) {
+            (Some(last), Some(unit)) if last.ends_with(|it: char| it.is_ascii_digit()) => {
+                *last += unit;
+            }
+            _ => words.push(word.replace(['\u{b5}', '\u{3bc}'], "u")),
+        }
+    }
+    words
+}
+
+/// Reads a part, which stands for two if it limits reads and writes alike; or returns the reason why it can't be read.
+fn read(text: &str) -> Result<Vec<Part>, String> {
+    let mut words = words(text);
+    let mut take = |wanted: &[&str]| {
+        let before = words.len();
+        words.retain(|word| !wanted.contains(&word.as_str()));
+        words.len() < before
+    };
+    let [is_fresh, is_stale, of_copies] =
+        [&["fresh", "consistent"][..], &["stale"], &["copies", "copy"]].map(&mut take);
+    let [of_reads, of_writes] = [["read", "reads"], ["write", "writes"]].map(|it| take(&it));
+    let (is_most, is_least, is_at_once) =
+        (take(&AT_MOST), take(&AT_LEAST), take(&["once", "immediately"]));
+    take(&FILLERS);
+    if is_at_once {
+        words.push("0s".to_owned());
+    }
+    let values: Vec<&str> = words.iter().map(String::as_str).collect();
+    Ok(match ([is_fresh, is_stale, of_copies], &values[..]) {
+        ([true, false, false], [one, other]) => {
+            let (share, after) = if other.ends_with('%') { (other, one) } else { (one, other) };
+            let (percent, after) = (percent(share)?, duration(after)?);
+            if percent <= 0.0 {
+                return Err(text!("a share of fresh reads is above 0%").to_owned());
+            }
+            vec![Part::Fresh { percent, after }]
+        }
+        ([false, true, false], [share]) if !is_least => {
+            vec![Part::Stale { percent: percent(share)? }]
+        }
+        ([false, false, true], [least])
+            if !is_most && (text.contains(">=") || !text.contains('>')) =>
+        {
+            vec![Part::Copies { least: least.parse().ok().filter(|it| *it > 0).ok_or_else(forms)? }]
+        }
+        ([false, false, false], [name, within])
+            if !is_least && (is_most || of_reads || of_writes) =>
+        {
+            let (percentile, within) = (percentile(name)?, duration(within)?);
+            let both = [
+                (of_writes, Part::Read { percentile, within }),
+                (of_reads, Part::Write { percentile, within }),
+            ];
+            both.into_iter()
+                .filter(|(of_other, _)| !of_other || of_reads == of_writes)
+                .map(|it| it.1)
+                .collect()
+        }
+        _ => return Err(forms()),
+    })
+}
+
+fn percent(text: &str) -> Result<f64, String> {
+    let digits =
+        text.strip_suffix('%').filter(|it| it.chars().all(|it| it.is_ascii_digit() || it == '.'));
+    digits.and_then(|it| it.parse().ok()).filter(|percent| *percent <= 100.0).ok_or_else(|| {
+        text!("\"{text}\" is no share: write a number from 0 to 100 with a percent sign")
+    })
+}
+
+fn percentile(text: &str) -> Result<f64, String> {
+    percentile_share(text)
+        .map(percent_of)
+        .filter(|it| *it > 0.0 && *it <= MOST_PERCENTILE)
+        .ok_or_else(|| {
+            text!(
+                "\"{text}\" is no percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}"
+            )
+        })
+}
+
+fn duration(text: &str) -> Result<Duration, String> {
+    text.parse().map_err(|error| format!("{error}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_objective_is_read_as_people_type_it() {
+        for (typed, plain) in [
+            (" 95% Fresh after 500 ms,stale<=0.1 %,", "95% fresh after 500ms, stale <= 0.1%"),
+            (
+                "99,9 % of reads fresh within 1,5 s; stale-read rate < 0,001%",
+                "99.9% fresh after 1500ms, stale <= 0.001%",
+            ),
+            (
+                "read p99.9 \u{2264} 20ms and p50 write latency under 500 \u{b5}s",
+                "read p99.9 <= 20ms, write p50 <= 500us",
+            ),
+            (
+                "99% of writes below 2 seconds\nreads: p999=<1ms",
+                "write p99 <= 2s, read p99.9 <= 1ms",
+            ),
+            ("95th percentile < 5ms", "read p95 <= 5ms, write p95 <= 5ms"),
+            ("at least 2 copies & >= 90% fresh at once", "copies >= 2, 90% fresh after 0s"),
+        ] {
+            assert_eq!(
+                typed.parse::<Objective>().map(|it| it.to_string()),
+                Ok(plain.to_owned()),
+                "{typed}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_part_at_fault_is_named_with_the_reason() {
+        for (text, words) in [
+            ("", "\"\": a part is one of"),
+            ("stale <= 1%, quick", "\"quick\": a part is one of"),
+            ("stale <= 1", "\"stale <= 1\": \"1\" is no share"),
+            ("stale <= 101%", "\"101%\" is no share"),
+            ("stale <= -1%", "\"-1%\" is no share"),
+            ("read p99 <= 1,500ms", "\"1,500\": this may be a fraction or thousands"),
+            ("copies > 1", "a part is one of"),
+            ("0% fresh after 1s", "a share of fresh reads is above 0%"),
+            ("95% fresh after 500", "\"500\" is no duration"),
+            ("read p100 <= 1s", "\"p100\" is no percentile"),
+            ("read 99 <= 1s", "\"99\" is no percentile"),
+            ("write p1e1 <= 1s", "\"p1e1\" is no percentile"),
+            ("write p99 >= 1s", "a part is one of"),
+        ] {
+            let error = text.parse::<Objective>().expect_err(text).to_string();
+            assert!(error.contains(words), "{error} does not say {words}");
+        }
+    }
+}

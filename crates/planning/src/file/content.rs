@@ -1,0 +1,82 @@
+//! The kind of a file's content, where nobody says what a file is for.
+
+use ringside_lab::scenario::read_json;
+
+/// Parts of workloads of YCSB and cassandra-stress.
+const IN_WORKLOADS: [&str; 6] =
+    ["proportion", "recordcount", "CoreWorkload", "cassandra-stress", "queries:", "columnspec:"];
+/// Parts of their measurements, above which their settings may stand.
+const IN_MEASUREMENTS: [&str; 6] =
+    [",HIST", "_bucket{", "latency raw data", "[OVERALL]", "Percentile", "th percentile"];
+/// Fields of the model's legs, of an answer of Prometheus, and of Riak's statistics.
+const OF_LATENCIES: [&str; 6] = ["w", "legs", "status", "data", "result", "node_gets"];
+
+/// The kind of a file's content.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Content {
+    /// A scenario, or JSON that is nothing else.
+    Scenario,
+    /// A lesson.
+    Lesson,
+    /// A workload of YCSB or cassandra-stress.
+    Workload,
+    /// Latencies in any format, or text that is nothing else.
+    Latencies,
+}
+
+impl Content {
+    /// Recognises the content of a decoded text.
+    pub fn of(text: &str) -> Self {
+        let text = text.trim_start();
+        if text.is_empty() {
+            return Self::Scenario;
+        }
+        if !text.starts_with('{') {
+            let has = |parts: &[&str]| parts.iter().any(|part| text.contains(part));
+            let is_workload = has(&IN_WORKLOADS) && !has(&IN_MEASUREMENTS);
+            return if is_workload { Self::Workload } else { Self::Latencies };
+        }
+        let Ok(value) = read_json(text) else { return Self::Scenario };
+        let has = |names: &[&str]| names.iter().any(|name| value.get(name).is_some());
+        match () {
+            () if has(&["runs"]) => Self::Lesson,
+            () if has(&OF_LATENCIES) => Self::Latencies,
+            () => Self::Scenario,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_lab::BUILT_IN;
+
+    use super::*;
+
+    #[test]
+    fn the_content_of_a_file_decides_what_it_is() {
+        for (text, content) in [
+            (BUILT_IN[0].json(), Content::Scenario),
+            ("{\"format\": 2,\n oops", Content::Scenario),
+            ("", Content::Scenario),
+            ("{\"runs\": []}", Content::Lesson),
+            ("{\"status\": \"success\"}", Content::Latencies),
+            ("{\"legs\": {\"w\": {}}}", Content::Latencies),
+            ("{\"node_gets\": 5}", Content::Latencies),
+            ("$ cassandra-stress write\nLatency 99th percentile : 1 ms", Content::Latencies),
+            ("[{\"metric\": {}}]", Content::Latencies),
+            ("#[StartTime: 1.0 (seconds since epoch)]", Content::Latencies),
+            ("w,ars\n1,2", Content::Latencies),
+            (
+                "-p readproportion=1\nREAD latency raw data: op, timestamp(ms), latency(us)",
+                Content::Latencies,
+            ),
+            ("# YCSB\nrecordcount=1000\nreadproportion=0.5\n", Content::Workload),
+            (
+                "# cassandra-stress user profile=a.yaml 'ops(insert=1)'\nkeyspace: a\n",
+                Content::Workload,
+            ),
+        ] {
+            assert_eq!(Content::of(text), content, "{text}");
+        }
+    }
+}

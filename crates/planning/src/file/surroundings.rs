@@ -1,0 +1,137 @@
+//! The removal of what terminals, mails and documents put around the content of a file.
+
+/// The beginnings of the lines around code in Markdown and in Jira.
+const FENCES: [&str; 4] = ["```", "~~~", "{code", "{noformat}"];
+/// The most bytes of a prompt.
+const LONGEST_PROMPT: usize = 120;
+const ESCAPE: char = '\u{1b}';
+
+/// Returns a text without its surroundings, or `None` if it has none. Lines that are left out stay as empty ones.
+pub(super) fn take_off(text: &str) -> Option<String> {
+    let has_old_ends = || text.split('\r').skip(1).any(|rest| !rest.starts_with('\n'));
+    let is_around = |line: &str| is_fence(line) || is_quoted(line) || is_prompt(line);
+    if !text.contains(ESCAPE) && !has_old_ends() && !text.lines().any(is_around) {
+        return None;
+    }
+    // A terminal's record may end a line with two carriage returns.
+    let text = without_colours(text).replace("\r\r\n", "\n").replace("\r\n", "\n");
+    let text = text.replace('\r', "\n");
+    let filled = || text.lines().filter(|line| !line.trim().is_empty());
+    // Around a quotation stand the words of a mail, and around a fence those of a document.
+    let is_quotation = 2 * filled().filter(|line| is_quoted(line)).count() > filled().count();
+    let mut is_outside = text.lines().map(unquoted).filter(|line| is_fence(line)).count() > 1;
+    let has_fences = is_outside;
+    let mut plain = String::with_capacity(text.len());
+    for line in text.lines() {
+        let content = unquoted(line);
+        if is_fence(content) {
+            is_outside = has_fences && !is_outside;
+        } else if !is_outside && !is_prompt(content) && (is_quoted(line) || !is_quotation) {
+            plain += content;
+        }
+        plain.push('\n');
+    }
+    Some(plain)
+}
+
+/// Removes the sequences with which programs set the colours and the title of a terminal.
+fn without_colours(text: &str) -> String {
+    let mut parts = text.split(ESCAPE);
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let last = match part.as_bytes() {
+            [b'[', rest @ ..] => {
+                rest.iter().position(|it| !(b' '..b'@').contains(it)).map(|at| at + 1)
+            }
+            [b']', ..] => part.find(['\u{7}', '\n']).or(Some(part.len() - 1)),
+            [b'(' | b')', ..] => Some(1),
+            _ => Some(0),
+        };
+        let rest = last.and_then(|last| part.get(last..)).unwrap_or_default();
+        plain += rest.strip_prefix(|it| it != '\n').unwrap_or(rest);
+    }
+    plain
+}
+
+fn is_fence(line: &str) -> bool {
+    let line = line.trim_start();
+    line.starts_with(['`', '~', '{']) && FENCES.iter().any(|fence| line.starts_with(fence))
+}
+
+fn is_quoted(line: &str) -> bool {
+    line.trim_start().starts_with('>')
+}
+
+/// Returns a line without its quote marks, each with the space behind it.
+fn unquoted(mut line: &str) -> &str {
+    while let Some(rest) = line.trim_start().strip_prefix('>') {
+        line = rest.strip_prefix(' ').unwrap_or(rest);
+    }
+    line
+}
+
+/// Whether a line is the prompt of a shell, with or without a command. A command of cassandra-stress is content: it is a
+/// workload.
+fn is_prompt(line: &str) -> bool {
+    let line = line.trim_start();
+    let mut head = line.bytes().take(LONGEST_PROMPT);
+    let Some(end) = head.position(|it| b"$#%>,;\"={".contains(&it)) else { return false };
+    let (place, rest) = (&line[..end], &line[end + 1..]);
+    let is_apart = rest.is_empty() || rest.starts_with(' ');
+    let is_shell =
+        || place.trim_start_matches('-').starts_with("bash-") || place.starts_with("sh-");
+    let is_of_user = || place.contains('@') || place.starts_with(['~', '/']) || is_shell();
+    let is_prompt = match line.as_bytes()[end] {
+        b'$' => is_apart && (place.is_empty() || is_of_user()),
+        b'#' | b'%' => is_apart && is_of_user(),
+        b'>' => place.trim_start_matches("PS ").get(1..3) == Some(":\\"),
+        _ => false,
+    };
+    is_prompt && !line.contains("cassandra-stress ")
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    #[test]
+    fn what_surrounds_a_table_is_taken_off_and_its_lines_keep_their_numbers() {
+        for text in [
+            "[root@db-4 data]# cat x\nw,ars\n  1,2\nops@db-4:~$ ",
+            "$ cat x\rw,ars\r  1,2\r-bash-4.2$\r",
+            "PS C:\\Users\\ops> type x\r\nw,ars\r\n  1,2\r\nC:\\>\r\n",
+            "\u{1b}]0;title\u{7}\n\u{1b}[1;36mw\u{1b}[0m,ars\u{1b}(B\r\r\n  1,2\u{1b}[K\n\n",
+            "They wrote:\n> > w,ars\n>>   1,2\n>\n",
+            "```csv\nw,ars\n  1,2\n``` \n",
+            "{noformat}\nw,ars\n  1,2\n{noformat}",
+        ] {
+            assert_eq!(take_off(text).as_deref(), Some("\nw,ars\n  1,2\n\n"), "{text:?}");
+        }
+        let document = "Our delays:\n~~~\n1\n~~~\nAre they good?\n";
+        assert_eq!(take_off(document).as_deref(), Some("\n\n1\n\n\n"));
+        let answer = "> How fast is it?\nms\n1\n";
+        assert_eq!(take_off(answer).as_deref(), Some("How fast is it?\nms\n1\n"));
+    }
+
+    #[test]
+    fn content_that_resembles_surroundings_stays() {
+        for text in [
+            "# a comment\r\n#[StartTime: 1]\r\n50% 1.5\r\n",
+            "{\"a\": \"me@host$ x\"}\n[{:a \"x@y]# z\"}]\n",
+            "url=ops@db-4# x\n",
+            "$ cassandra-stress write n=5\n",
+        ] {
+            assert_eq!(take_off(text), None, "{text:?}");
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn no_line_is_lost(text in "([a@$#> `~\n\u{e9}\\[\\]\u{1b}]|```){0,40}z") {
+            let lines = take_off(&text).map_or(text.lines().count(), |it| it.lines().count());
+            prop_assert!(text.lines().count() - lines <= 1, "a last line may be all colours");
+        }
+    }
+}

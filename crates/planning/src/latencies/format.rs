@@ -1,0 +1,189 @@
+//! The formats of files with latencies, and the recognition of a file's.
+
+use ringside_lab::ScenarioError;
+use ringside_lab::scenario::read_json;
+use ringside_lab::words::list;
+use ringside_language::text;
+
+use super::delays::read_delays;
+use super::sheet::{Header, Sheet};
+use super::{
+    Latencies, Options, Setting, Unread, delay_table, hdr_log, nodetool, operation_table,
+    percentile_table, prometheus, summaries, ycsb,
+};
+
+/// The number of lines in which the format of a file shows itself.
+const BEGINNING: usize = 1_000;
+
+/// A format of files with latencies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    /// Interval logs of `HdrHistogram`, also those of YCSB and cassandra-stress.
+    Hdr,
+    /// Percentiles of `nodetool`.
+    Nodetool,
+    /// Histograms and quantiles in the text format of Prometheus.
+    Prometheus,
+    /// Raw data of YCSB.
+    Ycsb,
+    /// An answer of Prometheus, legs, or a scenario.
+    Json,
+    /// A table of one-way delays.
+    Delays,
+    /// A table of percentiles.
+    Percentiles,
+    /// A table with the time of one operation in each row.
+    Operations,
+}
+
+impl Format {
+    /// All formats.
+    pub const ALL: [Self; 8] = [
+        Self::Hdr,
+        Self::Nodetool,
+        Self::Prometheus,
+        Self::Ycsb,
+        Self::Json,
+        Self::Delays,
+        Self::Percentiles,
+        Self::Operations,
+    ];
+
+    /// Finds a format by its [`Self::id`].
+    pub fn find(id: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|it| it.id().eq_ignore_ascii_case(id))
+    }
+
+    /// Returns the name on the command line.
+    pub const fn id(self) -> &'static str {
+        match self {
+            Self::Hdr => "hdr",
+            Self::Nodetool => "nodetool",
+            Self::Prometheus => "prometheus",
+            Self::Ycsb => "ycsb",
+            Self::Json => "json",
+            Self::Delays => "delays",
+            Self::Percentiles => "percentiles",
+            Self::Operations => "operations",
+        }
+    }
+
+    /// Returns the name in the language of the reader.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Hdr => text!("HdrHistogram log"),
+            Self::Nodetool => text!("percentiles of nodetool"),
+            Self::Prometheus => text!("Prometheus metrics"),
+            Self::Ycsb => text!("raw data of YCSB"),
+            Self::Json => "JSON",
+            Self::Delays => text!("table of one-way delays"),
+            Self::Percentiles => text!("table of percentiles"),
+            Self::Operations => text!("table of operations"),
+        }
+    }
+
+    /// Recognises the format of a text.
+    ///
+    /// # Errors
+    ///
+    /// Names the formats if several fit, and a file that has no latencies to predict from, with what to give in its place.
+    pub(super) fn of(text: &str) -> Result<Self, Unread> {
+        let lines: Vec<&str> = text.lines().take(BEGINNING).map(str::trim).collect();
+        let has = |is_line: fn(&str) -> bool| lines.iter().any(|line| is_line(line));
+        if is_json(text) {
+            return summaries::refusal(&lines).map_or(Ok(Self::Json), Err);
+        }
+        let printed = [
+            (Self::Hdr, has(hdr_log::is_line)),
+            (Self::Nodetool, has(nodetool::is_header)),
+            (Self::Prometheus, has(prometheus::is_line)),
+            (Self::Ycsb, ycsb::fits(&lines)),
+        ];
+        let mut fitting: Vec<Self> = printed.iter().filter(|it| it.1).map(|it| it.0).collect();
+        if fitting.is_empty() {
+            if let Some(refusal) = summaries::refusal(&lines) {
+                return Err(refusal);
+            }
+            fitting = Self::of_table(&Sheet::new(text, BEGINNING));
+        }
+        if let [only] = fitting[..] {
+            return Ok(only);
+        }
+        let names: Vec<&str> = fitting.iter().map(|it| it.name()).collect();
+        let reason = text!("several formats fit it: {names}", names = list(&names));
+        let choices = fitting.iter().map(|it| it.id().to_owned()).collect();
+        Err(Unread { choices, ..Unread::asking(Setting::Format, reason) })
+    }
+
+    /// Returns the formats that fit a table. One that none fits is refused as one of delays, with the line at fault.
+    fn of_table(sheet: &Sheet) -> Vec<Self> {
+        let delays = sheet.header(delay_table::is_header);
+        let operations = sheet.header(operation_table::is_header);
+        // `ms` below the name of a column is its unit, and no header of its own.
+        let is_unit = |it: &Header| {
+            operations.as_ref().is_some_and(|above| above.line < it.line && above.rows == it.rows)
+        };
+        match () {
+            () if delays.is_some_and(|it| !is_unit(&it)) => vec![Self::Delays],
+            () if percentile_table::fits(sheet) => vec![Self::Percentiles],
+            () if operations.is_some() => vec![Self::Operations],
+            () if percentile_table::may_fit(sheet) => vec![Self::Percentiles, Self::Delays],
+            () => vec![Self::Delays],
+        }
+    }
+
+    pub(super) fn read(
+        self,
+        name: &str,
+        text: &str,
+        options: &Options,
+    ) -> Result<Latencies, Unread> {
+        let sheet = || Sheet::new(text, usize::MAX);
+        match self {
+            Self::Hdr => hdr_log::read(name, text, options),
+            Self::Nodetool => nodetool::read(name, text, options),
+            Self::Prometheus => prometheus::read_exposition(name, text, options),
+            Self::Ycsb => ycsb::read(name, text, options),
+            Self::Json => read_value(name, text, options),
+            Self::Delays => delay_table::read(&sheet(), options),
+            Self::Percentiles => percentile_table::read(name, &sheet(), options),
+            Self::Operations => operation_table::read(name, &sheet(), options),
+        }
+    }
+
+    /// Whether a part of the time can be chosen.
+    pub(super) const fn has_intervals(self) -> bool {
+        matches!(self, Self::Hdr | Self::Ycsb)
+    }
+}
+
+/// Whether a text begins as JSON does, and not with a word in brackets as `[OVERALL]` or `[INFO]`.
+fn is_json(text: &str) -> bool {
+    let text = text.trim_start();
+    let item = text.strip_prefix('[').map(str::trim_start);
+    text.starts_with('{')
+        || text.starts_with("//")
+        || item.is_some_and(|it| it.starts_with(['{', '[', ']', '"']))
+}
+
+/// Reads JSON: an answer of Prometheus, legs, or a scenario, whose network has the delays.
+fn read_value(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
+    let with_line = |error: ScenarioError| {
+        Unread::new(match error.line(text) {
+            Some(line) if !error.path.starts_with("line ") => text!("line {line}: {error}"),
+            _ => error.to_string(),
+        })
+    };
+    let json = read_json(text).map_err(with_line)?;
+    if prometheus::is_answer(&json) {
+        return prometheus::read_api(name, &json, options);
+    }
+    let found = if json.get("network").is_some() {
+        text!("the network of a scenario")
+    } else {
+        text!("one-way delays as JSON")
+    };
+    let legs = read_delays(json).map_err(with_line)?;
+    let unit = options.unit.map(|_| text!("its times are read in their own units").to_owned());
+    Ok(Latencies::of_legs(found.to_owned(), legs, unit.map(Into::into).into_iter().collect()))
+}

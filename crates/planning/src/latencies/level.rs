@@ -1,0 +1,115 @@
+//! The consistency level at which operations were measured, and the times of one replica that follow from it.
+
+use std::fmt;
+use std::str::FromStr;
+
+use ringside_language::text;
+use serde::{Deserialize, Serialize};
+
+/// The number of replicas of a level that does not name it.
+const USUAL_REPLICAS: u16 = 3;
+const MOST_REPLICAS: u16 = 64;
+
+/// The answers that the measured reads and writes waited for: `QUORUM`, `2/5`, `read=ONE,write=QUORUM`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MeasuredLevel {
+    pub(super) reads: Waiting,
+    pub(super) writes: Waiting,
+}
+
+/// An operation that waits for some of the replicas that it asks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Waiting {
+    pub(super) needed: u16,
+    pub(super) asked: u16,
+}
+
+impl Waiting {
+    /// Returns the quantile of one replica's times that is a given quantile of the operations' times, if replicas are
+    /// independent: the `p` with `P(Binomial(asked, p) >= needed) = quantile`.
+    pub(super) fn of_one(self, quantile: f64) -> f64 {
+        let (mut low, mut high) = (0.0, 1.0);
+        for _ in 0..50 {
+            let middle = f64::midpoint(low, high);
+            if self.chance(middle) < quantile { low = middle } else { high = middle }
+        }
+        low
+    }
+
+    /// Returns the chance that enough replicas have answered, if each has with the chance `p`, which is below 1.
+    fn chance(self, p: f64) -> f64 {
+        let (mut exactly, mut fewer) = (libm::pow(1.0 - p, self.asked.into()), 0.0);
+        for answers in 0..self.needed {
+            fewer += exactly;
+            exactly *= f64::from(self.asked - answers) / f64::from(answers + 1) * p / (1.0 - p);
+        }
+        1.0 - fewer
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        let (level, asked) =
+            text.split_once('/').or_else(|| text.split_once("of")).unwrap_or((text, ""));
+        let asked = if asked.is_empty() { USUAL_REPLICAS } else { asked.trim().parse().ok()? };
+        let needed = match level.trim().trim_start_matches("local_") {
+            "one" => 1,
+            "two" => 2,
+            "three" => 3,
+            "quorum" => asked / 2 + 1,
+            "all" => asked,
+            number => number.parse().ok()?,
+        };
+        ((1..=asked).contains(&needed) && asked <= MOST_REPLICAS).then_some(Self { needed, asked })
+    }
+}
+
+impl fmt::Display for Waiting {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&text!("{part} of {all}", part = self.needed, all = self.asked))
+    }
+}
+
+impl FromStr for MeasuredLevel {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let text = text.to_lowercase();
+        let named = |name: &str| {
+            let mut parts = text.split(',').filter_map(|part| part.split_once('='));
+            parts
+                .find(|it| it.0.trim().trim_end_matches('s') == name)
+                .and_then(|it| Waiting::read(it.1))
+        };
+        let both = match text.split(',').count() {
+            2 => named("read").zip(named("write")),
+            _ => Waiting::read(&text).map(|it| (it, it)),
+        };
+        let (reads, writes) = both.ok_or_else(|| {
+            text!("write ONE, QUORUM or ALL for three replicas, 3/5 for three of five, or read=ONE,write=QUORUM").to_owned()
+        })?;
+        Ok(Self { reads, writes })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_level_is_read_as_people_write_it() {
+        let read = |text: &str| {
+            text.parse::<MeasuredLevel>()
+                .ok()
+                .map(|it| [it.reads, it.writes].map(|it| (it.needed, it.asked)))
+        };
+        assert_eq!([read("LOCAL_QUORUM"), read("2 of 3"), read("2")], [Some([(2, 3); 2]); 3]);
+        assert_eq!(read("write=QUORUM/5, reads=one/5"), Some([(1, 5), (3, 5)]));
+        assert_eq!([read("4"), read("0/3"), read("ONE,ALL"), read("1/999"), read("")], [None; 5]);
+    }
+
+    #[test]
+    fn the_99th_percentile_of_a_quorum_is_the_94th_of_a_replica() {
+        let of_one = |needed, asked| Waiting { needed, asked }.of_one(0.99);
+        assert!((of_one(2, 3) - 0.941_097).abs() < 1e-6);
+        assert!((of_one(2, 2) - 0.99_f64.sqrt()).abs() < 1e-9 && (of_one(1, 2) - 0.9).abs() < 1e-9);
+    }
+}

@@ -1,0 +1,250 @@
+//! The latencies of a file as predictions take them, given where and how they were measured.
+
+use std::collections::BTreeSet;
+
+use ringside_lab::words::{first_few, percent};
+use ringside_language::text;
+use ringside_staleness::pbs::{Legs, ReadsTo};
+use ringside_store::Duration;
+use serde::{Deserialize, Serialize};
+
+use super::level::{MeasuredLevel, Waiting};
+use super::{
+    Content, Distribution, Latencies, Note, Series, Setting, Unread, What, selection, splitting,
+};
+
+/// The greatest quantile that predictions are made for.
+const GREATEST: f64 = 0.999;
+
+/// The place at which times were measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Place {
+    /// At a client: they include a round trip to the coordinator.
+    Client,
+    /// At a coordinator: from there to the replicas and back.
+    Coordinator,
+    /// At a replica: its own work, without the network.
+    Replica,
+}
+
+impl Place {
+    /// Finds a place by its name: `client`, `coordinator` or `replica`.
+    pub fn find(name: &str) -> Option<Self> {
+        let all = [
+            ("client", Self::Client),
+            ("coordinator", Self::Coordinator),
+            ("replica", Self::Replica),
+        ];
+        all.into_iter().find(|it| it.0.eq_ignore_ascii_case(name)).map(|it| it.1)
+    }
+}
+
+/// The circumstances of a measurement, as far as they are known.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Setup {
+    /// The time of a round trip in the network.
+    pub rtt: Option<Duration>,
+    /// The place of the measurement. Without it, the names in the file decide between a replica and a coordinator.
+    pub place: Option<Place>,
+    /// The level of the measured operations. Without it, each is taken for a round trip to one replica.
+    pub level: Option<MeasuredLevel>,
+    /// The replicas that the store's reads ask. Without it: as many as they need if the file is of Cassandra, else all.
+    pub reads_to: Option<ReadsTo>,
+}
+
+/// All that a file allows predictions to assume.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Models {
+    /// One model for each way of dividing a round trip into legs.
+    pub all: Vec<Model>,
+    /// The replicas that a read asks.
+    pub reads_to: ReadsTo,
+    /// The assumptions that all of them make.
+    pub notes: Vec<Note>,
+}
+
+/// The delays of the four legs under one assumption.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Model {
+    /// The assumption as a clause; empty if the delays are one-way already.
+    pub assumption: String,
+    /// The delays.
+    pub legs: Legs,
+    /// The measurement that they come from, or `None` if they are exact.
+    pub(super) measured: Option<RoundTrips>,
+}
+
+/// The times of reads and of writes with one replica.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct RoundTrips {
+    pub(super) reads: Distribution,
+    pub(super) writes: Distribution,
+    /// The last percentile of the file, from 0 to 1.
+    pub(super) known_to: f64,
+}
+
+impl From<Legs> for Models {
+    fn from(legs: Legs) -> Self {
+        Self { all: vec![legs.into()], reads_to: ReadsTo::All, notes: Vec::new() }
+    }
+}
+
+impl From<Legs> for Model {
+    fn from(legs: Legs) -> Self {
+        Self { assumption: String::new(), legs, measured: None }
+    }
+}
+
+impl Latencies {
+    /// Returns the four legs under every assumption that the latencies allow.
+    ///
+    /// # Errors
+    ///
+    /// Names what is missing: the time of a round trip, or a choice between several series.
+    pub fn models(&self, setup: &Setup) -> Result<Models, Unread> {
+        let usual = if self.is_cassandra { ReadsTo::Quorum } else { ReadsTo::All };
+        let reads_to = setup.reads_to.unwrap_or(usual);
+        let series = match &self.content {
+            Content::Legs(legs) => return Ok(Models { reads_to, ..legs.clone().into() }),
+            Content::Measured(series) => series,
+        };
+        let mut whole = RoundTrips::of(series, What::Read, What::Write)?;
+        let mut local = RoundTrips::of(series, What::LocalRead, What::LocalWrite)?;
+        match setup.place {
+            Some(Place::Replica) => (whole, local) = (None, local.or(whole)),
+            Some(Place::Client | Place::Coordinator) => (whole, local) = (whole.or(local), None),
+            None => {}
+        }
+        let mut notes: Vec<Note> =
+            [alike(series), left_out(series)].into_iter().flatten().map(Note::from).collect();
+        if let Some(whole) = &mut whole {
+            notes.extend(whole.reduce_to_one_replica(setup, reads_to)?);
+        } else if setup.level.is_some() {
+            notes.push(
+                text!("the level is not used: a replica's own work does not depend on it")
+                    .to_owned()
+                    .into(),
+            );
+        }
+        if setup.reads_to.is_none() {
+            notes.push(Note::on(Setting::ReadsTo, match reads_to {
+                ReadsTo::All => text!("reads are assumed to ask all replicas, as Riak's do, and to take the first answers"),
+                ReadsTo::Quorum => text!("reads are assumed to ask only as many replicas as they need, as Cassandra's do"),
+            }));
+        }
+        let all = splitting::models(whole.as_ref(), local.as_ref(), setup.rtt)?;
+        let known_to =
+            all.iter().flat_map(|it| &it.measured).map(|it| it.known_to).fold(1.0, f64::min);
+        if known_to < GREATEST - 1e-9 {
+            notes.push(
+                text!("it knows no quantile above {quantile}", quantile = percent(known_to)).into(),
+            );
+        }
+        Ok(Models { all, reads_to, notes })
+    }
+}
+
+impl RoundTrips {
+    /// Returns the times of reads and writes at one place, or `None` if there are none. Where only one kind was measured,
+    /// or one without a name, it stands for both.
+    fn of(series: &[Series], read: What, write: What) -> Result<Option<Self>, Unread> {
+        let is_unnamed = read == What::Read && series.iter().all(|it| it.what == What::Unknown);
+        let reads = sum(series, if is_unnamed { What::Unknown } else { read })?;
+        let writes = sum(series, write)?;
+        let both = reads.clone().or_else(|| writes.clone()).zip(writes.or(reads));
+        Ok(both.map(|(reads, writes)| Self {
+            known_to: reads.known_to().min(writes.known_to()),
+            reads,
+            writes,
+        }))
+    }
+
+    /// Returns the times with more milliseconds in each, or fewer.
+    pub(super) fn shifted(&self, ms: f64) -> Self {
+        Self {
+            reads: self.reads.shifted(ms),
+            writes: self.writes.shifted(ms),
+            known_to: self.known_to,
+        }
+    }
+
+    /// Takes from the times of whole operations what is no round trip to one replica, and returns notes that say so.
+    fn reduce_to_one_replica(
+        &mut self,
+        setup: &Setup,
+        reads_to: ReadsTo,
+    ) -> Result<Vec<Note>, Unread> {
+        let mut notes = Vec::new();
+        if setup.place == Some(Place::Client) {
+            let reason = text!(
+                "the times of a client include its way to the coordinator: the time of a round trip in the network is needed as well"
+            );
+            let rtt = setup.rtt.ok_or_else(|| Unread::asking(Setting::RoundTrip, reason))?;
+            *self = self.shifted(-rtt.as_ms());
+            notes.push(
+                text!(
+                    "{rtt} of each time are the client's way, and are not in the predicted times"
+                )
+                .into(),
+            );
+        } else if setup.place.is_none() {
+            let words = text!(
+                "its times are taken for those of a coordinator; a client's also have its way there"
+            );
+            notes.push(Note::on(Setting::Place, words));
+        }
+        let Some(MeasuredLevel { mut reads, writes }) = setup.level else {
+            let words = text!(
+                "these are the times of whole operations: if they wait for several replicas, those of one replica differ"
+            );
+            notes.push(Note::on(Setting::Level, words));
+            return Ok(notes);
+        };
+        notes.push(
+            text!("the measured reads waited for {reads} replicas, and the writes for {writes}")
+                .into(),
+        );
+        if reads_to == ReadsTo::Quorum {
+            reads = Waiting { asked: reads.needed, ..reads };
+        }
+        (self.reads, self.writes) =
+            (self.reads.of_one_replica(reads), self.writes.of_one_replica(writes));
+        Ok(notes)
+    }
+}
+
+/// Adds up the series of one kind, such as inserts and updates.
+fn sum(series: &[Series], what: What) -> Result<Option<Distribution>, Unread> {
+    let all: Vec<&Series> = series.iter().filter(|it| it.what == what).collect();
+    match all[..] {
+        [] => Ok(None),
+        [only] => Ok(Some(only.distribution.clone())),
+        _ => {
+            let sum = Distribution::sum(all.iter().map(|it| &it.distribution))
+                .filter(|_| what != What::Unknown);
+            sum.map(Some).ok_or_else(|| selection::choose(all.iter().map(|it| &*it.name)))
+        }
+    }
+}
+
+/// Returns a note if one kind of operation stands for both.
+fn alike(series: &[Series]) -> Option<String> {
+    let has = |whats: [What; 2]| series.iter().any(|it| whats.contains(&it.what));
+    let words = match (has([What::Read, What::LocalRead]), has([What::Write, What::LocalWrite])) {
+        (true, true) => return None,
+        (true, false) => text!("it has no writes: they are assumed to take as long as reads"),
+        (false, true) => text!("it has no reads: they are assumed to take as long as writes"),
+        (false, false) => text!("it names no operations: reads and writes are assumed to be alike"),
+    };
+    Some(words.to_owned())
+}
+
+/// Returns a note on the series that are neither reads nor writes, if there are such beside those.
+fn left_out(series: &[Series]) -> Option<String> {
+    let used: BTreeSet<&str> = super::series::used(series).map(|it| &*it.name).collect();
+    let others =
+        selection::distinct(series.iter().map(|it| &*it.name).filter(|it| !used.contains(it)));
+    (!others.is_empty()).then(|| {
+        text!("neither reads nor writes, and left out: {names}", names = first_few(&others, 6))
+    })
+}

@@ -1,0 +1,109 @@
+//! Percentiles as files have them: their labels, and the distribution between them.
+
+use ringside_language::text;
+use ringside_sorted::sort_by;
+
+use super::distribution::Distribution;
+
+/// The ratio of two neighbouring bounds in Cassandra's histograms. A percentile is the upper bound of its bucket.
+pub(super) const CASSANDRA_WIDTH: f64 = 1.2;
+
+/// Returns the share, from 0 to 1, of a label that can only be a percentile: `99%`, `p99.9`, `p999`, `95th`, `median`, `Max`.
+pub(crate) fn share(label: &str) -> Option<f64> {
+    let label = label.trim().trim_end_matches(':').to_lowercase();
+    let label = label.trim_end_matches("percentile").trim_end();
+    let digits = match label {
+        "min" | "minimum" => "0",
+        "med" | "median" => "50",
+        "max" | "maximum" => "100",
+        _ => label.strip_prefix('p').or_else(|| {
+            ["%", "th"].iter().find_map(|end| label.strip_suffix(end)).map(str::trim_end)
+        })?,
+    };
+    let mut percent = number(digits)?;
+    // 999 stands for 99.9.
+    while percent > 100.0 && digits.starts_with("99") {
+        percent /= 10.0;
+    }
+    (percent <= 100.0).then_some(percent / 100.0)
+}
+
+/// Reads a number without a sign, with either decimal mark.
+pub(super) fn number(digits: &str) -> Option<f64> {
+    let is_plain = digits.bytes().all(|it| it.is_ascii_digit() || b".,".contains(&it));
+    digits.replace(',', ".").parse().ok().filter(|it: &f64| is_plain && it.is_finite())
+}
+
+/// Times by their shares from 0 to 1, in any order. The least time has the share 0, and the greatest 1.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Percentiles(pub(super) Vec<(f64, f64)>);
+
+impl Percentiles {
+    /// Returns the distribution, for times in a unit of `unit_ms` that are the upper ends of buckets of the ratio `width`.
+    /// `None` if nothing was measured, for which programs write zeros or NaN.
+    ///
+    /// # Errors
+    ///
+    /// Refuses times that fall, and a single percentile.
+    pub(super) fn distribution(
+        &self,
+        name: &str,
+        unit_ms: f64,
+        width: f64,
+    ) -> Result<Option<Distribution>, String> {
+        let mut all: Vec<(f64, f64)> =
+            self.0.iter().map(|(share, it)| (*share, it * unit_ms)).collect();
+        all.retain(|(_, ms)| !ms.is_nan());
+        sort_by(&mut all, |one, other| one.0.total_cmp(&other.0));
+        let least_ms = all.iter().find(|it| it.0 <= 0.0).map_or(0.0, |it| it.1);
+        let greatest_ms = all.iter().rfind(|it| it.0 >= 1.0).map_or(f64::INFINITY, |it| it.1);
+        all.retain(|(share, _)| *share > 0.0 && *share < 1.0);
+        let Some(&(_, top_ms)) = all.last().filter(|_| all.iter().any(|it| it.1 != 0.0)) else {
+            return Ok(None);
+        };
+        if let Some(pair) = all.windows(2).find(|pair| pair[0].1 > pair[1].1) {
+            let percentile = (pair[1].0 * 1e8).round() / 1e6;
+            return Err(text!("{name} falls from one percentile to the next, at p{percentile}"));
+        }
+        if all[0].1 < 0.0 || least_ms < 0.0 || top_ms.is_infinite() {
+            return Err(text!("{name} has a time that is below zero or has no end"));
+        }
+        all.dedup_by(|later, earlier| later.0.total_cmp(&earlier.0).is_eq());
+        if all.len() < 2 {
+            return Err(text!(
+                "{name} has a single percentile: add others, such as p50, p95 and p99"
+            ));
+        }
+        Ok(Distribution::of_percentiles(least_ms, &all, greatest_ms.max(top_ms), width))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn labels_are_read_as_people_write_them() {
+        for label in ["99.9%", "99,90 %", "p99.9", "P999", "99.9th", "999thPercentile"] {
+            assert!(share(label).is_some_and(|it| (it - 0.999).abs() < 1e-12), "{label}");
+        }
+        assert_eq!([share("Min"), share("median"), share("p100")], [0.0, 0.5, 1.0].map(Some));
+        for label in ["99", "p", "p101", "mean", "-5%", "pod"] {
+            assert_eq!(share(label), None, "{label}");
+        }
+    }
+
+    #[test]
+    fn nothing_above_the_last_percentile_is_known() {
+        let of = |all: &[(f64, f64)]| Percentiles(all.to_vec()).distribution("x", 1.0, 1.0);
+        let distribution =
+            of(&[(0.99, 9.0), (0.5, 1.0)]).expect("they rise").expect("it has times");
+        assert_eq!(
+            [distribution.quantile(0.99), distribution.quantile(0.995)],
+            [Some((9.0, 9.0)), None]
+        );
+        assert_eq!(of(&[(0.5, 0.0), (0.99, f64::NAN)]), Ok(None));
+        assert!(of(&[(0.5, 2.0), (0.99, 1.0)]).is_err_and(|it| it.ends_with("at p99")));
+        assert!(of(&[(0.99, 1.0), (1.0, 2.0)]).is_err_and(|it| it.contains("a single percentile")));
+    }
+}

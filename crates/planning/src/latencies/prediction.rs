@@ -1,0 +1,115 @@
+//! Predictions for one choice of N, R and W, with the ranges that a file leaves.
+
+use ringside_staleness::pbs::{Legs, Point, Prediction, PredictionReport, Quantile, Share};
+use serde::Serialize;
+
+use super::Model;
+use super::ranges::{Outcomes, Ranges, Time, round_trips};
+
+/// The results under one assumption.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Predicted {
+    /// The results that rest on measured times.
+    #[serde(flatten)]
+    pub report: PredictionReport,
+    /// The quantiles that are left out of it.
+    pub not_measured: Unmeasured,
+}
+
+/// The quantiles, from 0 to 1, that depend on times above the last percentile of a file.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct Unmeasured {
+    /// Those of the time after which reads are fresh.
+    pub t_visibility: Vec<f64>,
+    /// Those of the latency of reads.
+    pub read: Vec<f64>,
+    /// Those of the latency of writes.
+    pub write: Vec<f64>,
+}
+
+impl Outcomes for Prediction {
+    fn trials(&self) -> u32 {
+        self.trials()
+    }
+
+    fn fresh(&self, t_ms: f64) -> Option<[f64; 2]> {
+        let point =
+            self.p_consistent().into_iter().find(|it| it.t_ms.total_cmp(&(t_ms + 0.0)).is_eq())?;
+        Some([point.share.low, point.share.high])
+    }
+
+    fn time(&self, time: Time, quantile: f64) -> Option<Quantile> {
+        match time {
+            Time::Visibility => self.t_visibility(quantile),
+            Time::Read => self.read_latency(quantile),
+            Time::Write => self.write_latency(quantile),
+        }
+    }
+}
+
+/// Returns the results of each model, with the chance of a fresh read at some times. `run` runs the trials for some legs and
+/// times.
+///
+/// # Errors
+///
+/// The first error of `run`.
+pub fn predict<E>(
+    models: &[Model],
+    times_ms: &[f64],
+    mut run: impl FnMut(Legs, &[f64]) -> Result<Prediction, E>,
+) -> Result<Vec<Predicted>, E> {
+    let mut ranges = Ranges::new(models);
+    let likely = |model: &Model| {
+        let whole =
+            model.measured.as_ref().map(|it| round_trips(it.reads.table(), it.writes.table()));
+        (ranges.place(model.legs.clone()), whole.map(|legs| ranges.place(legs)))
+    };
+    let likely: Vec<(usize, Option<usize>)> = models.iter().map(likely).collect();
+    let all_ms = ranges.times_ms(times_ms);
+    let outcomes: Vec<Prediction> =
+        ranges.legs.into_iter().map(|legs| run(legs, &all_ms)).collect::<Result<_, _>>()?;
+    let predicted = ranges.models.iter().zip(likely).map(|(ranges, (split, whole))| {
+        let mut report = outcomes[split].report();
+        let mut not_measured = Unmeasured::default();
+        let Some(whole) = whole.map(|at| outcomes[at].report()) else {
+            report.p_consistent.retain(|it| times_ms.contains(&it.t_ms));
+            return Predicted { report, not_measured };
+        };
+        let point = |point: &Point| {
+            let [low, high] = ranges.fresh(&outcomes, point.t_ms)?.all;
+            let value = point.share.value;
+            Some(Point {
+                share: Share { value, low: low.min(value), high: high.max(value) },
+                ..*point
+            })
+        };
+        report.p_consistent = report
+            .p_consistent
+            .iter()
+            .filter(|it| times_ms.contains(&it.t_ms))
+            .filter_map(point)
+            .collect();
+        let wide = |time: Time, quantiles: &[Quantile], left_out: &mut Vec<f64>| {
+            let known = quantiles.iter().filter_map(|it| {
+                let span = ranges.time(&outcomes, time, it.quantile)?;
+                let high_ms = span.high.or_else(|| {
+                    left_out.push(it.quantile);
+                    None
+                })?;
+                Some(Quantile {
+                    value_ms: it.value_ms.clamp(span.low, high_ms),
+                    low_ms: span.low,
+                    high_ms: span.high,
+                    ..*it
+                })
+            });
+            known.collect()
+        };
+        report.t_visibility_ms =
+            wide(Time::Visibility, &report.t_visibility_ms, &mut not_measured.t_visibility);
+        report.read_ms = wide(Time::Read, &whole.read_ms, &mut not_measured.read);
+        report.write_ms = wide(Time::Write, &whole.write_ms, &mut not_measured.write);
+        Predicted { report, not_measured }
+    });
+    Ok(predicted.collect())
+}

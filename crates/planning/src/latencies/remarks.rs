@@ -1,0 +1,74 @@
+//! Notes on a file and reasons to refuse it, each with the setting that would settle it.
+
+use ringside_language::text;
+use serde::{Deserialize, Serialize};
+use thiserror::Error;
+
+/// Something that a file may not say about itself. The command has an option for each, and the page a field.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Setting {
+    /// The format.
+    Format,
+    /// The unit of the times.
+    Unit,
+    /// The series to read.
+    Tag,
+    /// The time of a round trip in the network.
+    RoundTrip,
+    /// The place at which the times were measured.
+    Place,
+    /// The consistency level at which they were measured.
+    Level,
+    /// The replicas that a read asks.
+    ReadsTo,
+}
+
+/// A remark on what was left out or assumed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Note {
+    /// The remark, as a clause.
+    pub words: String,
+    /// The setting that replaces the assumption.
+    pub setting: Option<Setting>,
+    /// Whether the file was probably misread.
+    pub is_doubt: bool,
+}
+
+impl Note {
+    pub(super) fn on(setting: Setting, words: impl Into<String>) -> Self {
+        Self { words: words.into(), setting: Some(setting), is_doubt: false }
+    }
+}
+
+impl From<String> for Note {
+    fn from(words: String) -> Self {
+        Self { words, setting: None, is_doubt: false }
+    }
+}
+
+/// The reason why a file was not read, or why no prediction can be made of it.
+#[derive(Clone, Debug, PartialEq, Eq, Error, Serialize, Deserialize)]
+#[error("{reason}")]
+pub struct Unread {
+    /// The reason, as a clause with the line or another place.
+    pub reason: String,
+    /// The setting that settles it, if the file is not at fault.
+    pub setting: Option<Setting>,
+    /// The values of that setting, if they depend on the file.
+    pub choices: Vec<String>,
+}
+
+impl Unread {
+    pub(super) fn new(reason: impl Into<String>) -> Self {
+        Self { reason: reason.into(), setting: None, choices: Vec::new() }
+    }
+
+    /// Returns the error of a line, from 1 on.
+    pub(super) fn at(line: u32, error: &str) -> Self {
+        Self::new(text!("line {line}: {error}"))
+    }
+
+    pub(super) fn asking(setting: Setting, reason: impl Into<String>) -> Self {
+        Self { setting: Some(setting), ..Self::new(reason) }
+    }
+}

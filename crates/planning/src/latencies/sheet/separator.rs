@@ -1,0 +1,50 @@
+//! The mark between the cells of a table.
+
+use crate::latencies::Unit;
+
+/// Finds the separator by the first lines of a table: by its first row with numbers, and the header above it.
+///
+/// A comma separates only if the header has one too: behind the name of a single column it is a decimal mark.
+pub(super) fn find(lines: &[&str]) -> u8 {
+    let is_words =
+        |line: &str| line.trim_start_matches(['"', ' ', '(', '[']).starts_with(char::is_alphabetic);
+    let has_digits = |line: &str| line.contains(|it: char| it.is_ascii_digit());
+    // A title may begin with a date, and a row with the name of an operation.
+    let below_words = (1..lines.len())
+        .find(|at| is_words(lines[at - 1]) && !is_words(lines[*at]) && has_digits(lines[*at]));
+    let is_headless = lines.iter().take(2).all(|line| !is_words(line));
+    let first = if is_headless { 0 } else { below_words.unwrap_or(lines.len().saturating_sub(1)) };
+    let Some(row) = lines.get(first) else { return b',' };
+    let header = lines[first.saturating_sub(1)];
+    let near = || lines.iter().skip(first.saturating_sub(1)).take(3);
+    let marked = [b'\t', b';', b'|']
+        .into_iter()
+        .find(|it| near().any(|line| line.contains(char::from(*it))));
+    let has_columns = || cells(row).len() > if is_headless { 2 } else { 1 } || row.contains("  ");
+    let is_spaced = || has_columns() && cells(header).len() > 1;
+    marked.unwrap_or_else(|| match () {
+        () if header.contains(',') => b',',
+        () if is_spaced() => b' ',
+        () => b';',
+    })
+}
+
+/// Returns the cells of a line that has spaces between them. A unit belongs to the cell before it, as does `latency`.
+pub(super) fn cells(line: &str) -> Vec<String> {
+    let mut cells: Vec<String> = Vec::new();
+    for word in line.split([' ', '\t']).filter(|word| !word.is_empty()) {
+        let lower = word.trim_matches(['(', ')', '[', ']']).to_lowercase();
+        let is_unit = |word: &str| Unit::find(word.trim_matches(['(', ')', '[', ']'])).is_some();
+        // The last of the legs is called `s`.
+        let is_leg = |last: &str| {
+            lower == "s" && last.len() == 1 && !last.starts_with(|it: char| it.is_ascii_digit())
+        };
+        let goes_on =
+            |last: &str| (is_unit(&lower) && !is_unit(last) && !is_leg(last)) || lower == "latency";
+        match cells.last_mut() {
+            Some(last) if goes_on(last) => *last = format!("{last} {word}"),
+            _ => cells.push(word.to_owned()),
+        }
+    }
+    cells
+}

@@ -1,0 +1,61 @@
+//! Files that operators have, but that say too little for a prediction.
+
+use ringside_language::{Label, label};
+
+use super::Unread;
+
+/// The lines by which such a file is known, each by some of its parts, and the refusal.
+const KINDS: [(&[&[&str]], Label); 6] = [
+    (
+        &[&["[OVERALL]", "RunTime"], &["[", "]", "AverageLatency("], &["Takes(s):", "Avg(us):"]],
+        label!(
+            "this is the summary of YCSB, which has too few percentiles: run it with -p measurementtype=hdrhistogram \
+             -p hdrhistogram.fileoutput=true, and give READ.hdr and UPDATE.hdr"
+        ),
+    ),
+    (
+        &[&["atency 99th percentile"], &["total ops", "op/s", ".99"]],
+        label!(
+            "these are the results of cassandra-stress, rounded to tenths of a millisecond: run it with -log \
+             hdrfile=stress.hdr, and give that file"
+        ),
+    ),
+    (
+        &[&["ops/s", "rows/s", "99.9th"], &["c-o fixed latency"], &["raw latency :"]],
+        label!(
+            "these are the results of scylla-bench: run it with -hdr-latency-file bench.hdr, and give that file"
+        ),
+    ),
+    (
+        &[&["node_get_fsm_time_"], &["node_put_fsm_time_"]],
+        label!(
+            "these are the statistics of Riak, for its last minute: give a log of a benchmark, or write \
+             node_get_fsm_time and node_put_fsm_time (50, 95, 99, 100) into a table with the header \
+             percentile,read us,write us"
+        ),
+    ),
+    (
+        &[&["Local read latency:"], &["Read Latency:", "ms"]],
+        label!(
+            "this is from nodetool tablestats, which has means only: give the output of nodetool proxyhistograms"
+        ),
+    ),
+    (
+        &[&["Offset", "Read Latency"], &["Read Latency (microseconds)"]],
+        label!(
+            "this is from a nodetool before Cassandra 2.1: write its percentiles into a table with the header \
+             percentile,read us,write us"
+        ),
+    ),
+];
+
+/// Returns the refusal of a file of a known kind, which says what to give in its place.
+pub(super) fn refusal(lines: &[&str]) -> Option<Unread> {
+    let is_sign = |line: &str, parts: &[&str]| {
+        // The header of a table may have the same words.
+        parts.iter().all(|it| line.contains(it)) && !line.to_lowercase().starts_with("percentile")
+    };
+    let has = |parts: &&[&str]| lines.iter().any(|line| is_sign(line, parts));
+    let (_, refusal) = KINDS.iter().find(|(signs, _)| signs.iter().any(has))?;
+    Some(Unread::new(refusal.text()))
+}
