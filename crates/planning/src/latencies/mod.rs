@@ -1,7 +1,7 @@
 //! Latencies of running clusters, read from the files that their operators have.
 //!
 //! [`read`] finds the [`Format`] of a file by its content. [`Latencies::models`] makes of its times the four legs of WARS,
-//! which a prediction needs, under each assumption that the file allows, and [`Ranges`] says what the results can claim.
+//! which a prediction needs, under each assumption that the file allows, and [`predict`] says what the results can claim.
 //!
 //! ```
 //! use ringside_planning::latencies::{self, Options, Setup};
