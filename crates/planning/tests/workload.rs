@@ -144,6 +144,15 @@ fn the_mix_of_a_cassandra_stress_profile_is_that_of_its_last_command() {
 }
 
 #[test]
+fn a_command_with_ratios_goes_before_a_plain_one_wherever_that_stands() {
+    let mixed = "cassandra-stress mixed ratio(write=1,read=3)";
+    let fill = "# To fill the table: cassandra-stress write n=1000";
+    let read_share = |text: &str| figures(&workload::read("a file", text).expect(text)).0;
+    let texts = [format!("{fill}\n{mixed}"), format!("{mixed}\n{fill}"), fill.to_owned()];
+    assert_eq!(texts.map(|it| read_share(&it).to_string()), ["0.75", "0.75", "0"]);
+}
+
+#[test]
 fn properties_of_bindings_are_named_and_a_file_without_any_of_a_workload_is_refused() {
     let read =
         workload::read("x", "readproportion=0.2\nupdateproportion=0.8\ndurability=1\ndebug=false");

@@ -260,10 +260,15 @@ impl Advice {
         rank(&mut self.rows);
     }
 
+    /// Whether choices are compared by their 99th percentiles. If none was measured, they are compared by their medians.
+    pub fn has_p99(&self) -> bool {
+        ranking::has_p99(&self.rows)
+    }
+
     /// Lists the choices whose latencies were measured, each with the milliseconds of a read and a write by which it is
     /// compared.
     pub fn slowness(&self) -> impl Iterator<Item = (&Row, f64)> {
-        let has_p99 = ranking::has_p99(&self.rows);
+        let has_p99 = self.has_p99();
         let both = self.rows.iter().map(move |row| (row, ranking::losses(row, has_p99)));
         both.map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))
             .filter(|it| it.1.is_finite())

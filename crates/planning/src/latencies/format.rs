@@ -91,7 +91,11 @@ impl Format {
         let lines: Vec<&str> = text.lines().take(BEGINNING).map(str::trim).collect();
         let has = |is_line: fn(&str) -> bool| lines.iter().any(|line| is_line(line));
         if is_json(text) {
-            return summaries::refusal(&lines).map_or(Ok(Self::Json), Err);
+            // The texts of a scenario may have the words of a summary.
+            let is_readable = || read_value("", text, &Options::default()).is_ok();
+            return summaries::refusal(&lines)
+                .filter(|_| !is_readable())
+                .map_or(Ok(Self::Json), Err);
         }
         let printed = [
             (Self::Hdr, has(hdr_log::is_line)),

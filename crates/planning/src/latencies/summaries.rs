@@ -2,7 +2,7 @@
 
 use ringside_language::{Label, label};
 
-use super::Unread;
+use super::{Unread, sheet};
 
 /// The lines by which such a file is known, each by some of its parts, and the refusal.
 const KINDS: [(&[&[&str]], Label); 6] = [
@@ -51,10 +51,11 @@ const KINDS: [(&[&[&str]], Label); 6] = [
 
 /// Returns the refusal of a file of a known kind, which says what to give in its place.
 pub(super) fn refusal(lines: &[&str]) -> Option<Unread> {
-    let is_sign = |line: &str, parts: &[&str]| {
-        // The header of a table may have the same words.
-        parts.iter().all(|it| line.contains(it)) && !line.to_lowercase().starts_with("percentile")
-    };
+    // The header of a table and its comments may have the same words.
+    let is_of_table =
+        |line: &str| sheet::is_comment(line) || line.to_lowercase().starts_with("percentile");
+    let is_sign =
+        |line: &str, parts: &[&str]| parts.iter().all(|it| line.contains(it)) && !is_of_table(line);
     let has = |parts: &&[&str]| lines.iter().any(|line| is_sign(line, parts));
     let (_, refusal) = KINDS.iter().find(|(signs, _)| signs.iter().any(has))?;
     Some(Unread::new(refusal.text()))

@@ -158,6 +158,19 @@ fn summaries_are_named_with_what_to_give_in_their_place() {
 }
 
 #[test]
+fn a_comment_or_a_description_may_have_the_words_of_a_summary() {
+    let scenario = BuiltIn::find("healthy").expect("built in").json();
+    let scenario = scenario.replace("A healthy cluster", "Read Latency: 5 ms");
+    for (text, found) in [
+        ("# Read Latency: one way, in ms\nw,ars\n1.5,0.2", "table of one-way delays"),
+        (&scenario, "the network of a scenario"),
+    ] {
+        assert!(text.contains("Read Latency:"));
+        assert_eq!(read_text(text).map(|it| it.found), Ok(found.to_owned()));
+    }
+}
+
+#[test]
 fn times_that_no_store_has_raise_a_doubt() {
     let has_doubt = |text: &str| read_text(text).expect(text).notes.iter().any(|it| it.is_doubt);
     assert!(

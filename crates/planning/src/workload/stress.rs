@@ -1,8 +1,8 @@
 //! The mix of operations of cassandra-stress, from a command and the profile with its queries.
 //!
 //! A profile defines queries; the command that uses it says how often each of them runs, and profiles have that command
-//! in a comment, as Cassandra's own example does. The commands `read`, `write` and `mixed` need no profile. Of the YAML this reads the names of the queries and the first word of
-//! their CQL, and nothing else.
+//! in a comment, as Cassandra's own example does. The commands `read`, `write` and `mixed` need no profile. Of the YAML
+//! this reads the names of the queries and the first word of their CQL, and nothing else.
 
 use std::collections::BTreeMap;
 
@@ -186,10 +186,11 @@ fn queries(text: &str) -> Result<BTreeMap<&str, Query<'_>>, WorkloadError> {
     Ok(queries)
 }
 
-/// Finds the last command that has ratios or implies them, in a comment or not. It may go on in further lines.
+/// Finds the last command that has ratios, or else the last that implies them: a plain `write` often only fills the table.
+/// A command may be in a comment, and go on in further lines.
 fn last_mix(text: &str) -> Option<Mix> {
     let mut lines = (1..).zip(text.lines());
-    let mut last = None;
+    let (mut stated, mut implied) = (None, None);
     while let Some((line, text)) = lines.next() {
         if !text.contains(COMMAND) {
             continue;
@@ -202,17 +203,20 @@ fn last_mix(text: &str) -> Option<Mix> {
         }
         // A shell needs marks before brackets, or quotes around them.
         command.retain(|letter| !matches!(letter, '\\' | '"' | '\''));
-        let verb = command.split(COMMAND).last().and_then(|it| it.split_whitespace().next());
-        match verb {
-            _ if command.contains("ops(") || command.contains("ratio(") => {}
-            Some("read" | "counter_read") => command += " ratio(read=1)",
-            Some("write" | "counter_write") => command += " ratio(write=1)",
-            Some("mixed") => command += " ratio(read=1,write=1)",
-            _ => continue,
+        if command.contains("ops(") || command.contains("ratio(") {
+            stated = Some(Mix { line, command });
+            continue;
         }
-        last = Some(Mix { line, command });
+        let verb = command.split(COMMAND).last().and_then(|it| it.split_whitespace().next());
+        command += match verb {
+            Some("read" | "counter_read") => " ratio(read=1)",
+            Some("write" | "counter_write") => " ratio(write=1)",
+            Some("mixed") => " ratio(read=1,write=1)",
+            _ => continue,
+        };
+        implied = Some(Mix { line, command });
     }
-    last
+    stated.or(implied)
 }
 
 /// Splits a command into its ratios and everything else.

@@ -48,7 +48,12 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     let latencies = || points.iter().map(|it| it.at);
     let slowest = latencies().fold(LEAST_MS, f64::max);
     let fastest = latencies().fold(slowest, f64::min);
-    let mut across = Axis::ms(text!("p99 of a read and a write"), slowest);
+    let title = if advice.has_p99() {
+        text!("p99 of a read and a write")
+    } else {
+        text!("p50 of a read and a write")
+    };
+    let mut across = Axis::ms(title, slowest);
     across.from =
         across.ticks.iter().map(|it| it.value).filter(|it| *it < fastest).fold(0.0, f64::max);
     across.ticks.retain(|it| it.value >= across.from);

@@ -157,7 +157,7 @@ impl Row {
     }
 }
 
-fn is_comment(line: &str) -> bool {
+pub(super) fn is_comment(line: &str) -> bool {
     let line = line.trim_start_matches('"');
     line.starts_with('#') && !SHEET_ERRORS.iter().any(|error| line.starts_with(error))
 }
