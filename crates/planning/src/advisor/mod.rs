@@ -213,7 +213,7 @@ impl Advisor {
             if self.down > 0 {
                 failures.extend(self.degraded_failures(facts, &degraded, &failures));
             }
-            sort_by_key(&mut failures, |it| matches!(it, Failure::Unknown { .. }));
+            sort_by_key(&mut failures, Failure::is_unknown);
             Some(Row {
                 facts,
                 whole: whole.figures(&self.objective)?,
@@ -243,11 +243,10 @@ impl Advisor {
                 .collect();
         }
         // A miss says more than that the same part is not measured.
-        let is_open = |it: &Failure| matches!(it, Failure::Unknown { .. });
         let is_new = |failure: &Failure| {
             !known
                 .iter()
-                .any(|it| it.part() == failure.part() && (!is_open(it) || is_open(failure)))
+                .any(|it| it.part() == failure.part() && (!it.is_unknown() || failure.is_unknown()))
         };
         degraded.failures(&self.objective, down).into_iter().filter(is_new).collect()
     }

@@ -2,7 +2,7 @@
 
 use ringside_sorted::sort_by_key;
 
-use super::{Failure, Percentiles, Row};
+use super::{Percentiles, Row};
 
 /// Sorts choices: first those that miss fewer parts of the objective, and of these the ones that leave fewer parts open;
 /// then by cost. Marks those on the Pareto front.
@@ -17,8 +17,7 @@ pub(super) fn rank(rows: &mut [Row]) {
         // The bits of floats that are not negative have the order of the floats.
         let latency = (read_ms + write_ms).to_bits();
         let messages = row.messages.read + row.messages.write;
-        let missed =
-            row.failures.iter().filter(|it| !matches!(it, Failure::Unknown { .. })).count();
+        let missed = row.failures.iter().filter(|it| !it.is_unknown()).count();
         let facts = row.facts;
         (missed, row.failures.len(), messages, facts.n, latency, facts.r, facts.w)
     });

@@ -134,7 +134,7 @@ impl Row {
 
     /// Whether the choice neither meets nor misses the objective, because what decides was not measured.
     pub fn is_undecided(&self) -> bool {
-        !self.meets() && self.failures.iter().all(|it| matches!(it, Failure::Unknown { .. }))
+        !self.meets() && self.failures.iter().all(Failure::is_unknown)
     }
 
     /// The number of copies that an acknowledged write has for sure.
@@ -150,6 +150,11 @@ impl Row {
 }
 
 impl Failure {
+    /// Whether the part may be met after all, because what decides was not measured.
+    pub(super) const fn is_unknown(&self) -> bool {
+        matches!(self, Self::Unknown { .. })
+    }
+
     /// The part of the objective that is not met, or `None` if operations fail.
     pub const fn part(&self) -> Option<&Part> {
         match self {

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_language::{count, text};
+use ringside_language::count;
 
 use super::distribution::{Bucket, Distribution};
 use super::selection::{self, Selection};
@@ -71,7 +71,7 @@ fn columns<'a>(
 
 /// Reads the times of each kind of operation.
 pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Latencies, Unread> {
-    let header = sheet.header(is_header).or_else(|| sheet.header(|_| true));
+    let header = sheet.best_header(is_header);
     let (names, above) = header.map_or((Vec::new(), 0), |it| (it.names, it.rows));
     let body = || sheet.rows().skip(above);
     let (columns, of_operations) = columns(&names, body().next().as_ref(), options.tag.as_deref())?;
@@ -93,11 +93,7 @@ pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Laten
             if let Some((_, cell)) =
                 row.filled().find(|it| !names.is_empty() && it.0 >= names.len())
             {
-                let error = text!(
-                    "{cell} is in a column without a name: name or remove it",
-                    cell = sheet::quoted(cell)
-                );
-                return Err(Unread::at(row.line, &error));
+                return Err(Unread::at(row.line, &sheet::unnamed(cell)));
             }
             let unit = sheet::unit_of(cell).or(*unit);
             (lacks_unit, found) = (lacks_unit || unit.is_none(), unit.unwrap_or(found));

@@ -38,8 +38,7 @@ type Cells<'a> = Vec<(f64, &'a Row, usize, Option<Unit>)>;
 /// Whether a table can only be one of percentiles.
 pub(super) fn fits(sheet: &Sheet) -> bool {
     let labelled = sheet.rows().take(20).filter(|row| percentiles::share(row.cell(0)).is_some());
-    sheet.header(|names| is_wide(names) || label_column(names).is_some()).is_some()
-        || labelled.count() > 1
+    sheet.header(is_header).is_some() || labelled.count() > 1
 }
 
 /// Whether the first column of a table without a header has the numbers of the usual percentiles.
@@ -52,6 +51,10 @@ pub(super) fn may_fit(sheet: &Sheet) -> bool {
             && [0.5, 0.75, 0.9, 0.95, 0.99].iter().filter(|it| has(*it * all)).count() > 1
     };
     numbers.is_sorted_by(|one, other| one < other) && (are_of(1.0) || are_of(100.0))
+}
+
+fn is_header(names: &[String]) -> bool {
+    is_wide(names) || label_column(names).is_some()
 }
 
 fn label_column(names: &[String]) -> Option<usize> {
@@ -78,8 +81,7 @@ fn in_name(name: &str) -> Option<(f64, String)> {
 
 /// Reads the percentiles of each series.
 pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Latencies, Unread> {
-    let header = sheet.header(|names| is_wide(names) || label_column(names).is_some());
-    let header = header.or_else(|| sheet.header(|_| true));
+    let header = sheet.best_header(is_header);
     let above = header.as_ref().map_or(0, |it| it.rows);
     let rows: Vec<Row> = sheet.rows().skip(above).collect();
     let all = match &header {
@@ -137,11 +139,7 @@ fn by_columns<'a>(names: &[String], rows: &'a [Row]) -> Result<Vec<(String, Cell
         };
         for (column, cell) in row.filled().filter(|(column, _)| *column != labels) {
             if !names.is_empty() && column >= names.len() {
-                let error = text!(
-                    "{cell} is in a column without a name: name or remove it",
-                    cell = sheet::quoted(cell)
-                );
-                return Err(Unread::at(row.line, &error));
+                return Err(Unread::at(row.line, &sheet::unnamed(cell)));
             }
             while all.len() <= column {
                 let name = names.get(all.len()).filter(|name| !name.is_empty()).cloned();

@@ -70,9 +70,9 @@ pub fn predict<E>(
         ranges.legs.into_iter().map(|legs| run(legs, &all_ms)).collect::<Result<_, _>>()?;
     let predicted = ranges.models.iter().zip(likely).map(|(ranges, (split, whole))| {
         let mut report = outcomes[split].report();
+        report.p_consistent.retain(|it| times_ms.contains(&it.t_ms));
         let mut not_measured = Unmeasured::default();
         let Some(whole) = whole.map(|at| outcomes[at].report()) else {
-            report.p_consistent.retain(|it| times_ms.contains(&it.t_ms));
             return Predicted { report, not_measured };
         };
         let point = |point: &Point| {
@@ -83,12 +83,7 @@ pub fn predict<E>(
                 ..*point
             })
         };
-        report.p_consistent = report
-            .p_consistent
-            .iter()
-            .filter(|it| times_ms.contains(&it.t_ms))
-            .filter_map(point)
-            .collect();
+        report.p_consistent = report.p_consistent.iter().filter_map(point).collect();
         let wide = |time: Time, quantiles: &[Quantile], left_out: &mut Vec<f64>| {
             let known = quantiles.iter().filter_map(|it| {
                 let span = ranges.time(&outcomes, time, it.quantile)?;

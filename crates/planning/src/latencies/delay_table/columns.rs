@@ -48,12 +48,7 @@ pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
     for cell in row {
         let column = match column(cell) {
             Some(column) => column,
-            None if SUMMARIES.contains(&&*cell.to_lowercase()) => {
-                return Err(text!(
-                    "{cell} is a column of a summary; a prediction needs each measured delay, one per line",
-                    cell = quoted(cell)
-                ));
-            }
+            None if SUMMARIES.contains(&&*cell.to_lowercase()) => return Err(of_summary(cell)),
             None => Column { left_out: Some(quoted(cell)), ..Column::new(&[], None) },
         };
         let twice = column.legs.iter().find(|leg| columns.iter().any(|it| it.legs.contains(leg)));
@@ -66,16 +61,22 @@ pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
     match (without, columns.iter().find_map(|column| column.left_out.as_ref())) {
         (None, _) => Ok(columns),
         (Some(leg), None) => Err(text!("leg {leg} has no column")),
-        (Some(_), Some(name)) if row.iter().any(|it| is_summary(it)) => Err(text!(
-            "{cell} is a column of a summary; a prediction needs each measured delay, one per line",
-            cell =
-                row.iter().find(|it| is_summary(it)).map_or_else(|| name.clone(), |it| quoted(it))
-        )),
-        (Some(_), Some(name)) => Err(text!(
-            "{name} is neither a time nor the name of a column: one-way delays are in w, a, r and s, or w and ars; \
-             operations in latency_ms, or read_ms and write_ms; percentiles beside a column percentile"
-        )),
+        (Some(_), Some(name)) => Err(match row.iter().find(|it| is_summary(it)) {
+            Some(cell) => of_summary(cell),
+            None => text!(
+                "{name} is neither a time nor the name of a column: one-way delays are in w, a, r and s, or w and ars; \
+                 operations in latency_ms, or read_ms and write_ms; percentiles beside a column percentile"
+            ),
+        }),
     }
+}
+
+/// Returns the refusal of a column that sums delays up.
+fn of_summary(cell: &str) -> String {
+    text!(
+        "{cell} is a column of a summary; a prediction needs each measured delay, one per line",
+        cell = quoted(cell)
+    )
 }
 
 /// Whether the name of a column says that it sums times up.

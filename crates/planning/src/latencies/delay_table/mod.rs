@@ -74,7 +74,9 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread
         let words = text!("its times are read as one-way delays, of which an operation takes two");
         notes.push(Note::on(Setting::Format, words));
     }
-    notes.extend(doubt(sheet, mark).filter(|_| above == 0 && columns.len() == 4));
+    if above == 0 && columns.len() == 4 {
+        notes.extend(doubt(sheet, mark));
+    }
     let legs = legs(columns).map_err(|error| Unread::at(sheet.last, &error))?;
     Ok(Latencies::of_legs(Format::Delays.name().to_owned(), legs, notes))
 }
@@ -104,8 +106,7 @@ fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), Unread> {
     if first.is_numbers() {
         return Ok((headless(&first).map_err(|error| Unread::at(first.line, &error))?, 0));
     }
-    let header = sheet.header(is_header).or_else(|| sheet.header(|_| true));
-    let header = header.unwrap_or_else(|| first.to_header(1));
+    let header = sheet.best_header(is_header).unwrap_or_else(|| first.to_header(1));
     Ok((named(&header.names).map_err(|error| Unread::at(header.line, &error))?, header.rows))
 }
 
@@ -125,10 +126,7 @@ fn column<'a>(
             column = index + 1
         )),
         Some(column) if column.left_out.is_some() => Ok(None),
-        Some(column) if column.legs.is_empty() => Err(text!(
-            "{cell} is in a column without a name: name or remove it",
-            cell = quoted(cell)
-        )),
+        Some(column) if column.legs.is_empty() => Err(sheet::unnamed(cell)),
         column => Ok(column),
     }
 }

@@ -114,6 +114,11 @@ impl Sheet {
         let first = head.first().filter(is_first).map(|row| row.to_header(1));
         headers.chain(first).find(|header| is_known(&header.names))
     }
+
+    /// Finds a header that a format knows, or else any.
+    pub(super) fn best_header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<Header> {
+        self.header(is_known).or_else(|| self.header(|_| true))
+    }
 }
 
 impl Row {
@@ -227,6 +232,11 @@ fn bare(cell: &str) -> &str {
     let cell = cell.trim();
     let quoted = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     quoted.unwrap_or(cell).trim()
+}
+
+/// Returns the refusal of a cell whose column has no name.
+pub(super) fn unnamed(cell: &str) -> String {
+    text!("{cell} is in a column without a name: name or remove it", cell = quoted(cell))
 }
 
 /// Quotes a cell for a message, and shortens it: a file may have cells of any length.
