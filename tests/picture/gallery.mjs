@@ -55,7 +55,7 @@ async function exportCard(page, card) {
   writeFileSync(join(folder, 'gallery', `${card.scenario}.svg`), await withSmallChart(page, picture));
 }
 
-/** Returns a picture whose chart, if it has one, is WebP: a quarter of the bytes of its PNG. */
+/** Returns a picture whose chart, if it has one, is WebP, which is smaller than its PNG. */
 async function withSmallChart(page, picture) {
   const png = picture.match(/data:image\/png;base64,[^"]+/)?.[0];
   if (!png) return picture;

@@ -18,7 +18,8 @@ pub use content::Content;
 pub use encoding::NotText;
 
 /// Decodes a text in UTF-8 or UTF-16, and takes off what surrounds its content: a byte order mark, the colours and prompts
-/// of a terminal, the quote marks of a mail, and a code fence. Each line keeps its number, and ends with a line feed.
+/// of a terminal, the quote marks of a mail, and a code fence. Each line keeps its number, and no line ends with a
+/// carriage return.
 ///
 /// # Errors
 ///

@@ -100,8 +100,8 @@ pub struct PartError {
 impl Cells {
     /// Adds the cells of a part file from its text, header included.
     ///
-    /// Several part files may be concatenated in one text, and empty lines are skipped. A last line without a line feed is ignored: its
-    /// writer was stopped before the end of the line.
+    /// Several part files may be concatenated in one text, and empty lines are skipped. A last line without a line feed is
+    /// ignored: its writer was stopped before the end of the line.
     ///
     /// # Errors
     ///
