@@ -143,7 +143,7 @@ test('arrow keys lead through tabs and lines', async ({ page }) => {
   await ringside.stepToTheEnd();
   await page.getByRole('tab', { name: 'Ring', exact: true }).focus();
   const views = page.getByRole('tablist', { name: 'View' }).getByRole('tab');
-  const count = await views.count();
+  const [count, time] = [await views.count(), await ringside.clock.innerText()];
   for (let tab = 1; tab < count; tab += 1) {
     await page.keyboard.press('ArrowRight');
     await expect(views.nth(tab)).toBeFocused();
@@ -154,6 +154,8 @@ test('arrow keys lead through tabs and lines', async ({ page }) => {
   await page.keyboard.press('End');
   await expect(views.last()).toBeFocused();
   await page.keyboard.press('Home');
+  await expect(views.first()).toBeFocused();
+  await expect(ringside.clock).toHaveText(time);
 
   await show(page, 'Log');
   const times = ringside.log.getByRole('button', { name: /^\d/ });

@@ -291,7 +291,8 @@ fn is_taken(event: &KeyboardEvent, shortcuts: Shortcuts, has_remote: bool, led: 
     };
     let written_in = "input:not([type=range]):not([type=checkbox]):not([type=radio]), textarea";
     let typed_into = format!("{written_in}, select");
-    let moved_in = "input, [role=tablist] *, [role=radiogroup] *, [role=log], [role=log] *, [role=grid] *, \
+    // A tab may have left its list by now, because of this very key.
+    let moved_in = "input, [role=tab], [role=radiogroup] *, [role=log], [role=log] *, [role=grid] *, \
          .ring-moves *";
     let (taken, may_scroll) = match event.key().as_str() {
         " " if led => {

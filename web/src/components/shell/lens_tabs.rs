@@ -1,12 +1,14 @@
 //! The tabs of the lenses.
 
+use std::cell::Cell;
+use std::rc::Rc;
+
 use gloo::timers::callback::Timeout;
 use ringside_language::text;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::menus::{MORE_MENU, more};
+use crate::components::widgets::focus;
 use crate::engine::{Engine, use_run};
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
@@ -27,6 +29,17 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn LensTabs(props: &Props) -> Html {
     let (engine, shown) = (use_run(), props.lens);
+    // A key leads the focus to a tab, which may not be there before its lens is open.
+    let wanted = use_memo((), |()| Cell::new(None));
+    use_effect({
+        let wanted = wanted.clone();
+        move || {
+            if wanted.get() == Some(shown) {
+                wanted.set(None);
+                focus_on(shown.tab_id());
+            }
+        }
+    });
     let has_tab = |(lens, place): &(Lens, usize)| *place < Lens::IN_ROW || *lens == shown;
     let tab = |lens: Lens| {
         let chosen = lens == shown;
@@ -44,7 +57,7 @@ pub(crate) fn LensTabs(props: &Props) -> Html {
     };
     html! {
         <div class="lens-bar">
-            <div role="tablist" aria-label={text!("View")} onkeydown={switch_by_key(&engine, shown)}>
+            <div role="tablist" aria-label={text!("View")} onkeydown={switch_by_key(&engine, shown, wanted)}>
                 { for Lens::ALL.into_iter().zip(0..).filter(has_tab).map(|(lens, _)| tab(lens)) }
             </div>
             <button type="button" popovertarget={MORE_MENU}>{ text!("More") }</button>
@@ -56,28 +69,30 @@ pub(crate) fn LensTabs(props: &Props) -> Html {
 /// Opens a lens, or the ring if the lens is open already, and moves the focus to the lens. The tabs do not get
 /// the focus, because there the keys that step would switch tabs.
 pub(crate) fn toggle_lens(engine: &Engine, shown: Lens, lens: Lens) {
-    open(engine, if shown == lens { Lens::Ring } else { lens }, LENS_BODY);
+    open(engine, if shown == lens { Lens::Ring } else { lens });
 }
 
 /// Opens the ring.
 pub(crate) fn back_to_ring(engine: &Engine) {
-    open(engine, Lens::Ring, LENS_BODY);
+    open(engine, Lens::Ring);
 }
 
-fn open(engine: &Engine, lens: Lens, focused: &'static str) {
+fn open(engine: &Engine, lens: Lens) {
     engine.dispatch(Action::Look(lens));
-    // The element is rendered once the current task of the browser is done.
-    Timeout::new(0, move || {
-        let element = gloo::utils::document().get_element_by_id(focused);
-        if let Some(element) = element.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
-            let _ = element.focus();
-        }
-    })
-    .forget();
+    // The lens is rendered once the current task of the browser is done.
+    Timeout::new(0, || focus_on(LENS_BODY)).forget();
+}
+
+fn focus_on(id: &str) {
+    focus(gloo::utils::document().get_element_by_id(id));
 }
 
 /// Returns the handler of the arrow keys, which lead from tab to tab.
-fn switch_by_key(engine: &Engine, shown: Lens) -> Callback<KeyboardEvent> {
+fn switch_by_key(
+    engine: &Engine,
+    shown: Lens,
+    wanted: Rc<Cell<Option<Lens>>>,
+) -> Callback<KeyboardEvent> {
     let engine = engine.clone();
     Callback::from(move |event: KeyboardEvent| {
         let lens = match keys::within(KeyScope::Tabs, &event.key()) {
@@ -88,6 +103,7 @@ fn switch_by_key(engine: &Engine, shown: Lens) -> Callback<KeyboardEvent> {
             _ => return,
         };
         event.prevent_default();
-        open(&engine, lens, lens.tab_id());
+        wanted.set(Some(lens).filter(|it| *it != shown));
+        engine.dispatch(Action::Look(lens));
     })
 }
