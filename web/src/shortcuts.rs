@@ -17,7 +17,7 @@ use crate::browser::preferences;
 use crate::components::lessons::NEXT_ID;
 use crate::components::shell::{show_help, toggle_lens};
 use crate::engine::Engine;
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
 use crate::keys::{self, Shortcut};
 use crate::parts::table;
 use crate::state::layout::{Layout, SidePanel};

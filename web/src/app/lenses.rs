@@ -8,12 +8,12 @@ use crate::components::compare::CompareLens;
 use crate::components::diagram::DiagramLens;
 use crate::components::gossip::GossipLens;
 use crate::components::merkle::MerkleLens;
-use crate::components::ring::Stage;
+use crate::components::ranges::RangesLens;
 use crate::components::staleness::{StalenessLens, StalenessStrip};
 use crate::components::twins::TwinsLens;
 use crate::components::versions::VersionsLens;
 use crate::engine::Engine;
-use crate::graphics::ring::LetterSize;
+use crate::graphics::ranges::LetterSize;
 use crate::parts::Part;
 use crate::state::compare::rows;
 use crate::state::embedding::Embedding;
@@ -53,7 +53,7 @@ pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {
                 advisor={state.advisor.is_open.then(|| advisor(state))} />
         },
         Lens::Ranges => html! {
-            <Stage snapshot={snapshot.clone()} ring={state.ring} aim={state.aim()} chosen={state.chosen.clone()}
+            <RangesLens snapshot={snapshot.clone()} ring={state.ring} aim={state.aim()} chosen={state.chosen.clone()}
                 highlighted={state.time.highlighted.clone()} hidden={state.hidden}
                 is_bare={state.layout() != Layout::Window || state.is_taught()}
                 letters={if state.layout() == Layout::Stage { LetterSize::Large } else { LetterSize::Usual }}

@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use super::{CONTROL_VIEWS, LENS_VIEWS, LESSON_VIEWS, STORY_VIEW, awaited};
 use crate::browser::address;
-use crate::components::controls::{QuorumPanel, Requests, hands};
-use crate::components::copies::copies;
+use crate::components::controls::{QuorumPanel, Requests, fault_buttons};
+use crate::components::ring::ring;
 use crate::components::shell::{LENS_BODY, LensTabs, MAIN_MENU, PanelFrame, bar, menu, sentence};
 use crate::components::time::time_line;
 use crate::engine::Engine;
@@ -82,7 +82,7 @@ fn caption(engine: &Engine, state: &State, story_bar: Html) -> Html {
 /// Renders the ring, or the lens that has taken its place, once that is loaded.
 fn picture(engine: &Engine, state: &State) -> Html {
     match LENS_VIEWS.get() {
-        _ if state.lens == Lens::Ring => copies(engine, state),
+        _ if state.lens == Lens::Ring => ring(engine, state),
         Some(views) => (views.picture)(engine, state),
         None => awaited(state, Part::Lenses),
     }
@@ -107,7 +107,7 @@ fn side(engine: &Engine, state: &State) -> Html {
                 { CONTROL_VIEWS.get().map(|it| (it.proof)(state)) }
             </QuorumPanel>
             if state.panel.is_none() && !state.is_taught() {
-                { hands(engine, frame, state.partition()) }
+                { fault_buttons(engine, frame, state.partition()) }
             }
             if let Some(place) = &state.lesson {
                 <div class="card side-panel" hidden={state.panel.is_some()}>

@@ -6,7 +6,7 @@ use web_sys::HtmlCanvasElement;
 
 use super::Engine;
 use super::player::Step;
-use crate::graphics::diagram::{Description, Screen};
+use crate::graphics::diagram::{Description, DiagramCanvas};
 use crate::state::diagram::DiagramAction;
 use crate::state::{Action, Notice};
 
@@ -16,7 +16,7 @@ const MOVE: f64 = 0.4;
 impl Engine {
     /// Sets or removes the canvas on which the diagram is painted.
     pub(crate) fn set_diagram_canvas(&self, canvas: Option<HtmlCanvasElement>) {
-        self.0.player.borrow_mut().lenses.diagram.set_screen(canvas.and_then(Screen::new));
+        self.0.player.borrow_mut().lenses.diagram.set_screen(canvas.and_then(DiagramCanvas::new));
         // The lanes that fit are known only now.
         self.refresh();
     }

@@ -51,8 +51,8 @@ use web_sys::HtmlCanvasElement;
 use yew::UseReducerDispatcher;
 
 use crate::browser::address;
-use crate::graphics::messages::Screen;
-use crate::graphics::ring::Point;
+use crate::graphics::messages::MessageCanvas;
+use crate::graphics::ranges::Point;
 use crate::state::embedding::Embedding;
 use crate::state::partition::is_unnoticed;
 use crate::state::versions::Resolving;
@@ -286,7 +286,7 @@ impl Engine {
 
     /// Sets or removes the canvas on which messages are painted.
     pub(crate) fn set_canvas(&self, canvas: Option<HtmlCanvasElement>) {
-        self.0.player.borrow_mut().set_screen(canvas.and_then(Screen::new));
+        self.0.player.borrow_mut().set_screen(canvas.and_then(MessageCanvas::new));
         self.repaint();
     }
 

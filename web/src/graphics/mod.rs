@@ -1,10 +1,10 @@
 //! Pictures as plain data, and their painters.
 
 pub(crate) mod charts;
-pub(crate) mod copies;
 pub(crate) mod diagram;
 pub(crate) mod kinds;
 pub(crate) mod messages;
+pub(crate) mod ranges;
 pub(crate) mod ring;
 pub(crate) mod svg;
 pub(crate) mod values;

@@ -54,7 +54,7 @@ use ringside_lab::{Command, Duration, Focus, MessageId, NodeId, Person, RequestI
 use yew::Reducible;
 
 use crate::graphics::kinds::FamilySet;
-use crate::graphics::ring::{KEYS, Point};
+use crate::graphics::ranges::{KEYS, Point};
 use crate::state::advisor::AdvisorPlace;
 use crate::state::checklist::Checklist;
 use crate::state::diagram::DiagramState;

@@ -4,7 +4,7 @@ use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
 
 use super::State;
-use crate::graphics::ring::Cuts;
+use crate::graphics::ranges::Cuts;
 
 impl State {
     /// Returns the sides of a clean cut, that of the key's first replica first; empty if there is no such cut.

@@ -4,7 +4,7 @@ use ringside_lab::NodeId;
 use ringside_lab::ring::RingFrame;
 
 use crate::graphics::messages::FlowTotals;
-use crate::graphics::ring::{Point, View};
+use crate::graphics::ranges::{Point, View};
 
 /// The settings of the ring lens.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

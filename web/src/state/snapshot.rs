@@ -11,7 +11,7 @@ use ringside_lab::slo::Board;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{InFlight, Refusal, Scenario, Token};
 
-use crate::graphics::ring::Dial;
+use crate::graphics::ranges::Dial;
 use crate::state::lens::LensFrame;
 use crate::state::pace::{Pace, Passed};
 use crate::state::staleness::{InstrumentReadings, KeyVerdict};

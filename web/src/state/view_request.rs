@@ -14,7 +14,7 @@ use super::story::StoryState;
 use super::time::Why;
 use super::twins::CompareWith;
 use crate::graphics::kinds::FamilySet;
-use crate::graphics::ring::View;
+use crate::graphics::ranges::View;
 use crate::state::layout::SidePanel;
 
 /// The part of the run that the page wants to see. It is derived from the state; the engine compares each

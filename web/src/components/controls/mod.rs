@@ -1,7 +1,7 @@
 //! Controls of the cluster: the request form, N/R/W, load, network, faults and mechanisms.
 
+mod fault_buttons;
 mod faults;
-mod hands;
 mod key_form;
 mod latency;
 mod load;
@@ -14,8 +14,8 @@ mod seats;
 mod text_field;
 mod writer;
 
+pub(crate) use fault_buttons::fault_buttons;
 pub(crate) use faults::FaultsPanel;
-pub(crate) use hands::hands;
 pub(crate) use key_form::KeyForm;
 pub(crate) use load::LoadPanel;
 pub(crate) use mechanisms::MechanismsPanel;

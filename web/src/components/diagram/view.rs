@@ -10,7 +10,7 @@ use super::event_card::EventCard;
 use super::event_table::EventTable;
 use super::plot::Plot;
 use super::signs::Signs;
-use crate::components::ring::Legend;
+use crate::components::ranges::Legend;
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::graphics::diagram::DiagramFrame;

@@ -1,28 +1,9 @@
-//! The ring lens: nodes, keys, cuts and messages on the ring, as a picture or a table.
+//! The main picture: the copies of the selected key on the ring, the client in the middle, and the messages between them.
 
-mod cut_lines;
-mod departed_nodes;
-mod fetch_lanes;
-mod flow_note;
-mod gestures;
-mod key_count;
-mod key_points;
-mod key_walk;
-mod legend;
-mod node_button;
-mod node_holdings;
-mod node_name;
-mod placement;
-mod ring_band;
-mod stage;
-mod stage_tags;
-mod surroundings;
-mod table;
-mod tools;
-mod viewpoint;
+mod drawing;
+mod menu;
+mod messages;
+mod node_look;
+mod picture;
 
-pub(crate) use legend::Legend;
-pub(crate) use node_button::{state as node_state, suspected_by};
-pub(crate) use node_name::node_name;
-pub(crate) use stage::Stage;
-pub(crate) use stage_tags::clogged;
+pub(crate) use picture::ring;

@@ -8,7 +8,7 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::browser::resize_observer::Resizing;
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
 use crate::state::timeline_position::Ticks;
 
 /// The marks to draw.

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::figures::stale_share;
 use crate::components::widgets::client_text;
 use crate::format;
-use crate::graphics::ring::{Dial, SVG};
+use crate::graphics::ranges::{Dial, SVG};
 use crate::state::twins::{Side, TwinsFrame};
 
 /// The props of `SideColumn`.

@@ -16,7 +16,7 @@ use crate::components::staleness::{Chart, most_rows};
 use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
 use crate::graphics::charts::{Sli, Table};
-use crate::graphics::ring::Dial;
+use crate::graphics::ranges::Dial;
 use crate::state::Action;
 use crate::state::theme::Theme;
 use crate::state::timeline_position::RunName;

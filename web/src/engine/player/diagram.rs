@@ -8,8 +8,8 @@ use ringside_lab::{Digest, Duration, Instant, RequestId};
 
 use super::lens_run::{Change, LensRun, RunView};
 use crate::graphics::diagram::{
-    Description, DiagramFrame, Evidence, Lanes, Picture, Room, Row, Scale, Screen, Subject, clocks,
-    describe, draw, find, summary, svg,
+    Description, DiagramCanvas, DiagramFrame, Evidence, Lanes, Picture, Room, Row, Scale, Subject,
+    clocks, describe, draw, find, summary, svg,
 };
 use crate::state::diagram::{Pan, Width};
 use crate::state::lens::LensFrame;
@@ -24,7 +24,7 @@ const ROWS_STILL: usize = 200;
 /// The diagram of the run and the canvas that shows it.
 #[derive(Debug, Default)]
 pub(in crate::engine) struct DiagramRun {
-    screen: Option<Screen>,
+    screen: Option<DiagramCanvas>,
     cache: RefCell<Option<CachedDiagram>>,
 }
 
@@ -75,12 +75,12 @@ impl LensRun for DiagramRun {
 
 impl DiagramRun {
     /// Sets or removes the canvas.
-    pub(in crate::engine) fn set_screen(&mut self, screen: Option<Screen>) {
+    pub(in crate::engine) fn set_screen(&mut self, screen: Option<DiagramCanvas>) {
         self.screen = screen;
     }
 
     /// The canvas, to fit it or to read its colours again.
-    pub(in crate::engine) const fn screen_mut(&mut self) -> Option<&mut Screen> {
+    pub(in crate::engine) const fn screen_mut(&mut self) -> Option<&mut DiagramCanvas> {
         self.screen.as_mut()
     }
 
@@ -146,7 +146,7 @@ impl DiagramRun {
     }
 
     fn room(&self) -> Room {
-        self.screen.as_ref().map(Screen::room).unwrap_or_default()
+        self.screen.as_ref().map(DiagramCanvas::room).unwrap_or_default()
     }
 
     /// Draws the diagram in view as an SVG file's text, with all its lanes.

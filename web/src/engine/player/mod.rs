@@ -40,8 +40,8 @@ use super::pace::Pacer;
 use super::runs::RUN_FUNCTIONS;
 use super::snapshot_rate::SnapshotRate;
 use crate::graphics::kinds::FamilySet;
-use crate::graphics::messages::{Scene, Screen};
-use crate::graphics::ring::{Dial, View};
+use crate::graphics::messages::{MessageCanvas, Scene};
+use crate::graphics::ranges::{Dial, View};
 use crate::state::diagram::DiagramState;
 use crate::state::lens::{Lens, LensFrame};
 use crate::state::timeline_position::Ticks;
@@ -112,7 +112,7 @@ pub(crate) struct Player {
     playing: bool,
     calm: bool,
     scene: Scene,
-    screen: Option<Screen>,
+    screen: Option<MessageCanvas>,
     tokens: Rc<Vec<Token>>,
     snapshot_rate: SnapshotRate,
     paint_ms: f64,
@@ -368,12 +368,12 @@ impl Player {
     }
 
     /// Sets or removes the canvas.
-    pub(super) fn set_screen(&mut self, screen: Option<Screen>) {
+    pub(super) fn set_screen(&mut self, screen: Option<MessageCanvas>) {
         self.screen = screen;
     }
 
     /// The canvas, to fit it or to read its colours again.
-    pub(super) const fn screen_mut(&mut self) -> Option<&mut Screen> {
+    pub(super) const fn screen_mut(&mut self) -> Option<&mut MessageCanvas> {
         self.screen.as_mut()
     }
 

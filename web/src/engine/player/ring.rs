@@ -11,7 +11,7 @@ use super::LENS_RUNS;
 use super::Player;
 use super::lens_run::{Change, LensRun, RunView};
 use crate::graphics::messages::Streams;
-use crate::graphics::ring::{KEYS, Point};
+use crate::graphics::ranges::{KEYS, Point};
 use crate::state::lens::{Lens, LensFrame};
 use crate::state::ring::RingPicture;
 

@@ -13,7 +13,7 @@ use crate::graphics::values::{Hue, Outline};
 
 /// The diagram's canvas with its context, colours and size.
 #[derive(Debug)]
-pub(crate) struct Screen {
+pub(crate) struct DiagramCanvas {
     canvas: HtmlCanvasElement,
     context: CanvasRenderingContext2d,
     palette: Palette,
@@ -22,7 +22,7 @@ pub(crate) struct Screen {
     density: f64,
 }
 
-impl Screen {
+impl DiagramCanvas {
     /// Prepares a canvas, or returns `None` if the browser offers no 2D context.
     pub(crate) fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;

@@ -20,7 +20,7 @@ mod svg;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use canvas::Screen;
+pub(crate) use canvas::DiagramCanvas;
 pub(crate) use describe::{Description, DiagramFrame, Row, clocks, describe};
 pub(crate) use find::find;
 pub(crate) use highlight::Evidence;

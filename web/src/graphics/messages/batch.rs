@@ -2,7 +2,7 @@
 
 use super::shapes::Pen;
 use crate::graphics::kinds::{Family, MessageStyle};
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
 
 /// Dots and tails, grouped by style, in the order in which each style was first added.
 #[derive(Debug, Default)]

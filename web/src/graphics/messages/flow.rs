@@ -7,7 +7,7 @@ use ringside_lab::{ClientId, Endpoint, MessageKind};
 use super::Scene;
 use super::shapes::Pen;
 use crate::graphics::kinds::{Family, MessageStyle};
-use crate::graphics::ring::{Curve, Point};
+use crate::graphics::ranges::{Curve, Point};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct FlowTotals {
@@ -150,7 +150,7 @@ mod tests {
 
     use super::*;
     use crate::graphics::kinds::FamilySet;
-    use crate::graphics::ring::{Dial, View};
+    use crate::graphics::ranges::{Dial, View};
 
     fn scene(hidden: FamilySet) -> Scene {
         let dial = Rc::new(Dial::new((0..3).map(NodeId).collect()));

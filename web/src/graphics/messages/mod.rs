@@ -19,7 +19,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
 use crate::graphics::kinds::{FamilySet, MessageStyle};
-use crate::graphics::ring::{Curve, Dial, Point, View};
+use crate::graphics::ranges::{Curve, Dial, Point, View};
 use batch::Batch;
 use colours::Colours;
 use shapes::Pen;
@@ -48,7 +48,7 @@ impl Scene {
 
 /// The ring's canvas with its context, colours and size.
 #[derive(Debug)]
-pub(crate) struct Screen {
+pub(crate) struct MessageCanvas {
     canvas: HtmlCanvasElement,
     context: CanvasRenderingContext2d,
     colours: Colours,
@@ -75,7 +75,7 @@ const REACH_PX: f64 = 16.0;
 /// The length of a dot's tail, as a part of its path.
 const TAIL: f64 = 0.09;
 
-impl Screen {
+impl MessageCanvas {
     /// Prepares a canvas, or returns `None` if the browser offers no 2D context.
     pub(crate) fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;

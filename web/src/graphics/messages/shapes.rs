@@ -6,7 +6,7 @@ use web_sys::CanvasRenderingContext2d;
 
 use super::colours::Colours;
 use crate::graphics::kinds::{Family, MessageStyle, Shape};
-use crate::graphics::ring::{Curve, Point};
+use crate::graphics::ranges::{Curve, Point};
 
 /// A pen on the stage, whose unit is half the stage's side.
 pub(super) struct Pen<'a> {

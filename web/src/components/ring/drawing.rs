@@ -11,8 +11,8 @@ use yew::prelude::*;
 use super::node_look::NodeLook;
 use crate::components::widgets::Picture;
 use crate::format;
-use crate::graphics::copies::{Arrangement, CLIENT, COPY, HEIGHT, Seat, Spot, WIDTH, pair};
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
+use crate::graphics::ring::{Arrangement, CLIENT, COPY, HEIGHT, Seat, Spot, WIDTH, pair};
 use crate::graphics::values::ValueMark;
 
 /// The most letters of a value within a copy.

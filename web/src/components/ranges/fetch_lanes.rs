@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::ring::FetchFrame;
 use yew::prelude::*;
 
-use crate::graphics::ring::{Dial, Point, View, fetch_paths, fetch_place};
+use crate::graphics::ranges::{Dial, Point, View, fetch_paths, fetch_place};
 use crate::state::ring::RingPicture;
 
 /// The ranges to draw.

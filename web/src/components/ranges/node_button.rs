@@ -14,7 +14,7 @@ use super::placement::centre_mark;
 use super::viewpoint::ViewpointStatus;
 use crate::components::widgets::{Picture, icon};
 use crate::format;
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
 use crate::state::glossary::Term;
 
 /// The node, and its state in the picture.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::{NodeId, Token};
 use yew::prelude::*;
 
-use crate::graphics::ring::{LetterSize, OwnerArcs, SVG, View, band};
+use crate::graphics::ranges::{LetterSize, OwnerArcs, SVG, View, band};
 
 /// The tokens to draw.
 #[derive(PartialEq, Properties)]
@@ -34,7 +34,7 @@ pub(crate) fn RingBand(props: &Props) -> Html {
 
 fn owner(arcs: &OwnerArcs, is_marked: bool) -> Html {
     let name = arcs.node.to_string();
-    let letter = |place: &crate::graphics::ring::Point| {
+    let letter = |place: &crate::graphics::ranges::Point| {
         let (x, y) = (format!("{:.1}", place.x * SVG), format!("{:.1}", place.y * SVG));
         html! { <text {x} {y}>{ &name }</text> }
     };

@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use crate::components::widgets::use_focus_inside;
 use crate::engine::use_run;
-use crate::graphics::copies::over;
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
+use crate::graphics::ring::over;
 use crate::state::Action;
 use crate::state::layout::SidePanel;
 use crate::state::request_form::{RequestForm, Verb};

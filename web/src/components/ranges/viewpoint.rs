@@ -7,7 +7,7 @@ use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
 use yew::prelude::*;
 
-use crate::graphics::ring::Dial;
+use crate::graphics::ranges::Dial;
 
 /// A node's status in the selected viewpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

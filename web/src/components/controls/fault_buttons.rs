@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::engine::Engine;
 
 /// Renders the buttons that cut the network and crash a copy, or undo that. `partition` is the cut, if one is possible.
-pub(crate) fn hands(engine: &Engine, frame: &Frame, partition: Option<Command>) -> Html {
+pub(crate) fn fault_buttons(engine: &Engine, frame: &Frame, partition: Option<Command>) -> Html {
     let button = |words: String, command: Option<Command>| {
         let disabled = command.is_none();
         let onclick = engine.on(move |engine| command.iter().for_each(|it| engine.act(it.clone())));

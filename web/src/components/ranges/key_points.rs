@@ -7,7 +7,7 @@ use ringside_language::{count, text};
 use yew::prelude::*;
 
 use crate::format;
-use crate::graphics::ring::{KEYS, Point, SVG, View, push_key};
+use crate::graphics::ranges::{KEYS, Point, SVG, View, push_key};
 use crate::state::ring::RingPicture;
 
 /// The keys to draw.

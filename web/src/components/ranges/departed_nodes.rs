@@ -7,7 +7,7 @@ use ringside_lab::{NodeId, Status};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::graphics::ring::Dial;
+use crate::graphics::ranges::Dial;
 
 /// The nodes, and their selection.
 #[derive(PartialEq, Properties)]

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::components::widgets::client_text;
 use crate::format;
-use crate::graphics::ring::Cuts;
+use crate::graphics::ranges::Cuts;
 
 /// The contents of the tags.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ const LISTED_CLOGS: usize = 4;
 
 /// The selected key and its replicas on the left, and the cut and clogged links on the right.
 #[component]
-pub(crate) fn StageTags(props: &Props) -> Html {
+pub(crate) fn Tags(props: &Props) -> Html {
     let cuts = props.cuts.words();
     html! {
         <>

@@ -5,11 +5,11 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::legend::Legend;
-use super::stage::believed_down;
 use super::tools::{RingTools, observers};
+use super::view::believed_down;
 use crate::engine::use_run;
 use crate::graphics::kinds::{Family, FamilySet};
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
 use crate::state::ring::RingView;
 use crate::state::{Action, Snapshot};
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Token;
 use yew::prelude::*;
 
-use crate::graphics::ring::{
+use crate::graphics::ranges::{
     BAND_INNER, BAND_OUTER, LetterSize, Point, SVG, Stop, WALK, arc_path, walk,
 };
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::{Endpoint, NodeId};
 use yew::prelude::*;
 
-use crate::graphics::ring::{Curve, Cuts, Dial, HUB, Point, SVG};
+use crate::graphics::ranges::{Curve, Cuts, Dial, HUB, Point, SVG};
 
 /// The links to draw.
 #[derive(PartialEq, Properties)]

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::engine::{Engine, use_run};
-use crate::graphics::ring::Point;
+use crate::graphics::ranges::Point;
 use crate::keys::{KeyScope, Navigation};
 use crate::state::Action;
 use crate::state::ring::{RingAction, RingView};

@@ -20,15 +20,15 @@ use super::key_walk::KeyWalk;
 use super::node_button::{Debt, NodeButton, suspected_by};
 use super::node_name;
 use super::ring_band::RingBand;
-use super::stage_tags::{LISTED_REPLICAS, StageTags};
 use super::surroundings::Tools;
 use super::table::RingTable;
+use super::tags::{LISTED_REPLICAS, Tags};
 use super::viewpoint::{ViewpointLines, viewpoint_status};
 use crate::components::widgets::use_canvas_room;
 use crate::engine::{Engine, use_run};
 use crate::format;
 use crate::graphics::kinds::FamilySet;
-use crate::graphics::ring::{Cuts, LetterSize, Point, SVG};
+use crate::graphics::ranges::{Cuts, LetterSize, Point, SVG};
 use crate::state::ring::{RingAction, RingPicture, RingView};
 use crate::state::{Action, Snapshot};
 
@@ -60,7 +60,7 @@ pub(crate) struct Props {
 
 /// The ring with its nodes, keys, cuts and clients, and the canvas for moving messages; or all that as a table.
 #[component]
-pub(crate) fn Stage(props: &Props) -> Html {
+pub(crate) fn RangesLens(props: &Props) -> Html {
     let engine = use_run();
     let Snapshot { frame, dial, .. } = &*props.snapshot;
     let RingView { as_table, .. } = props.ring;
@@ -91,7 +91,7 @@ pub(crate) fn Stage(props: &Props) -> Html {
                     { dial_of(props, &picture, &list, &cuts, [&on_toggle_node, &on_focus_node]) }
                     <canvas ref={canvas} class="dial-moving" aria-hidden="true" />
                 </div>
-                <StageTags key_name={frame.key.as_ref().map(|key| key.key.clone())} list={list.clone()}
+                <Tags key_name={frame.key.as_ref().map(|key| key.key.clone())} list={list.clone()}
                     cuts={cuts.clone()} clogs={frame.clogs.clone()} />
             </div>
             if as_table {

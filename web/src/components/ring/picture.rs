@@ -1,4 +1,4 @@
-//! The main picture as a whole, with the hands on it.
+//! The main picture as a whole, with its buttons.
 
 use std::rc::Rc;
 
@@ -13,11 +13,11 @@ use super::drawing::{Drawing, path, view_box};
 use super::menu::NodeMenu;
 use super::messages::Messages;
 use super::node_look::{groups, look, name};
-use crate::components::ring::clogged;
+use crate::components::ranges::clogged;
 use crate::engine::{Engine, use_run};
 use crate::format;
-use crate::graphics::copies::{Arrangement, HEIGHT, WIDTH, over, pair};
-use crate::graphics::ring::{Cuts, Point};
+use crate::graphics::ranges::{Cuts, Point};
+use crate::graphics::ring::{Arrangement, HEIGHT, WIDTH, over, pair};
 use crate::state::embedding::Embedding;
 use crate::state::layout::SidePanel;
 use crate::state::{Action, State};
@@ -26,7 +26,7 @@ use crate::state::{Action, State};
 const CUT_MIN: f64 = 120.0;
 
 /// Renders the picture of the selected key's copies.
-pub(crate) fn copies(engine: &Engine, state: &State) -> Html {
+pub(crate) fn ring(engine: &Engine, state: &State) -> Html {
     let snapshot = &state.snapshot;
     let (frame, members) = (&snapshot.frame, snapshot.dial.members());
     let sides = state.sides();

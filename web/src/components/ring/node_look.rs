@@ -4,7 +4,7 @@ use ringside_lab::NodeId;
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_language::text;
 
-use crate::components::ring::{node_name, node_state, suspected_by};
+use crate::components::ranges::{node_name, node_state, suspected_by};
 use crate::state::{Snapshot, State};
 
 /// The look of a node, apart from its copy. It changes seldom, so that the drawing does too.

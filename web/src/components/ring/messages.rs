@@ -11,7 +11,7 @@ use super::drawing::{path, view_box};
 use crate::components::widgets::{Picture, icon, value_mark};
 use crate::engine::{Engine, use_run};
 use crate::format;
-use crate::graphics::copies::{Arrangement, over};
+use crate::graphics::ring::{Arrangement, over};
 use crate::state::Action;
 
 /// The places of the nodes.

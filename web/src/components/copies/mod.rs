@@ -1,9 +1,0 @@
-//! The main picture: the copies of the selected key on the ring, the client in the middle, and the messages between them.
-
-mod drawing;
-mod menu;
-mod messages;
-mod node_look;
-mod picture;
-
-pub(crate) use picture::copies;
