@@ -1,5 +1,5 @@
 // A static web server for ../../dist, or the folder of RINGSIDE_DIST, as simple as the one that Ringside is published
-// on: it serves only files. The site is served twice, at / and below /a/sub/path/, because a page does not know the
+// on: it serves only files. The site is served twice, at / and below /a/sub.js/path/, because a page does not know the
 // path that it is published at. `sirv` or `serve-handler` would still need the code for the two paths
 // and the free port.
 import { createReadStream, existsSync, statSync } from 'node:fs';
@@ -7,8 +7,8 @@ import { createServer } from 'node:http';
 import { extname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The second path of the site. */
-export const SUB_PATH = '/a/sub/path/';
+/** The second path of the site. It contains `.js`, which must not be taken for the end of a script's name. */
+export const SUB_PATH = '/a/sub.js/path/';
 
 const DIST = process.env.RINGSIDE_DIST ?? fileURLToPath(new URL('../../dist', import.meta.url));
 

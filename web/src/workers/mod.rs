@@ -60,13 +60,18 @@ impl Kind {
     /// Returns the address of the script that starts a worker of this kind.
     pub(crate) fn script(self) -> String {
         let program = META.with(|meta| String::from(meta.url()));
-        let wasm = program.replace(".js", "_bg.wasm");
+        let wasm = wasm_address(&program);
         let script = file_address(SCRIPT).unwrap_or_else(|| SCRIPT.to_owned());
         let language = Source::loaded().map(|it| [it.tag, it.address]);
         let named = [program, wasm].into_iter().chain(language.into_iter().flatten());
         let encoded = |it: String| format!("&{}", js_sys::encode_uri_component(&it));
         format!("{script}#{}{}", self.name(), named.map(encoded).collect::<String>())
     }
+}
+
+/// Returns the address of the WebAssembly file that belongs to the program's script.
+fn wasm_address(script: &str) -> String {
+    format!("{}_bg.wasm", script.strip_suffix(".js").unwrap_or(script))
 }
 
 #[wasm_bindgen]
