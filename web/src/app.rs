@@ -24,10 +24,10 @@ use crate::engine::{Engine, use_engine, use_run};
 use crate::parts::{Part, table};
 use crate::shortcuts::use_shortcuts;
 use crate::state::layout::SidePanel;
-use crate::state::lesson::LessonPlace;
 use crate::state::story::StoryState;
 use crate::state::{Action, Notice, State};
 use awaited::{Awaited, use_first_touch, use_screen};
+use ringside_viewer::state::lesson::LessonPlace;
 
 /// The views that are loaded with the controls.
 pub(crate) struct ControlViews {

@@ -3,7 +3,7 @@
 use ringside_language::{Label, label, text};
 
 use crate::state::lens::Lens;
-use crate::state::request_form::Verb;
+use ringside_viewer::state::request_form::Verb;
 
 /// The action of a key anywhere on the page, unless the focused element uses the key itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

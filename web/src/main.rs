@@ -20,7 +20,6 @@ mod app;
 mod browser;
 mod components;
 mod engine;
-mod format;
 mod graphics;
 mod keys;
 mod parts;

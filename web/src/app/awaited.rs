@@ -9,8 +9,8 @@ use super::{ADVISOR_VIEW, CONTROL_VIEWS, LENS_VIEWS, LESSON_VIEWS, STORY_VIEW};
 use crate::engine::{self, Engine, use_run};
 use crate::parts::{Missing, Part};
 use crate::shortcuts;
-use crate::state::embedding::Embedding;
 use crate::state::{Action, State};
+use ringside_viewer::state::embedding::Embedding;
 
 /// The props of `Awaited`.
 #[derive(PartialEq, Properties)]

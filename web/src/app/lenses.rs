@@ -15,11 +15,11 @@ use crate::components::versions::VersionsLens;
 use crate::engine::Engine;
 use crate::graphics::ranges::LetterSize;
 use crate::parts::Part;
-use crate::state::compare::rows;
-use crate::state::embedding::Embedding;
 use crate::state::layout::{Layout, SidePanel};
 use crate::state::lens::{Lens, LensFrame};
 use crate::state::{Action, State};
+use ringside_viewer::state::compare::rows;
+use ringside_viewer::state::embedding::Embedding;
 
 /// Renders the open lens; nothing for the ring.
 pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {

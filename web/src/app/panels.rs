@@ -14,8 +14,8 @@ use crate::components::staleness::{ObjectivesPanel, VerdictPanel};
 use crate::components::time::{MarkJumps, TimeBar, Transport, WhyPanel};
 use crate::components::widgets::Panel;
 use crate::state::State;
-use crate::state::disclosures::Disclosure;
 use crate::state::layout::{Layout, SidePanel};
+use ringside_viewer::state::disclosures::Disclosure;
 
 /// Renders the contents of a panel.
 pub(super) fn panel(state: &State, panel: SidePanel) -> Html {

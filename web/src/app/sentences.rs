@@ -7,9 +7,9 @@ use ringside_lab::versions::Lineage;
 use ringside_lab::words::shortened;
 use ringside_language::{count, text};
 
-use crate::format;
 use crate::state::State;
 use crate::state::lens::{Lens, LensFrame};
+use ringside_viewer::format;
 
 /// The most letters of a key in a sentence.
 const LETTERS_MAX: usize = 24;

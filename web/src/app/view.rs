@@ -14,8 +14,8 @@ use crate::components::time::time_line;
 use crate::engine::Engine;
 use crate::parts::Part;
 use crate::state::State;
-use crate::state::embedding::Embedding;
 use crate::state::lens::Lens;
+use ringside_viewer::state::embedding::Embedding;
 
 /// Renders the view. `notices` are the notices to the user.
 pub(super) fn view(engine: &Engine, state: &State, notices: Html) -> Html {

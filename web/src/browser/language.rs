@@ -3,8 +3,8 @@
 use std::cell::Cell;
 
 use super::storage;
-use crate::state::language::Language;
 use crate::translations::Source;
+use ringside_viewer::state::language::Language;
 
 /// The name under which the chosen language is stored.
 const LANGUAGE: &str = "ringside.language";

@@ -1,14 +1,14 @@
 //! Preferences in local storage, from one visit to the next, and the checklist of this visit.
 
 use super::{language, media, storage};
-use crate::state::checklist::Checklist;
-use crate::state::disclosures::Disclosures;
 use crate::state::layout::Layout;
 use crate::state::lens::Lens;
 use crate::state::preferences::Preferences;
-use crate::state::shortcuts::Shortcuts;
-use crate::state::speed::SpeedChoice;
-use crate::state::theme::Theme;
+use ringside_viewer::state::checklist::Checklist;
+use ringside_viewer::state::disclosures::Disclosures;
+use ringside_viewer::state::shortcuts::Shortcuts;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::theme::Theme;
 
 const LENS: &str = "ringside.lens";
 const DISCLOSURES: &str = "ringside.open";

@@ -12,17 +12,17 @@ use ringside_lab::{CoordinatorChoice, Instant, RequestId};
 use super::opening::open_link;
 use crate::browser::{language, preferences};
 use crate::state::Origin;
-use crate::state::checklist::Checklist;
-use crate::state::disclosures::{Disclosure, Disclosures, Group};
-use crate::state::embedding::Embedding;
-use crate::state::language::Language;
 use crate::state::lens::Lens;
-use crate::state::lesson::Section;
 use crate::state::preferences::Preferences;
-use crate::state::shortcuts::Shortcuts;
-use crate::state::speed::{Speed, SpeedChoice};
-use crate::state::theme::Theme;
 use crate::state::view_params::{Position, ViewParams};
+use ringside_viewer::state::checklist::Checklist;
+use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::lesson::Section;
+use ringside_viewer::state::shortcuts::Shortcuts;
+use ringside_viewer::state::speed::{Speed, SpeedChoice};
+use ringside_viewer::state::theme::Theme;
 
 /// The links of the command line's test, each after a name and a tab.
 const LINKS: &str = include_str!("../../../tests/compatibility/links.txt");

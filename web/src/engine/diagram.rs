@@ -2,11 +2,12 @@
 
 use ringside_lab::RequestId;
 use ringside_language::text;
+use ringside_viewer::pictures::diagram::Description;
 use web_sys::HtmlCanvasElement;
 
 use super::Engine;
 use super::player::Step;
-use crate::graphics::diagram::{Description, DiagramCanvas};
+use crate::graphics::diagram_canvas::DiagramCanvas;
 use crate::state::diagram::DiagramAction;
 use crate::state::{Action, Notice};
 

@@ -9,9 +9,9 @@ use ringside_teaching::find::{Found, written};
 
 use super::Engine;
 use super::player::{Announcement, Goal};
-use crate::format;
 use crate::state::find::{FindAction, FindPhase, MOST_SEEDS};
 use crate::state::{Action, Notice, Origin};
+use ringside_viewer::format;
 
 /// The page's end of the worker that searches. Dropping it ends the search.
 pub(super) type FinderBridge = WorkerBridge<Finder>;

@@ -8,8 +8,8 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
-use crate::state::compare::rows;
 use crate::state::staleness::{Close, InstrumentReadings, KeyVerdict, Subscription};
+use ringside_viewer::state::compare::rows;
 
 /// The least real time between two readings while time runs.
 const EVERY_MS: f64 = 400.0;

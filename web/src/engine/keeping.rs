@@ -15,8 +15,8 @@ use super::{Engine, clock_ms};
 use crate::browser::history::HistoryEntry;
 use crate::browser::{address, history, language, storage};
 use crate::state::Notice;
-use crate::state::language::Language;
 use crate::state::view_params::{Position, ViewParams};
+use ringside_viewer::state::language::Language;
 
 /// The name under which the tab keeps the run.
 const RUN: &str = "ringside.run";

@@ -16,8 +16,8 @@ use yew::Callback;
 use super::{Engine, Refusal};
 use crate::parts::table;
 use crate::state::lens::Lens;
-use crate::state::lesson::{LessonPlace, Section};
 use crate::state::{Action, Notice, Origin};
+use ringside_viewer::state::lesson::{LessonPlace, Section};
 
 /// The number of journal entries that a trial examines before the page may draw.
 const SLICE: u64 = 4_000;

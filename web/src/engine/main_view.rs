@@ -12,8 +12,8 @@ use super::player::{Announcement, Goal};
 use super::{Engine, SCREEN_FUNCTIONS};
 use crate::browser::offline;
 use crate::state::lens::Lens;
-use crate::state::time::Stride;
 use crate::state::{Action, Notice, Origin};
+use ringside_viewer::state::time::Stride;
 
 impl Engine {
     /// Returns a callback that acts on the engine, whatever its event is.

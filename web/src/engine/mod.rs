@@ -45,6 +45,8 @@ use ringside_lab::{
     Command, CommandError, Duration, Focus, Instant, MessageId, Planned, RequestId,
 };
 use ringside_language::text;
+use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::state::embedding::Embedding;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::HtmlCanvasElement;
@@ -52,14 +54,13 @@ use yew::UseReducerDispatcher;
 
 use crate::browser::address;
 use crate::graphics::messages::MessageCanvas;
-use crate::graphics::ranges::Point;
-use crate::state::embedding::Embedding;
 use crate::state::partition::is_unnoticed;
 use crate::state::versions::Resolving;
 use crate::state::view_request::ViewRequest;
 use crate::state::{Action, Notice, Snapshot, State};
 use keeping::Keeping;
 use player::Player;
+
 pub(crate) use runs::RUN_FUNCTIONS;
 pub(crate) use screen::SCREEN_FUNCTIONS;
 

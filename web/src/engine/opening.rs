@@ -15,13 +15,13 @@ use super::story::search;
 use super::{Engine, clock_ms};
 use crate::browser::history::HistoryEntry;
 use crate::browser::{address, language, media, preferences};
-use crate::format;
 use crate::parts::Missing;
-use crate::state::embedding::Embedding;
-use crate::state::language::Language;
 use crate::state::story::StoryAction;
 use crate::state::view_params::ViewParams;
 use crate::state::{Action, Notice, Origin, State, reduce};
+use ringside_viewer::format;
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::language::Language;
 
 /// A run that an address describes.
 pub(super) struct Linked {

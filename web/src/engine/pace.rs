@@ -1,6 +1,6 @@
 //! Conversion of real time into virtual time, and a measure of whether the run keeps up.
 
-use crate::state::pace::Pace;
+use ringside_viewer::state::pace::Pace;
 
 /// The longest real time that one frame may stand for. After a longer one (the tab was in the background, the
 /// machine slept) the run continues where it was and does not catch up.

@@ -12,8 +12,9 @@ use yew::{hook, use_effect_with, use_memo};
 
 use super::Engine;
 use crate::graphics::charts::times_ms;
+use crate::state::Action;
 use crate::state::prediction::Prediction;
-use crate::state::{Action, compare};
+use ringside_viewer::state::compare;
 
 /// Trials of the curve: its uncertainty is then a tenth of a percentage point.
 const CURVE_TRIALS: u32 = 1_000_000;

@@ -10,9 +10,9 @@ use super::Engine;
 use super::opening::{Linked, begin_story, open_link};
 use super::player::{Clock, Player, SeekResult};
 use crate::parts::{Table, table};
-use crate::state::speed::SpeedChoice;
-use crate::state::time::Stride;
 use crate::state::{Notice, State};
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::time::Stride;
 
 /// The functions that lead elsewhere.
 pub(crate) struct RunFunctions {

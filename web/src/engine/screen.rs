@@ -20,10 +20,10 @@ use super::opening::open_link;
 use super::player::{Announcement, Goal};
 use crate::browser::address;
 use crate::parts::table;
-use crate::state::embedding::Embedding;
-use crate::state::slide::Slide;
 use crate::state::view_params::ViewParams;
 use crate::state::{Action, Notice};
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::slide::Slide;
 
 /// Returns the name of the channel, and of the second window. A copy of the page at another path of the same host has its own:
 /// it may be of another version, and show another run.

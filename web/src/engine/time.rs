@@ -10,10 +10,10 @@ use super::player::{Announcement, Goal, Player, SeekResult};
 use super::runs::RUN_FUNCTIONS;
 use super::{Engine, clock_ms};
 use crate::browser::preferences;
-use crate::format;
-use crate::state::speed::SpeedChoice;
-use crate::state::time::{Stride, TimeAction, Why};
 use crate::state::{Action, Notice};
+use ringside_viewer::format;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::time::{Stride, TimeAction, Why};
 
 impl Engine {
     fn change(&self, action: TimeAction) {

@@ -1,13 +1,11 @@
 //! Pictures as plain data, and their painters.
 
 pub(crate) mod charts;
-pub(crate) mod diagram;
-pub(crate) mod kinds;
+pub(crate) mod diagram_canvas;
 pub(crate) mod messages;
 pub(crate) mod ranges;
 pub(crate) mod ring;
 pub(crate) mod svg;
-pub(crate) mod values;
 pub(crate) mod version_graph;
 
 /// Returns the number with which a CSS value begins, without its unit, or `None` if it begins with none. The browser parses it:

@@ -6,7 +6,7 @@ use std::f64::consts::PI;
 
 use ringside_lab::{Endpoint, NodeId};
 
-use super::ranges::Point;
+use ringside_viewer::pictures::ranges::Point;
 
 /// The size of the picture.
 pub(crate) const WIDTH: f64 = 660.0;

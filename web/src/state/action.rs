@@ -5,29 +5,29 @@ use std::rc::Rc;
 use ringside_lab::instruments::Timescale;
 use ringside_lab::{Duration, MessageId, NodeId, Person, RequestId};
 
-use crate::graphics::kinds::Family;
 use crate::parts::Part;
 use crate::state::advisor::AdvisorNews;
 use crate::state::diagram::DiagramAction;
-use crate::state::disclosures::Disclosure;
 use crate::state::find::FindAction;
 use crate::state::gossip::GossipAction;
 use crate::state::layout::SidePanel;
 use crate::state::lens::Lens;
-use crate::state::lesson::LessonPlace;
 use crate::state::merkle::MerkleAction;
 use crate::state::prediction::Prediction;
 use crate::state::ring::RingAction;
-use crate::state::shortcuts::Shortcuts;
-use crate::state::slide::Slide;
-use crate::state::speed::SpeedChoice;
 use crate::state::story::StoryAction;
-use crate::state::theme::Theme;
-use crate::state::time::TimeAction;
 use crate::state::twins::TwinsAction;
 use crate::state::versions::VersionsAction;
 use crate::state::view_params::ViewParams;
 use crate::state::{Notice, Opened, Snapshot, Tab};
+use ringside_viewer::pictures::kinds::Family;
+use ringside_viewer::state::disclosures::Disclosure;
+use ringside_viewer::state::lesson::LessonPlace;
+use ringside_viewer::state::shortcuts::Shortcuts;
+use ringside_viewer::state::slide::Slide;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::state::time::TimeAction;
 
 /// A change of the state.
 #[derive(Clone, Debug)]

@@ -3,8 +3,8 @@
 use ringside_lab::RequestId;
 
 use crate::state::story::StoryState;
-use crate::state::time::TimeAction;
 use crate::state::{Action, State};
+use ringside_viewer::state::time::TimeAction;
 
 impl State {
     /// Whether the view follows the run. While a story is told, the story leads it.

@@ -3,10 +3,10 @@
 use ringside_language::text;
 
 use super::State;
-use super::disclosures::Disclosure;
-use super::embedding::Embedding;
-use super::lesson::LessonPlace;
-use super::time::TimeAction;
+use ringside_viewer::state::disclosures::Disclosure;
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::lesson::LessonPlace;
+use ringside_viewer::state::time::TimeAction;
 
 /// The place for which the one view is laid out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::versions::Lineage;
 use ringside_language::text;
+use ringside_viewer::pictures::diagram::DiagramFrame;
 
-use crate::graphics::diagram::DiagramFrame;
 use crate::state::gossip::GossipFrame;
 use crate::state::merkle::MerkleFrame;
 use crate::state::ring::RingPicture;

@@ -5,45 +5,30 @@
 
 mod action;
 pub(crate) mod advisor;
-pub(crate) mod checklist;
-pub(crate) mod compare;
 pub(crate) mod diagram;
-pub(crate) mod disclosures;
-pub(crate) mod embedding;
 pub(crate) mod find;
 mod follow;
 pub(crate) mod glossary;
 pub(crate) mod gossip;
-pub(crate) mod language;
 pub(crate) mod layout;
 pub(crate) mod lens;
-pub(crate) mod lesson;
 pub(crate) mod merkle;
-mod notice;
-pub(crate) mod pace;
 pub(crate) mod part_states;
 pub(crate) mod partition;
 pub(crate) mod prediction;
 pub(crate) mod preferences;
 mod refusal;
-pub(crate) mod request_form;
 pub(crate) mod ring;
-pub(crate) mod shortcuts;
-pub(crate) mod slide;
 mod snapshot;
-pub(crate) mod speed;
 pub(crate) mod staleness;
 pub(crate) mod story;
-pub(crate) mod theme;
-pub(crate) mod time;
-pub(crate) mod timeline_position;
 pub(crate) mod twins;
 pub(crate) mod versions;
 pub(crate) mod view_params;
 pub(crate) mod view_request;
 
 pub(crate) use action::Action;
-pub(crate) use notice::{Notice, Tone};
+pub(crate) use ringside_viewer::state::notice::{Notice, Tone};
 pub(crate) use snapshot::{Opened, Origin, Snapshot};
 
 use std::rc::Rc;
@@ -51,37 +36,36 @@ use std::rc::Rc;
 use ringside_lab::instruments::Timescale;
 use ringside_lab::story::opening;
 use ringside_lab::{Command, Duration, Focus, MessageId, NodeId, Person, RequestId, Scenario};
+use ringside_viewer::pictures::kinds::FamilySet;
+use ringside_viewer::pictures::ranges::{KEYS, Point};
+use ringside_viewer::state::checklist::Checklist;
+use ringside_viewer::state::disclosures::{Disclosure, Disclosures};
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::lesson::LessonPlace;
+use ringside_viewer::state::request_form::{RequestForm, ValueField};
+use ringside_viewer::state::shortcuts::Shortcuts;
+use ringside_viewer::state::slide::Slide;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::state::time::{TimeAction, TimeState};
 use yew::Reducible;
 
-use crate::graphics::kinds::FamilySet;
-use crate::graphics::ranges::{KEYS, Point};
 use crate::state::advisor::AdvisorPlace;
-use crate::state::checklist::Checklist;
 use crate::state::diagram::DiagramState;
-use crate::state::disclosures::Disclosures;
-use crate::state::embedding::Embedding;
 use crate::state::find::FindState;
 use crate::state::gossip::GossipState;
-use crate::state::language::Language;
 use crate::state::lens::Lens;
-use crate::state::lesson::LessonPlace;
 use crate::state::merkle::MerkleState;
 use crate::state::part_states::PartStates;
 use crate::state::prediction::Predictions;
 use crate::state::preferences::Preferences;
-use crate::state::request_form::{RequestForm, ValueField};
 use crate::state::ring::RingView;
-use crate::state::shortcuts::Shortcuts;
-use crate::state::slide::Slide;
-use crate::state::speed::SpeedChoice;
 use crate::state::staleness::{KeyVerdict, Subscription};
 use crate::state::story::StoryState;
-use crate::state::theme::Theme;
-use crate::state::time::{TimeAction, TimeState};
 use crate::state::twins::{CompareWith, TwinsState};
 use crate::state::versions::VersionsState;
 use crate::state::view_params::ViewParams;
-use disclosures::Disclosure;
 use layout::SidePanel;
 
 /// The two lists that share one panel.
@@ -383,7 +367,11 @@ impl State {
             FIRST_KEY.clone_into(&mut self.key);
         }
         self.origin = opened.origin;
-        self.lesson = lesson::outlived(self.lesson.take(), &self.scenario, &opened.scenario);
+        self.lesson = ringside_viewer::state::lesson::outlived(
+            self.lesson.take(),
+            &self.scenario,
+            &opened.scenario,
+        );
         self.scenario = opened.scenario;
         self.snapshot = opened.snapshot;
         self.checklist.open_run(&self.snapshot.tasks_done);

@@ -2,9 +2,9 @@
 
 use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
+use ringside_viewer::pictures::ranges::Cuts;
 
 use super::State;
-use crate::graphics::ranges::Cuts;
 
 impl State {
     /// Returns the sides of a clean cut, that of the key's first replica first; empty if there is no such cut.

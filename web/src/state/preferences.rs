@@ -1,11 +1,11 @@
 //! Preferences: what outlives a visit.
 
-use super::disclosures::Disclosures;
-use super::language::Language;
 use super::lens::Lens;
-use super::shortcuts::Shortcuts;
-use super::speed::SpeedChoice;
-use super::theme::Theme;
+use ringside_viewer::state::disclosures::Disclosures;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::shortcuts::Shortcuts;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::theme::Theme;
 
 /// The preferences that a fresh page starts from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,15 +2,15 @@
 
 use ringside_lab::NodeId;
 use ringside_lab::ring::RingFrame;
+use ringside_viewer::pictures::ranges::{Point, Zoom};
 
 use crate::graphics::messages::FlowTotals;
-use crate::graphics::ranges::{Point, View};
 
 /// The settings of the ring lens.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct RingView {
     /// The part of the ring in view.
-    pub(crate) view: View,
+    pub(crate) view: Zoom,
     /// The node whose beliefs are shown, or `None` for the truth.
     pub(crate) observer: Option<NodeId>,
     /// Whether the ring is shown as a table.
@@ -44,7 +44,7 @@ impl RingView {
             RingAction::Nearer(at) => self.view = self.view.nearer(at),
             RingAction::Toward(aim) => self.view = self.view.toward(aim),
             RingAction::Farther(at) => self.view = self.view.farther(at),
-            RingAction::Fit => self.view = View::default(),
+            RingAction::Fit => self.view = Zoom::default(),
             RingAction::Move(right, down) => self.view = self.view.moved(right, down),
             RingAction::Show(place) => self.view = self.view.showing(place),
             RingAction::SeeBy(observer) => self.observer = observer,

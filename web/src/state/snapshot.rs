@@ -1,6 +1,5 @@
 //! Snapshots: pictures of the run, as the engine sends them to the page.
 
-use ringside_lab::sorted::SortedSet;
 use std::rc::Rc;
 
 use ringside_lab::checklist::Task;
@@ -8,14 +7,15 @@ use ringside_lab::copies::CopiesFrame;
 use ringside_lab::frame::{Frame, LogLine, Reader};
 use ringside_lab::promises::InvariantStatus;
 use ringside_lab::slo::Board;
+use ringside_lab::sorted::SortedSet;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{InFlight, Refusal, Scenario, Token};
+use ringside_viewer::pictures::ranges::Dial;
+use ringside_viewer::state::pace::{Pace, Passed};
+use ringside_viewer::state::timeline_position::TimelinePosition;
 
-use crate::graphics::ranges::Dial;
 use crate::state::lens::LensFrame;
-use crate::state::pace::{Pace, Passed};
 use crate::state::staleness::{InstrumentReadings, KeyVerdict};
-use crate::state::timeline_position::TimelinePosition;
 
 /// A picture of the run at one moment, as the lab describes it.
 #[derive(Clone, Debug, PartialEq)]

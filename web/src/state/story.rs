@@ -8,9 +8,9 @@ use ringside_lab::{BuiltIn, RequestId, Scenario};
 
 use crate::state::lens::Lens;
 use crate::state::merkle::{MerkleAction, Watched};
-use crate::state::speed::SpeedChoice;
-use crate::state::time::TimeAction;
 use crate::state::{Action, State};
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::time::TimeAction;
 
 /// Returns the story of a scenario: its own, or that of the built-in scenario that it is.
 pub(crate) fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {

@@ -12,10 +12,10 @@
 use ringside_lab::twins::Knob;
 use ringside_lab::{Instant, RequestId};
 
-use crate::state::language::Language;
 use crate::state::lens::Lens;
-use crate::state::lesson::LessonPlace;
-use crate::state::speed::SpeedChoice;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::lesson::LessonPlace;
+use ringside_viewer::state::speed::SpeedChoice;
 
 /// The view of a run: open lens, selection, twin, speed and position.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -3,18 +3,18 @@
 use std::rc::Rc;
 
 use ringside_lab::{Focus, MessageId, NodeId, Person};
+use ringside_viewer::pictures::kinds::FamilySet;
+use ringside_viewer::pictures::ranges::Zoom;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::time::Why;
 
 use super::State;
 use super::diagram::DiagramState;
 use super::lens::Lens;
 use super::merkle::MerkleState;
-use super::speed::SpeedChoice;
 use super::staleness::Subscription;
 use super::story::StoryState;
-use super::time::Why;
 use super::twins::CompareWith;
-use crate::graphics::kinds::FamilySet;
-use crate::graphics::ranges::View;
 use crate::state::layout::SidePanel;
 
 /// The part of the run that the page wants to see. It is derived from the state; the engine compares each
@@ -30,7 +30,7 @@ pub(crate) struct ViewRequest {
     /// The message that was picked on the ring.
     pub(crate) picked: Option<MessageId>,
     /// The part of the ring in view.
-    pub(crate) view: View,
+    pub(crate) view: Zoom,
     /// The person who asks next.
     pub(crate) person: Person,
     /// The settings of the Merkle lens.

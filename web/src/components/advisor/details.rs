@@ -10,7 +10,7 @@ use super::table::span;
 use super::view::Shared;
 use crate::components::compare::Cell;
 use crate::engine::use_run;
-use crate::format;
+use ringside_viewer::format;
 
 /// The props of `Details`.
 #[derive(PartialEq, Properties)]

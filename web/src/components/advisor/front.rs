@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::components::compare::sizes;
 use crate::components::staleness::ChartCanvas;
 use crate::state::advisor::quorum;
-use crate::state::theme::Theme;
+use ringside_viewer::state::theme::Theme;
 
 /// The least latency in milliseconds that is told apart from zero.
 const LEAST_MS: f64 = 0.001;

@@ -10,8 +10,8 @@ use crate::components::compare::{
     Cell, ChoiceRow, ChoiceTable, Figures, Head, Span, common_cells, common_heads,
 };
 use crate::engine::Engine;
-use crate::format;
 use crate::state::advisor::{AdvisorAction, AdvisorState, quorum};
+use ringside_viewer::format;
 
 /// The number of the best choices that are in sight on a laptop, above the one in force.
 const FIRST_ROWS: usize = 4;

@@ -15,10 +15,10 @@ use super::table::choices;
 use crate::browser::{files, styles};
 use crate::components::export::report;
 use crate::engine::{AdviceFormat, Engine, use_run};
-use crate::format::thousands;
 use crate::state::advisor::{AdvisorPlace, AdvisorState, Field, quorum};
 use crate::state::staleness::InstrumentReadings;
-use crate::state::theme::Theme;
+use ringside_viewer::format::thousands;
+use ringside_viewer::state::theme::Theme;
 
 const STYLES: &str = include_str!("../../../../static/styles/advisor.css");
 

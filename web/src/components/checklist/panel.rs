@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::task_entry::TaskEntry;
 use crate::components::widgets::Panel;
 use crate::state::Snapshot;
-use crate::state::checklist::Checklist;
+use ringside_viewer::state::checklist::Checklist;
 
 /// The checklist, and the run in which its tasks are done.
 #[derive(PartialEq, Properties)]

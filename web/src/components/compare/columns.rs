@@ -4,7 +4,7 @@ use ringside_lab::Quorum;
 use ringside_lab::instruments::QuorumFigures;
 use ringside_language::text;
 
-use crate::format;
+use ringside_viewer::format;
 
 /// The head of a column.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,11 +10,11 @@ use yew::prelude::*;
 use super::columns::{Cell, Figures, Head, common_cells, common_heads};
 use super::table::{ChoiceRow, ChoiceTable};
 use crate::engine::Engine;
-use crate::format;
-use crate::state::compare::rows;
 use crate::state::prediction::Predictions;
 use crate::state::staleness::Close;
 use crate::workers::Forecast;
+use ringside_viewer::format;
+use ringside_viewer::state::compare::rows;
 
 /// The questions that are asked of all orders for each row.
 pub(super) const QUESTIONS: [Question; 2] = [Question::StaleRead, Question::BackwardRead];

@@ -9,10 +9,10 @@ use super::text_field::TextField;
 use super::writer::Writer;
 use crate::components::widgets::{Choice, Panel, Select, client_text};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
 use crate::state::glossary::Term;
-use crate::state::request_form::{RequestForm, Verb};
+use ringside_viewer::format;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
 
 /// The contents of the form.
 #[derive(PartialEq, Properties)]

@@ -8,11 +8,11 @@ use yew::prelude::*;
 
 use crate::components::widgets::{value_mark, value_text};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
 use crate::state::layout::SidePanel;
 use crate::state::lens::Lens;
-use crate::state::request_form::{RequestForm, Verb};
+use ringside_viewer::format;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
 
 /// The next request, and the last answer.
 #[derive(PartialEq, Properties)]

@@ -4,7 +4,7 @@ use ringside_lab::copies::{CopiesFrame, CopyFrame};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::format;
+use ringside_viewer::format;
 
 /// The most copies whose names have room.
 const NAMED: usize = 10;

@@ -9,7 +9,7 @@ use crate::components::widgets::{label_text, value_mark};
 use crate::engine::use_run;
 use crate::state::Notice;
 use crate::state::glossary::Term;
-use crate::state::request_form::fitted;
+use ringside_viewer::state::request_form::fitted;
 
 /// The text of the field, and its limit.
 #[derive(PartialEq, Properties)]

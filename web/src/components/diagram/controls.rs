@@ -6,9 +6,9 @@ use yew::prelude::*;
 
 use crate::browser::files;
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Notice;
 use crate::state::diagram::{DiagramAction, DiagramState};
+use ringside_viewer::format;
 
 /// The name of the saved picture.
 const FILE_NAME: &str = "ringside-diagram.svg";

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use ringside_language::{count, text};
+use ringside_viewer::format;
+use ringside_viewer::pictures::diagram::Description;
 use yew::prelude::*;
 
 use crate::components::widgets::KindMark;
 use crate::engine::{Engine, Step, use_run};
-use crate::format;
-use crate::graphics::diagram::Description;
 use crate::state::diagram::DiagramAction;
 
 /// The props of `EventCard`.

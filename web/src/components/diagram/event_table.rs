@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use ringside_language::{count, text};
+use ringside_viewer::pictures::diagram::Row;
 use yew::prelude::*;
 
 use crate::engine::use_run;
-use crate::graphics::diagram::Row;
 
 /// The props of `EventTable`.
 #[derive(PartialEq, Properties)]

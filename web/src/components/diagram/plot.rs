@@ -1,6 +1,8 @@
 //! The canvas of the diagram, with its pointer and key handlers.
 
 use ringside_language::{Label, label, text};
+use ringside_viewer::format;
+use ringside_viewer::pictures::diagram::Description;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -8,8 +10,6 @@ use yew::prelude::*;
 use crate::components::shell::back_to_ring;
 use crate::components::widgets::{KindMark, use_canvas_room};
 use crate::engine::{Engine, Step, use_run};
-use crate::format;
-use crate::graphics::diagram::Description;
 use crate::keys;
 use crate::state::diagram::DiagramAction;
 

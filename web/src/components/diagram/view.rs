@@ -3,6 +3,9 @@
 use std::rc::Rc;
 
 use ringside_language::text;
+use ringside_viewer::format;
+use ringside_viewer::pictures::diagram::DiagramFrame;
+use ringside_viewer::pictures::kinds::{Family, FamilySet};
 use yew::prelude::*;
 
 use super::controls::Controls;
@@ -12,9 +15,6 @@ use super::plot::Plot;
 use super::signs::Signs;
 use crate::components::ranges::Legend;
 use crate::engine::{Engine, use_run};
-use crate::format;
-use crate::graphics::diagram::DiagramFrame;
-use crate::graphics::kinds::{Family, FamilySet};
 use crate::state::Action;
 use crate::state::diagram::DiagramState;
 

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::browser::address;
 use crate::engine::{Engine, use_run};
 use crate::state::Notice;
-use crate::state::embedding::Embedding;
+use ringside_viewer::state::embedding::Embedding;
 
 /// The title of the run.
 #[derive(PartialEq, Properties)]

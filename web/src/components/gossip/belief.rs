@@ -4,7 +4,7 @@ use ringside_lab::gossip::{Belief, BeliefError, Truth};
 use ringside_lab::{Duration, Instant, NodeId, Status};
 use ringside_language::text;
 
-use crate::format;
+use ringside_viewer::format;
 
 /// The kind of belief that one node has about another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

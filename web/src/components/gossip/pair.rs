@@ -11,10 +11,10 @@ use yew::prelude::*;
 use super::belief::{BeliefKind, age, error_words, heartbeat, truth_word};
 use crate::components::staleness::{Chart, most_rows};
 use crate::components::widgets::{Choice, Select};
-use crate::format;
 use crate::graphics::charts::{Table, phi_plot, phi_summary, phi_table};
 use crate::state::glossary::Term;
-use crate::state::theme::Theme;
+use ringside_viewer::format;
+use ringside_viewer::state::theme::Theme;
 
 /// The props of `Pair`.
 #[derive(PartialEq, Properties)]

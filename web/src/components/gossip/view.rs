@@ -13,7 +13,7 @@ use super::pair::Pair;
 use crate::engine::{Engine, use_run};
 use crate::state::Action;
 use crate::state::gossip::{GossipAction, GossipFrame, GossipState};
-use crate::state::theme::Theme;
+use ringside_viewer::state::theme::Theme;
 
 /// The props of `GossipLens`.
 #[derive(PartialEq, Properties)]

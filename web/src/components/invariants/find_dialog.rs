@@ -7,9 +7,9 @@ use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Picture, Select, Switch, icon};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
 use crate::state::find::{FindAction, FindPhase, FindState, MOST_SEEDS};
+use ringside_viewer::format;
 
 /// The props of `FindDialog`.
 #[derive(PartialEq, Properties)]

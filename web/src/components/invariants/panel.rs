@@ -10,9 +10,9 @@ use yew::prelude::*;
 use crate::components::orders::Proof;
 use crate::components::widgets::{Panel, Picture, client_text, icon};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
 use crate::state::find::{FindAction, FindState};
+use ringside_viewer::format;
 
 /// The props of `InvariantsPanel`.
 #[derive(PartialEq, Properties)]

@@ -11,9 +11,9 @@ use super::panel::{NEXT_ID, Taught};
 use crate::components::export::copy_link;
 use crate::components::widgets::{Picture, icon};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
 use crate::state::layout::SidePanel;
+use ringside_viewer::format;
 
 /// The lesson.
 #[derive(PartialEq, Properties)]

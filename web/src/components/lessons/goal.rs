@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::panel::{NEXT_ID, Taught};
 use crate::engine::{find_lesson, use_run};
-use crate::state::lesson::LessonPlace;
+use ringside_viewer::state::lesson::LessonPlace;
 
 /// The lesson.
 #[derive(PartialEq, Properties)]

@@ -10,8 +10,8 @@ use yew::prelude::*;
 use super::panel::NEXT_ID;
 use crate::browser::address::with_fragment;
 use crate::engine::Solved;
-use crate::format;
 use crate::state::view_params::ViewParams;
+use ringside_viewer::format;
 
 /// The outcome of a question.
 pub(super) struct Outcome<'a> {

@@ -18,9 +18,9 @@ use super::styles::add_styles;
 use crate::components::widgets::{Picture, icon};
 use crate::engine::{Engine, Solved, find_lesson, use_run};
 use crate::state::Action;
-use crate::state::lesson::{LessonPlace, Section};
-use crate::state::slide::Slide;
 use crate::state::story::{Phase, Place, StoryState};
+use ringside_viewer::state::lesson::{LessonPlace, Section};
+use ringside_viewer::state::slide::Slide;
 
 /// The element id of the button that leads on in a lesson, which a presenter's remote presses as well.
 pub(crate) const NEXT_ID: &str = "lesson-next";

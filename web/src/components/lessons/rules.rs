@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::panel::{NEXT_ID, Taught};
 use crate::engine::use_run;
 use crate::state::Action;
-use crate::state::lesson::LessonPlace;
+use ringside_viewer::state::lesson::LessonPlace;
 
 /// The lesson.
 #[derive(PartialEq, Properties)]

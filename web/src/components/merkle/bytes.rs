@@ -4,7 +4,7 @@ use ringside_lab::merkle::ExchangeFrame;
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::format;
+use ringside_viewer::format;
 
 /// Renders the bytes of an exchange and those of sending all keys, side by side.
 pub(super) fn both_ways(frame: &ExchangeFrame) -> Html {

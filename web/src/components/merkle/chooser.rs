@@ -10,9 +10,9 @@ use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
 use crate::state::merkle::{MerkleAction, MerkleFrame, MerkleState, Watched};
+use ringside_viewer::format;
 
 /// The most ranges that are listed, those that differ first.
 const MOST_RANGES: usize = 60;

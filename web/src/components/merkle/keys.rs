@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::components::operation::VersionList;
 use crate::components::widgets::{TableSection, client_text};
-use crate::format;
+use ringside_viewer::format;
 
 /// Renders the keys that were found to differ, those of the shown range first.
 pub(super) fn keys(frame: &ExchangeFrame) -> Html {

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::layout::{covered, short};
 use crate::components::widgets::TableSection;
-use crate::format;
+use ringside_viewer::format;
 
 /// The most hashes of one level that are listed.
 const MOST_HASHES: usize = 48;

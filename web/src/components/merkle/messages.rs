@@ -6,7 +6,7 @@ use ringside_language::{count, text};
 use yew::prelude::*;
 
 use crate::components::widgets::TableSection;
-use crate::format;
+use ringside_viewer::format;
 
 /// Renders the messages of an exchange, oldest first.
 pub(super) fn messages(frame: &ExchangeFrame) -> Html {

@@ -14,8 +14,8 @@ use super::levels::levels;
 use super::messages::messages;
 use super::picture::picture;
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::merkle::{MerkleFrame, MerkleState, Watched};
+use ringside_viewer::format;
 
 /// The props of `MerkleLens`.
 #[derive(PartialEq, Properties)]

@@ -5,8 +5,8 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::Explained;
-use crate::format;
 use crate::state::glossary::Term;
+use ringside_viewer::format;
 
 /// The values to show.
 #[derive(PartialEq, Properties)]

@@ -5,7 +5,7 @@ use ringside_lab::{Endpoint, Instant};
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::format;
+use ringside_viewer::format;
 
 /// The time limit of the operation.
 #[derive(PartialEq, Properties)]

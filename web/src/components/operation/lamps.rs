@@ -6,8 +6,8 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::Explained;
-use crate::format;
 use crate::state::glossary::Term;
+use ringside_viewer::format;
 
 /// The quorum, and the answers that count towards it.
 #[derive(PartialEq, Properties)]

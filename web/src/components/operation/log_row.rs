@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::value_mark;
-use crate::format;
+use ringside_viewer::format;
 
 /// The line, and what can be done with it.
 #[derive(PartialEq, Properties)]

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::components::widgets::{DetentSlider, Picture, SLOWNESS, duration, icon};
 use crate::engine::use_run;
-use crate::format;
+use ringside_viewer::format;
 
 /// The initial position of the delay slider.
 pub(super) const DEFAULT_DELAY_MS: f64 = 50.0;

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::message_actions::{DEFAULT_DELAY_MS, MessageActions};
 use crate::components::widgets::KindMark;
 use crate::engine::{Engine, use_run};
-use crate::format;
+use ringside_viewer::format;
 
 /// The messages to list.
 #[derive(PartialEq, Properties)]

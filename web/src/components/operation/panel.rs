@@ -12,10 +12,10 @@ use super::version_list::VersionList;
 use super::votes::Votes;
 use crate::components::widgets::{Panel, Picture, client_text, icon, value_text};
 use crate::engine::{Engine, use_run};
-use crate::format;
-use crate::format::capital;
 use crate::state::Action;
 use crate::state::glossary::Term;
+use ringside_viewer::format;
+use ringside_viewer::format::capital;
 
 /// The operation that the panel shows.
 #[derive(PartialEq, Properties)]

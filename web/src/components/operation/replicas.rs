@@ -8,9 +8,9 @@ use yew::prelude::*;
 use super::version_list::VersionList;
 use crate::components::widgets::{Explained, Panel};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::glossary::Term;
-use crate::state::request_form::{RequestForm, Verb};
+use ringside_viewer::format;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
 
 /// The key that the panel shows.
 #[derive(PartialEq, Properties)]

@@ -6,8 +6,8 @@ use ringside_lab::words::loss_reason;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::format;
 use crate::state::glossary::Term;
+use ringside_viewer::format;
 
 /// The operation whose side effects are listed.
 #[derive(PartialEq, Properties)]

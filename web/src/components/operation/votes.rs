@@ -6,8 +6,8 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::version_list::VersionList;
-use crate::format;
 use crate::state::glossary::Term;
+use ringside_viewer::format;
 
 /// The operation that the table shows.
 #[derive(PartialEq, Properties)]

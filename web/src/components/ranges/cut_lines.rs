@@ -3,9 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::{Endpoint, NodeId};
+use ringside_viewer::pictures::ranges::{Curve, Cuts, Dial, HUB, Point, SVG};
 use yew::prelude::*;
-
-use crate::graphics::ranges::{Curve, Cuts, Dial, HUB, Point, SVG};
 
 /// The links to draw.
 #[derive(PartialEq, Properties)]

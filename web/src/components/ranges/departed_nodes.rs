@@ -5,9 +5,8 @@ use std::rc::Rc;
 use ringside_lab::frame::NodeFrame;
 use ringside_lab::{NodeId, Status};
 use ringside_language::text;
+use ringside_viewer::pictures::ranges::Dial;
 use yew::prelude::*;
-
-use crate::graphics::ranges::Dial;
 
 /// The nodes, and their selection.
 #[derive(PartialEq, Properties)]

@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use ringside_lab::ring::FetchFrame;
+use ringside_viewer::pictures::ranges::{Dial, Point, Zoom};
 use yew::prelude::*;
 
-use crate::graphics::ranges::{Dial, Point, View, fetch_paths, fetch_place};
+use crate::graphics::ranges::{fetch_paths, fetch_place};
 use crate::state::ring::RingPicture;
 
 /// The ranges to draw.
@@ -16,7 +17,7 @@ pub(crate) struct Props {
     /// The places of the nodes.
     pub(crate) dial: Rc<Dial>,
     /// The visible part of the ring.
-    pub(crate) view: View,
+    pub(crate) view: Zoom,
 }
 
 /// A lane around the band with every range that a node still has to fetch: faint while it waits, dashed while it

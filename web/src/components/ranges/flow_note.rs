@@ -4,8 +4,8 @@ use ringside_lab::ring::Party;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::format;
 use crate::graphics::messages::FlowTotals;
+use ringside_viewer::format;
 
 /// The flow that the notice describes.
 #[derive(PartialEq, Properties)]

@@ -4,9 +4,9 @@ use ringside_lab::ring::Agreement;
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::format;
 use crate::state::glossary::Term;
 use crate::state::ring::RingPicture;
+use ringside_viewer::format;
 
 /// The keys to count.
 #[derive(PartialEq, Properties)]

@@ -4,10 +4,11 @@ use std::rc::Rc;
 
 use ringside_lab::ring::{Agreement, KeyPoint};
 use ringside_language::{count, text};
+use ringside_viewer::format;
+use ringside_viewer::pictures::ranges::{KEYS, Point, SVG, Zoom};
 use yew::prelude::*;
 
-use crate::format;
-use crate::graphics::ranges::{KEYS, Point, SVG, View, push_key};
+use crate::graphics::ranges::push_key;
 use crate::state::ring::RingPicture;
 
 /// The keys to draw.
@@ -16,7 +17,7 @@ pub(crate) struct Props {
     /// The keys, ranges and flows on the ring.
     pub(crate) picture: Rc<RingPicture>,
     /// The visible part of the ring.
-    pub(crate) view: View,
+    pub(crate) view: Zoom,
 }
 
 /// The zoom from which on keys have their names beside them.

@@ -3,11 +3,10 @@
 use std::rc::Rc;
 
 use ringside_lab::Token;
+use ringside_viewer::pictures::ranges::{BAND_INNER, BAND_OUTER, Point, SVG};
 use yew::prelude::*;
 
-use crate::graphics::ranges::{
-    BAND_INNER, BAND_OUTER, LetterSize, Point, SVG, Stop, WALK, arc_path, walk,
-};
+use crate::graphics::ranges::{LetterSize, Stop, WALK, arc_path, walk};
 
 /// The key to draw, and its replicas.
 #[derive(PartialEq, Properties)]

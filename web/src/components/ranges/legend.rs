@@ -6,8 +6,8 @@ use yew::prelude::*;
 
 use super::placement::{PATTERNS, centre_mark};
 use crate::components::widgets::KindMark;
-use crate::format::kind_name;
-use crate::graphics::kinds::{Family, FamilySet, MessageStyle};
+use ringside_viewer::format::kind_name;
+use ringside_viewer::pictures::kinds::{Family, FamilySet, MessageStyle};
 
 /// The families that are hidden.
 #[derive(PartialEq, Properties)]

@@ -5,6 +5,8 @@ use std::rc::Rc;
 use ringside_lab::frame::{Frame, NodeFrame, VersionFrame};
 use ringside_lab::{Duration, NodeId, Status};
 use ringside_language::{count, text};
+use ringside_viewer::format;
+use ringside_viewer::pictures::ranges::Point;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
@@ -13,8 +15,6 @@ use super::node_holdings::holdings;
 use super::placement::centre_mark;
 use super::viewpoint::ViewpointStatus;
 use crate::components::widgets::{Picture, icon};
-use crate::format;
-use crate::graphics::ranges::Point;
 use crate::state::glossary::Term;
 
 /// The node, and its state in the picture.

@@ -5,8 +5,8 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon, lettered_mark, value_text};
-use crate::format;
 use crate::state::glossary::Term;
+use ringside_viewer::format;
 
 /// The number of siblings that are shown by their values; more are shown by their marks.
 const IN_WORDS: usize = 2;

@@ -6,7 +6,7 @@ use ringside_language::{count, text};
 
 use super::node_button::suspected_by;
 use super::node_holdings::words;
-use crate::format;
+use ringside_viewer::format;
 
 /// The number of other nodes that are named one by one.
 const NAMED: usize = 5;

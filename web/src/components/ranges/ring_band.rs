@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use ringside_lab::{NodeId, Token};
+use ringside_viewer::pictures::ranges::{SVG, Zoom};
 use yew::prelude::*;
 
-use crate::graphics::ranges::{LetterSize, OwnerArcs, SVG, View, band};
+use crate::graphics::ranges::{LetterSize, OwnerArcs, band};
 
 /// The tokens to draw.
 #[derive(PartialEq, Properties)]
@@ -13,7 +14,7 @@ pub(crate) struct Props {
     /// The tokens of the ring.
     pub(crate) tokens: Rc<Vec<Token>>,
     /// The visible part of the ring.
-    pub(crate) view: View,
+    pub(crate) view: Zoom,
     pub(crate) letters: LetterSize,
     /// The nodes whose arcs stand out.
     pub(crate) marked: Rc<Vec<NodeId>>,
@@ -34,7 +35,7 @@ pub(crate) fn RingBand(props: &Props) -> Html {
 
 fn owner(arcs: &OwnerArcs, is_marked: bool) -> Html {
     let name = arcs.node.to_string();
-    let letter = |place: &crate::graphics::ranges::Point| {
+    let letter = |place: &ringside_viewer::pictures::ranges::Point| {
         let (x, y) = (format!("{:.1}", place.x * SVG), format!("{:.1}", place.y * SVG));
         html! { <text {x} {y}>{ &name }</text> }
     };

@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
+use ringside_viewer::pictures::kinds::{Family, FamilySet};
+use ringside_viewer::pictures::ranges::Point;
 use yew::prelude::*;
 
 use super::legend::Legend;
 use super::tools::{RingTools, observers};
 use super::view::believed_down;
 use crate::engine::use_run;
-use crate::graphics::kinds::{Family, FamilySet};
-use crate::graphics::ranges::Point;
 use crate::state::ring::RingView;
 use crate::state::{Action, Snapshot};
 

@@ -13,9 +13,9 @@ use super::key_points::agreement;
 use super::node_button::{state, suspected_by};
 use crate::components::widgets::client_text;
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::ring::RingPicture;
 use crate::state::{Action, Snapshot};
+use ringside_viewer::format;
 
 /// The state that the tables show.
 #[derive(PartialEq, Properties)]

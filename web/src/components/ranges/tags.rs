@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use ringside_lab::NodeId;
 use ringside_language::text;
+use ringside_viewer::format;
+use ringside_viewer::pictures::ranges::Cuts;
 use yew::prelude::*;
 
 use crate::components::widgets::client_text;
-use crate::format;
-use crate::graphics::ranges::Cuts;
 
 /// The contents of the tags.
 #[derive(PartialEq, Properties)]

@@ -6,15 +6,16 @@ use ringside_lab::NodeId;
 use ringside_lab::frame::NodeFrame;
 use ringside_lab::words::rounded;
 use ringside_language::text;
+use ringside_viewer::pictures::ranges::Point;
 use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::engine::{Engine, use_run};
-use crate::graphics::ranges::Point;
+use crate::keys;
 use crate::keys::{KeyScope, Navigation};
 use crate::state::Action;
 use crate::state::ring::{RingAction, RingView};
-use crate::{format, keys};
+use ringside_viewer::format;
 
 /// The view of the ring.
 #[derive(PartialEq, Properties)]

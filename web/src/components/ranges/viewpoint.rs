@@ -5,9 +5,8 @@ use std::rc::Rc;
 
 use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
+use ringside_viewer::pictures::ranges::Dial;
 use yew::prelude::*;
-
-use crate::graphics::ranges::Dial;
 
 /// A node's status in the selected viewpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

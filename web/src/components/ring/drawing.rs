@@ -6,14 +6,14 @@ use ringside_lab::copies::{Answer, CopiesFrame, CopyFrame};
 use ringside_lab::words::shortened;
 use ringside_lab::{ClientId, Endpoint, NodeId};
 use ringside_language::text;
+use ringside_viewer::format;
+use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::pictures::values::ValueMark;
 use yew::prelude::*;
 
 use super::node_look::NodeLook;
 use crate::components::widgets::Picture;
-use crate::format;
-use crate::graphics::ranges::Point;
 use crate::graphics::ring::{Arrangement, CLIENT, COPY, HEIGHT, Seat, Spot, WIDTH, pair};
-use crate::graphics::values::ValueMark;
 
 /// The most letters of a value within a copy.
 const LETTERS_MAX: usize = 7;

@@ -3,15 +3,15 @@
 use ringside_lab::Command;
 use ringside_lab::frame::NodeFrame;
 use ringside_language::text;
+use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
 use yew::prelude::*;
 
 use crate::components::widgets::use_focus_inside;
 use crate::engine::use_run;
-use crate::graphics::ranges::Point;
 use crate::graphics::ring::over;
 use crate::state::Action;
 use crate::state::layout::SidePanel;
-use crate::state::request_form::{RequestForm, Verb};
 
 /// The node, and its place.
 #[derive(PartialEq, Properties)]

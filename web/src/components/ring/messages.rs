@@ -10,9 +10,9 @@ use yew::prelude::*;
 use super::drawing::{path, view_box};
 use crate::components::widgets::{Picture, icon, value_mark};
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::graphics::ring::{Arrangement, over};
 use crate::state::Action;
+use ringside_viewer::format;
 
 /// The places of the nodes.
 #[derive(PartialEq, Properties)]

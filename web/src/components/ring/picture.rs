@@ -6,6 +6,9 @@ use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::sorted::sort_by;
 use ringside_lab::{Command, NodeId};
 use ringside_language::text;
+use ringside_viewer::format;
+use ringside_viewer::pictures::ranges::{Cuts, Point};
+use ringside_viewer::state::embedding::Embedding;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -15,10 +18,7 @@ use super::messages::Messages;
 use super::node_look::{groups, look, name};
 use crate::components::ranges::clogged;
 use crate::engine::{Engine, use_run};
-use crate::format;
-use crate::graphics::ranges::{Cuts, Point};
 use crate::graphics::ring::{Arrangement, HEIGHT, WIDTH, over, pair};
-use crate::state::embedding::Embedding;
 use crate::state::layout::SidePanel;
 use crate::state::{Action, State};
 

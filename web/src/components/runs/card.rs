@@ -11,7 +11,7 @@ use crate::browser::media::wants_little_motion;
 use crate::engine::{Engine, find_lesson};
 use crate::parts::file_address;
 use crate::state::Action;
-use crate::state::lesson::LessonPlace;
+use ringside_viewer::state::lesson::LessonPlace;
 
 /// A lesson or a built-in scenario.
 pub(super) struct Card {

@@ -17,7 +17,7 @@ use crate::keys::{Group, Row, rows};
 use crate::parts::file_address;
 use crate::state::Action;
 use crate::state::lens::Lens;
-use crate::state::shortcuts::Shortcuts;
+use ringside_viewer::state::shortcuts::Shortcuts;
 
 /// The shortcut preferences.
 #[derive(PartialEq, Properties)]

@@ -7,10 +7,10 @@ use super::show_help;
 use crate::browser::{language, preferences};
 use crate::engine::{Engine, use_run};
 use crate::state::Action;
-use crate::state::language::Language;
 use crate::state::layout::SidePanel;
 use crate::state::lens::Lens;
-use crate::state::theme::Theme;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::theme::Theme;
 
 /// The element ids of the menus.
 pub(crate) const MAIN_MENU: &str = "main-menu";

@@ -6,13 +6,13 @@ use ringside_language::{text, translated};
 use yew::prelude::*;
 
 use crate::engine::Engine;
-use crate::state::embedding::Embedding;
 use crate::state::layout::SidePanel;
 use crate::state::lens::Lens;
 use crate::state::partition::is_unnoticed;
-use crate::state::slide::Slide;
 use crate::state::story::Phase;
 use crate::state::{Action, State};
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::slide::Slide;
 
 /// The element id of the place under a question, into which a lesson renders its choices.
 pub(crate) const CHOICES: &str = "caption-choices";

@@ -12,8 +12,8 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::slo::{badge, class, of_alert};
-use crate::format::{capital, length_ms, moment_ms};
 use crate::state::Snapshot;
+use ringside_viewer::format::{capital, length_ms, moment_ms};
 
 /// The props of `Alerts`.
 #[derive(PartialEq, Properties)]

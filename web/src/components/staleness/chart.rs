@@ -13,7 +13,7 @@ use crate::browser::resize_observer::Resizing;
 use crate::components::widgets::label_text;
 use crate::graphics::charts::{Plot, Table, paint};
 use crate::state::glossary::Term;
-use crate::state::theme::Theme;
+use ringside_viewer::state::theme::Theme;
 
 /// The props of `Chart`.
 #[derive(PartialEq, Properties)]

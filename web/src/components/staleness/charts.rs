@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::chart::{Chart, most_rows};
 use crate::graphics::charts::{CHARTS, OverTime, Source, Table, closed};
 use crate::state::staleness::InstrumentReadings;
-use crate::state::theme::Theme;
+use ringside_viewer::state::theme::Theme;
 
 /// The props of `Charts`.
 #[derive(PartialEq, Properties)]

@@ -11,13 +11,13 @@ use super::caveats::Caveats;
 use super::chart::Chart;
 use crate::components::widgets::{DetentSlider, READ_OUT};
 use crate::engine::use_run;
-use crate::format;
 use crate::graphics::charts::{Freshness, Table};
 use crate::state::Action;
 use crate::state::glossary::Term;
 use crate::state::prediction::Predictions;
 use crate::state::staleness::InstrumentReadings;
-use crate::state::theme::Theme;
+use ringside_viewer::format;
+use ringside_viewer::state::theme::Theme;
 
 /// The props of `Curve`.
 #[derive(PartialEq, Properties)]

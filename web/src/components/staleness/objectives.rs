@@ -12,9 +12,9 @@ use super::alerts::Alerts;
 use super::slo::{badge, budget, budget_bar, class, value};
 use crate::components::widgets::{Panel, Switch};
 use crate::engine::use_run;
-use crate::format::{capital, moment_ms, span_ms};
-use crate::state::speed::Speed;
 use crate::state::{Action, Snapshot};
+use ringside_viewer::format::{capital, moment_ms, span_ms};
+use ringside_viewer::state::speed::Speed;
 
 /// The props of `ObjectivesPanel`.
 #[derive(PartialEq, Properties)]

@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
-use crate::format::{capital, percent, share_of};
+use ringside_viewer::format::{capital, percent, share_of};
 
 /// Returns the CSS class of a standing.
 pub(super) const fn class(standing: Standing) -> &'static str {

@@ -10,12 +10,12 @@ use yew::prelude::*;
 use super::slo::{badge, budget, budget_bar, budget_part, not_met, value};
 use crate::components::widgets::{Explained, Picture, client_text, icon};
 use crate::engine::use_run;
-use crate::format;
-use crate::format::{capital, percent};
 use crate::state::Action;
 use crate::state::glossary::Term;
 use crate::state::layout::SidePanel;
 use crate::state::staleness::KeyVerdict;
+use ringside_viewer::format;
+use ringside_viewer::format::{capital, percent};
 
 /// The props of `StalenessStrip`.
 #[derive(PartialEq, Properties)]

@@ -8,10 +8,10 @@ use yew::prelude::*;
 use crate::components::shell::back_to_ring;
 use crate::components::widgets::{Panel, Picture, icon};
 use crate::engine::use_run;
-use crate::format;
 use crate::state::Action;
 use crate::state::layout::SidePanel;
 use crate::state::staleness::KeyVerdict;
+use ringside_viewer::format;
 
 /// The props of `VerdictPanel`.
 #[derive(PartialEq, Properties)]

@@ -14,7 +14,7 @@ use crate::keys;
 use crate::keys::{KeyScope, Navigation};
 use crate::state::prediction::Predictions;
 use crate::state::staleness::InstrumentReadings;
-use crate::state::theme::Theme;
+use ringside_viewer::state::theme::Theme;
 
 /// The props of `StalenessLens`.
 #[derive(PartialEq, Properties)]

@@ -10,9 +10,9 @@ use super::jump_summary::JumpSummaryCard;
 use super::scrubber::Scrubber;
 use crate::components::widgets::{Picture, icon};
 use crate::engine::use_run;
-use crate::format;
-use crate::state::time::{JumpSummary, Seeking, TimeAction};
-use crate::state::timeline_position::TimelinePosition;
+use ringside_viewer::format;
+use ringside_viewer::state::time::{JumpSummary, Seeking, TimeAction};
+use ringside_viewer::state::timeline_position::TimelinePosition;
 
 /// The moments that the bar shows.
 #[derive(PartialEq, Properties)]

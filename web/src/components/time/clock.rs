@@ -4,8 +4,8 @@ use ringside_lab::Instant;
 use ringside_language::{number, text};
 use yew::prelude::*;
 
-use crate::format;
-use crate::state::pace::Passed;
+use ringside_viewer::format;
+use ringside_viewer::state::pace::Passed;
 
 /// The time that the clock shows.
 #[derive(PartialEq, Properties)]

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon, value_mark};
 use crate::engine::use_run;
-use crate::format;
+use ringside_viewer::format;
 
 /// The distances from the top of the marks of writes and of reads, in pixels.
 const HIGH: u8 = 7;

@@ -7,7 +7,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, client_text, icon};
-use crate::state::time::JumpSummary;
+use ringside_viewer::state::time::JumpSummary;
 
 /// The jump, and what can be done about it.
 #[derive(PartialEq, Properties)]

@@ -8,10 +8,10 @@ use yew::prelude::*;
 use super::columns::Columns;
 use crate::components::widgets::{Picture, icon};
 use crate::engine::Engine;
-use crate::format;
 use crate::state::layout::SidePanel;
-use crate::state::timeline_position::{RunName, TimelinePosition};
 use crate::state::{Action, State};
+use ringside_viewer::format;
+use ringside_viewer::state::timeline_position::{RunName, TimelinePosition};
 
 /// Renders the line of time with its buttons.
 pub(crate) fn time_line(engine: &Engine, state: &State) -> Html {

@@ -9,10 +9,10 @@ use yew::prelude::*;
 use super::ticks::letter;
 use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::engine::use_run;
-use crate::format;
 use crate::state::Action;
-use crate::state::time::TimeAction;
-use crate::state::timeline_position::{RunName, Ticks};
+use ringside_viewer::format;
+use ringside_viewer::state::time::TimeAction;
+use ringside_viewer::state::timeline_position::{RunName, Ticks};
 
 /// The marks and runs to choose from.
 #[derive(PartialEq, Properties)]

@@ -8,9 +8,9 @@ use yew::prelude::*;
 
 use super::ticks::TickRows;
 use crate::engine::use_run;
-use crate::format;
-use crate::state::time::Seeking;
-use crate::state::timeline_position::{TimelinePosition, part_of};
+use ringside_viewer::format;
+use ringside_viewer::state::time::Seeking;
+use ringside_viewer::state::timeline_position::{TimelinePosition, part_of};
 
 /// The moments that the scrubber shows.
 #[derive(PartialEq, Properties)]

@@ -6,9 +6,9 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Segments};
-use crate::format;
-use crate::state::pace::Pace;
-use crate::state::speed::{Speed, SpeedChoice, Tempo};
+use ringside_viewer::format;
+use ringside_viewer::state::pace::Pace;
+use ringside_viewer::state::speed::{Speed, SpeedChoice, Tempo};
 
 /// The speed that the control shows.
 #[derive(PartialEq, Properties)]

@@ -8,7 +8,7 @@ use ringside_lab::frame::LogLine;
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::format;
+use ringside_viewer::format;
 
 /// The run that is announced.
 #[derive(PartialEq, Properties)]

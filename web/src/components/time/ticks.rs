@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use ringside_lab::timeline::MarkKind;
 use ringside_language::{count, text};
+use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::state::timeline_position::Ticks;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::browser::resize_observer::Resizing;
-use crate::graphics::ranges::Point;
-use crate::state::timeline_position::Ticks;
 
 /// The marks to draw.
 #[derive(PartialEq, Properties)]

@@ -9,9 +9,9 @@ use super::speed_control::SpeedControl;
 use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::engine::use_run;
 use crate::state::Action;
-use crate::state::pace::{Pace, Passed};
-use crate::state::speed::SpeedChoice;
-use crate::state::time::{Stride, TimeAction};
+use ringside_viewer::state::pace::{Pace, Passed};
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::time::{Stride, TimeAction};
 
 /// The state of time.
 #[derive(PartialEq, Properties)]

@@ -9,9 +9,9 @@ use yew::prelude::*;
 
 use crate::components::widgets::Panel;
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
-use crate::state::time::{TimeAction, Why};
+use ringside_viewer::format;
+use ringside_viewer::state::time::{TimeAction, Why};
 
 /// The explanation that the panel shows.
 #[derive(PartialEq, Properties)]

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use ringside_language::{Label, label, text};
 use yew::prelude::*;
 
-use crate::format;
 use crate::state::twins::{Side, TwinsFrame};
+use ringside_viewer::format;
 
 /// The props of `Figures`.
 #[derive(PartialEq, Properties)]

@@ -7,8 +7,8 @@ use ringside_language::{count, text};
 use yew::prelude::*;
 
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::twins::TwinsFrame;
+use ringside_viewer::format;
 
 /// The props of `FirstDifference`.
 #[derive(PartialEq, Properties)]

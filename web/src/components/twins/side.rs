@@ -5,12 +5,12 @@ use std::rc::Rc;
 use ringside_lab::Status;
 use ringside_lab::frame::{KeyFrame, NodeFrame, ReplicaFrame};
 use ringside_language::text;
+use ringside_viewer::format;
+use ringside_viewer::pictures::ranges::{Dial, SVG};
 use yew::prelude::*;
 
 use super::figures::stale_share;
 use crate::components::widgets::client_text;
-use crate::format;
-use crate::graphics::ranges::{Dial, SVG};
 use crate::state::twins::{Side, TwinsFrame};
 
 /// The props of `SideColumn`.

@@ -6,6 +6,9 @@ use ringside_lab::Quorum;
 use ringside_lab::promises::{Dependent, needs};
 use ringside_lab::twins::Knob;
 use ringside_language::text;
+use ringside_viewer::pictures::ranges::Dial;
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::state::timeline_position::RunName;
 use yew::prelude::*;
 
 use super::figures::Figures;
@@ -16,10 +19,7 @@ use crate::components::staleness::{Chart, most_rows};
 use crate::components::widgets::{Choice, Select};
 use crate::engine::{Engine, use_run};
 use crate::graphics::charts::{Sli, Table};
-use crate::graphics::ranges::Dial;
 use crate::state::Action;
-use crate::state::theme::Theme;
-use crate::state::timeline_position::RunName;
 use crate::state::twins::{CompareWith, TwinsAction, TwinsFrame};
 
 /// The props of `TwinsLens`.

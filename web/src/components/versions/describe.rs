@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::value_text;
-use crate::format;
+use ringside_viewer::format;
 
 /// Returns a version's value, or `deleted` for a tombstone.
 pub(super) fn value(version: &LineageVersion) -> String {

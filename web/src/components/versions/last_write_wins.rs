@@ -8,8 +8,8 @@ use ringside_lab::words::list;
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::format;
 use crate::state::glossary::Term;
+use ringside_viewer::format;
 
 /// The props of `LastWriteWins`.
 #[derive(PartialEq, Properties)]

@@ -12,9 +12,9 @@ use yew::prelude::*;
 
 use super::describe;
 use crate::engine::{Engine, use_run};
-use crate::format;
 use crate::state::Action;
 use crate::state::versions::{Resolving, Stage, VersionsAction};
+use ringside_viewer::format;
 
 /// The props of `Resolve`.
 #[derive(PartialEq, Properties)]

@@ -14,9 +14,9 @@ use super::graph::VersionGraph;
 use super::last_write_wins::LastWriteWins;
 use super::resolve::Resolve;
 use crate::engine::use_run;
-use crate::format;
 use crate::state::Action;
 use crate::state::versions::{VersionsAction, VersionsState};
+use ringside_viewer::format;
 
 /// The props of `VersionsLens`.
 #[derive(PartialEq, Properties)]

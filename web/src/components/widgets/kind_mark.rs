@@ -3,7 +3,7 @@
 use ringside_lab::MessageKind;
 use yew::prelude::*;
 
-use crate::graphics::kinds::{MessageStyle, Shape};
+use ringside_viewer::pictures::kinds::{MessageStyle, Shape};
 
 /// The kind to draw.
 #[derive(PartialEq, Properties)]

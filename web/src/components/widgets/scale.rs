@@ -4,7 +4,7 @@ use ringside_lab::Duration;
 use ringside_lab::words::rounded;
 use ringside_language::{Label, count};
 
-use crate::format;
+use ringside_viewer::format;
 
 /// The values at which a slider stops, and their unit. An infinite value, if there is one, is the last.
 #[derive(Debug, PartialEq)]

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::client_text::client_text;
-use crate::graphics::values::ValueMark;
+use ringside_viewer::pictures::values::ValueMark;
 
 /// Renders the mark of a value, for a place where the value stands beside it.
 pub(crate) fn value_mark(value: &str) -> Html {

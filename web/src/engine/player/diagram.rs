@@ -5,15 +5,16 @@ use std::rc::Rc;
 
 use ringside_lab::diagram::{Causality, Diagram, Event};
 use ringside_lab::{Digest, Duration, Instant, RequestId};
+use ringside_viewer::pictures::diagram::{
+    Description, DiagramFrame, Evidence, Lanes, Picture, Room, Row, Scale, Subject, clocks,
+    describe, draw, find, summary, svg,
+};
+use ringside_viewer::state::time::Why;
 
 use super::lens_run::{Change, LensRun, RunView};
-use crate::graphics::diagram::{
-    Description, DiagramCanvas, DiagramFrame, Evidence, Lanes, Picture, Room, Row, Scale, Subject,
-    clocks, describe, draw, find, summary, svg,
-};
+use crate::graphics::diagram_canvas::DiagramCanvas;
 use crate::state::diagram::{Pan, Width};
 use crate::state::lens::LensFrame;
-use crate::state::time::Why;
 use crate::state::view_request::ViewRequest;
 
 /// The maximum number of rows of the table while time runs, since each is rendered again, and while it stands

@@ -4,7 +4,7 @@ use ringside_lab::pace::{Course, Follower, Preview, Selection};
 use ringside_lab::{Instant, RequestId};
 
 use super::{BUDGET_MS, Clock, Player};
-use crate::state::speed::Tempo;
+use ringside_viewer::state::speed::Tempo;
 
 /// The real time for which an operation is selected at least, at a fixed speed, in milliseconds.
 const SELECTED_MS: f64 = 3_000.0;

@@ -34,17 +34,17 @@ use ringside_lab::{
     ClientId, Command, CommandError, Duration, InFlight, Instant, Lab, MessageId, NodeId,
     Operation, RequestId, Token, UserRequest,
 };
+use ringside_viewer::pictures::kinds::FamilySet;
+use ringside_viewer::pictures::ranges::{Dial, Zoom};
+use ringside_viewer::state::timeline_position::Ticks;
 
 use super::instruments::Instruments;
 use super::pace::Pacer;
 use super::runs::RUN_FUNCTIONS;
 use super::snapshot_rate::SnapshotRate;
-use crate::graphics::kinds::FamilySet;
 use crate::graphics::messages::{MessageCanvas, Scene};
-use crate::graphics::ranges::{Dial, View};
 use crate::state::diagram::DiagramState;
 use crate::state::lens::{Lens, LensFrame};
-use crate::state::timeline_position::Ticks;
 use crate::state::view_params::Position;
 use crate::state::view_request::{Motion, ViewRequest};
 use crate::state::{Opened, Origin, Snapshot};
@@ -154,7 +154,7 @@ impl Player {
                 hidden: FamilySet::default(),
                 selected: None,
                 picked: None,
-                view: View::default(),
+                view: Zoom::default(),
             },
             screen: None,
             tokens: Rc::default(),

@@ -4,7 +4,7 @@ use ringside_lab::pace::{Stretch, Stride};
 use ringside_lab::{Duration, Instant};
 
 use super::{BUDGET_MS, Clock, Player};
-use crate::state::pace::Passed;
+use ringside_viewer::state::pace::Passed;
 
 /// The longest real time that one frame may stand for. After a longer one the run goes on where it was.
 const LONGEST_FRAME_MS: f64 = 100.0;

@@ -5,13 +5,12 @@ use std::rc::Rc;
 
 use ringside_lab::copies::ShownMessage;
 use ringside_lab::ring::Flows;
+use ringside_viewer::pictures::ranges::{KEYS, Point};
 use yew::Callback;
 
-use super::LENS_RUNS;
-use super::Player;
 use super::lens_run::{Change, LensRun, RunView};
+use super::{LENS_RUNS, Player};
 use crate::graphics::messages::Streams;
-use crate::graphics::ranges::{KEYS, Point};
 use crate::state::lens::{Lens, LensFrame};
 use crate::state::ring::RingPicture;
 

@@ -11,10 +11,10 @@ use ringside_lab::{Duration, Instant, RequestId};
 use ringside_language::text;
 
 use super::{Clock, Player};
-use crate::format;
 use crate::state::layout::SidePanel;
-use crate::state::time::{JumpSummary, Seeking};
-use crate::state::timeline_position::{Ticks, TimelinePosition};
+use ringside_viewer::format;
+use ringside_viewer::state::time::{JumpSummary, Seeking};
+use ringside_viewer::state::timeline_position::{Ticks, TimelinePosition};
 
 /// The budget of a seek in one frame, in milliseconds: nothing else moves meanwhile.
 const BUDGET_MS: f64 = 24.0;

@@ -8,8 +8,8 @@ use ringside_lab::{ClientId, Focus, Instant, RequestId};
 
 use super::paced::Paced;
 use super::{Clock, Player};
-use crate::state::speed::SpeedChoice;
 use crate::state::story::{Place, StoryAction, Told};
+use ringside_viewer::state::speed::SpeedChoice;
 
 /// The budget of the search for the moments in one frame, in milliseconds: nothing moves meanwhile.
 const SEARCH_BUDGET_MS: f64 = 24.0;
@@ -254,15 +254,15 @@ mod tests {
     use ringside_lab::{BUILT_IN, BuiltIn, Command, Lab, Scenario};
 
     use super::*;
-    use crate::state::disclosures::Disclosures;
-    use crate::state::language::Language;
     use crate::state::lens::Lens;
     use crate::state::preferences::Preferences;
-    use crate::state::shortcuts::Shortcuts;
-    use crate::state::speed::Tempo;
     use crate::state::story::{Phase, story_of};
-    use crate::state::theme::Theme;
     use crate::state::{Action, Origin, State, reduce};
+    use ringside_viewer::state::disclosures::Disclosures;
+    use ringside_viewer::state::language::Language;
+    use ringside_viewer::state::shortcuts::Shortcuts;
+    use ringside_viewer::state::speed::Tempo;
+    use ringside_viewer::state::theme::Theme;
 
     /// The real time of a frame, in milliseconds.
     const FRAME_MS: f64 = 16.0;

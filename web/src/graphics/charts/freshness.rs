@@ -5,9 +5,9 @@ use ringside_lab::instruments::CurvePoint;
 use ringside_lab::sorted::sort_by;
 use ringside_language::{count, text};
 
-use crate::format;
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
+use ringside_viewer::format;
 
 /// The selectable times of the staleness curve, in milliseconds: zero, and 1, 2 and 5 in each decade
 /// from a hundredth of a millisecond to ten seconds.

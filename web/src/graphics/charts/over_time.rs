@@ -4,9 +4,9 @@ use ringside_lab::instruments::{Measured, Window};
 use ringside_lab::slo::{Board, Indicator, ObjectiveStatus};
 use ringside_language::{Label, count, label, text};
 
-use crate::format;
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Limit, Line, Plot, Stroke, highest};
+use ringside_viewer::format;
 
 /// Returns the windows without the last one, which is still open: its counts so far would look like a drop.
 /// A single window is kept.

@@ -4,9 +4,9 @@ use ringside_lab::gossip::PhiTrace;
 use ringside_lab::{Detection, Instant};
 use ringside_language::{number, text};
 
-use crate::format;
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Limit, Line, Plot, Stroke, Table};
+use ringside_viewer::format;
 
 /// The length of the chart's window, in virtual milliseconds.
 const WINDOW_MS: f64 = 30_000.0;

@@ -1,8 +1,9 @@
 //! Batches of dots and tails, grouped by style so that many messages are cheap to draw.
 
+use ringside_viewer::pictures::kinds::{Family, MessageStyle};
+use ringside_viewer::pictures::ranges::Point;
+
 use super::shapes::Pen;
-use crate::graphics::kinds::{Family, MessageStyle};
-use crate::graphics::ranges::Point;
 
 /// Dots and tails, grouped by style, in the order in which each style was first added.
 #[derive(Debug, Default)]

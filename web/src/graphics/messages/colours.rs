@@ -1,7 +1,7 @@
 //! The stylesheet's colours and the weight of its lines, read once per theme and layout.
 
 use crate::graphics::css_number;
-use crate::graphics::kinds::Family;
+use ringside_viewer::pictures::kinds::Family;
 
 /// The colours that the painter needs, as CSS writes them.
 #[derive(Clone, Debug, Default)]

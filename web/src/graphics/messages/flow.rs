@@ -3,11 +3,11 @@
 use ringside_lab::ring::{Flow, Party};
 use ringside_lab::sorted::sort_by;
 use ringside_lab::{ClientId, Endpoint, MessageKind};
+use ringside_viewer::pictures::kinds::{Family, MessageStyle};
+use ringside_viewer::pictures::ranges::{Curve, Point};
 
 use super::Scene;
 use super::shapes::Pen;
-use crate::graphics::kinds::{Family, MessageStyle};
-use crate::graphics::ranges::{Curve, Point};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct FlowTotals {
@@ -147,14 +147,14 @@ mod tests {
     use std::rc::Rc;
 
     use ringside_lab::NodeId;
+    use ringside_viewer::pictures::kinds::FamilySet;
+    use ringside_viewer::pictures::ranges::{Dial, Zoom};
 
     use super::*;
-    use crate::graphics::kinds::FamilySet;
-    use crate::graphics::ranges::{Dial, View};
 
     fn scene(hidden: FamilySet) -> Scene {
         let dial = Rc::new(Dial::new((0..3).map(NodeId).collect()));
-        Scene { dial, hidden, selected: None, picked: None, view: View::default() }
+        Scene { dial, hidden, selected: None, picked: None, view: Zoom::default() }
     }
 
     fn flow(from: Party, to: Party, writes: f64, reads: f64) -> Flow {

@@ -15,11 +15,11 @@ pub(crate) use flow::{FlowTotals, Streams};
 use std::rc::Rc;
 
 use ringside_lab::{InFlight, Instant, Lab, MessageId, RequestId};
+use ringside_viewer::pictures::kinds::{FamilySet, MessageStyle};
+use ringside_viewer::pictures::ranges::{Curve, Dial, Point, Zoom};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
-use crate::graphics::kinds::{FamilySet, MessageStyle};
-use crate::graphics::ranges::{Curve, Dial, Point, View};
 use batch::Batch;
 use colours::Colours;
 use shapes::Pen;
@@ -36,7 +36,7 @@ pub(crate) struct Scene {
     pub(crate) selected: Option<RequestId>,
     pub(crate) picked: Option<MessageId>,
     /// The part of the ring that is in view.
-    pub(crate) view: View,
+    pub(crate) view: Zoom,
 }
 
 impl Scene {
@@ -114,7 +114,7 @@ impl MessageCanvas {
     }
 
     /// Clears the canvas and sets the transform that maps the ring's units to the view.
-    fn begin(&self, view: View) {
+    fn begin(&self, view: Zoom) {
         self.count_in_device_pixels();
         let (width, height) = (self.size.0 * self.density, self.size.1 * self.density);
         self.context.clear_rect(0.0, 0.0, width, height);
@@ -125,19 +125,19 @@ impl MessageCanvas {
         let _ = self.context.set_transform(1.0, 0.0, 0.0, 1.0, 0.0, 0.0);
     }
 
-    fn count_in_units(&self, view: View) {
+    fn count_in_units(&self, view: Zoom) {
         let unit = self.unit(view);
         let Point { x, y } = self.in_device_pixels(view, Point::default());
         let _ = self.context.set_transform(unit, 0.0, 0.0, unit, x, y);
     }
 
     /// Returns the number of device pixels per unit of the ring.
-    fn unit(&self, view: View) -> f64 {
+    fn unit(&self, view: Zoom) -> f64 {
         self.half * self.density * view.zoom()
     }
 
     /// Returns the place on the canvas of a place of the ring, in device pixels.
-    fn in_device_pixels(&self, view: View, place: Point) -> Point {
+    fn in_device_pixels(&self, view: Zoom, place: Point) -> Point {
         let (unit, centre) = (self.unit(view), view.centre());
         let middle = |side: f64| side * self.density / 2.0;
         Point {
@@ -146,7 +146,7 @@ impl MessageCanvas {
         }
     }
 
-    fn pen(&self, view: View) -> Pen<'_> {
+    fn pen(&self, view: Zoom) -> Pen<'_> {
         let pixel = self.colours.weight.max(1.0) / (self.half * view.zoom());
         Pen { context: &self.context, colours: &self.colours, pixel }
     }
@@ -235,13 +235,13 @@ impl MessageCanvas {
 
     /// Returns half the size of a dot, in CSS pixels. The size grows with the stage, within bounds, and a
     /// little with the zoom.
-    fn dot_px(&self, view: View) -> f64 {
+    fn dot_px(&self, view: Zoom) -> f64 {
         (self.half * 0.024).clamp(4.5, 12.0) * view.zoom().sqrt().sqrt()
     }
 
     /// Converts a place in CSS pixels from the dial's upper left corner into a place of the ring, with the
     /// number of CSS pixels per unit of the ring. Returns `None` before the canvas has a size.
-    pub(crate) fn place(&self, view: View, x: f64, y: f64) -> Option<(Point, f64)> {
+    pub(crate) fn place(&self, view: Zoom, x: f64, y: f64) -> Option<(Point, f64)> {
         if self.half <= 0.0 {
             return None;
         }

@@ -2,11 +2,11 @@
 
 use std::f64::consts::TAU;
 
+use ringside_viewer::pictures::kinds::{Family, MessageStyle, Shape};
+use ringside_viewer::pictures::ranges::{Curve, Point};
 use web_sys::CanvasRenderingContext2d;
 
 use super::colours::Colours;
-use crate::graphics::kinds::{Family, MessageStyle, Shape};
-use crate::graphics::ranges::{Curve, Point};
 
 /// A pen on the stage, whose unit is half the stage's side.
 pub(super) struct Pen<'a> {

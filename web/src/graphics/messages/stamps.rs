@@ -5,13 +5,13 @@
 
 use std::cell::RefCell;
 
+use ringside_viewer::pictures::kinds::MessageStyle;
+use ringside_viewer::pictures::ranges::Point;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
 use super::colours::Colours;
 use super::shapes::Pen;
-use crate::graphics::kinds::MessageStyle;
-use crate::graphics::ranges::Point;
 
 /// The reach of a dot's outline from its middle, in halves of the dot's size, and of its rim beyond that, in
 /// CSS pixels.

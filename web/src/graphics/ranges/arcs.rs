@@ -3,10 +3,9 @@
 use std::fmt::Write;
 
 use ringside_lab::{NodeId, Token};
+use ringside_viewer::pictures::ranges::{BAND_INNER, BAND_OUTER, Point, SVG, Zoom};
 
-use super::dial::Point;
-use super::view::View;
-use super::{BAND_INNER, BAND_OUTER, SVG, turn};
+use super::turn;
 
 /// The arcs of one node, as one SVG path, with the places of the node's letter.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,7 +66,7 @@ type Arc = (f64, f64, NodeId);
 ///
 /// A token owns the arc that ends at it. One path per node, not one per arc, keeps a ring of a hundred nodes
 /// with hundreds of tokens each drawable.
-pub(crate) fn band(tokens: &[Token], view: View, letters: LetterSize) -> Band {
+pub(crate) fn band(tokens: &[Token], view: Zoom, letters: LetterSize) -> Band {
     let is_sampled = tokens.len() as f64 > STRIPES * view.zoom();
     let arcs = if is_sampled { stripes(tokens, view) } else { arcs(tokens, view) };
     let count = tokens.iter().map(|token| token.node.index() + 1).max().unwrap_or(0);
@@ -93,14 +92,14 @@ pub(crate) fn band(tokens: &[Token], view: View, letters: LetterSize) -> Band {
 }
 
 /// Whether a part of the band, from `start` to `end` in turns, may be in view.
-fn is_in_view(view: View, start: f64, end: f64) -> bool {
+fn is_in_view(view: Zoom, start: f64, end: f64) -> bool {
     // A wide arc has its middle far from its ends.
     let middle = Point::polar(f64::midpoint(start, end), BAND_OUTER);
     end - start > 0.02 || view.may_show(middle)
 }
 
 /// Lists the arcs in view, with neighbours of one owner joined.
-fn arcs(tokens: &[Token], view: View) -> Vec<Arc> {
+fn arcs(tokens: &[Token], view: Zoom) -> Vec<Arc> {
     let start = tokens.last().map_or(0.0, turn) - 1.0;
     let mut found = Vec::new();
     join(tokens.iter().map(|token| (turn(token), token.node)), start, view, &mut found);
@@ -108,7 +107,7 @@ fn arcs(tokens: &[Token], view: View) -> Vec<Arc> {
 }
 
 /// Cuts the band into equal stripes and lists those in view, each with the owner of its middle.
-fn stripes(tokens: &[Token], view: View) -> Vec<Arc> {
+fn stripes(tokens: &[Token], view: Zoom) -> Vec<Arc> {
     let count = (STRIPES * view.zoom()) as u32;
     let mut next = 0;
     let owner = |stripe: u32| {
@@ -126,7 +125,7 @@ fn stripes(tokens: &[Token], view: View) -> Vec<Arc> {
 }
 
 /// Joins neighbours of one owner. Each arc is given by its end; its start is the end of the previous arc.
-fn join(ends: impl Iterator<Item = (f64, NodeId)>, start: f64, view: View, found: &mut Vec<Arc>) {
+fn join(ends: impl Iterator<Item = (f64, NodeId)>, start: f64, view: Zoom, found: &mut Vec<Arc>) {
     let (mut from, mut owned) = (start, None::<(f64, NodeId)>);
     let mut close = |from: f64, owned: Option<(f64, NodeId)>| {
         if let Some((end, node)) = owned.filter(|(end, _)| is_in_view(view, from, *end)) {
@@ -175,7 +174,7 @@ mod tests {
     }
 
     fn whole(tokens: &[Token]) -> Vec<OwnerArcs> {
-        band(tokens, View::default(), LetterSize::default()).owners
+        band(tokens, Zoom::default(), LetterSize::default()).owners
     }
 
     #[test]
@@ -221,10 +220,10 @@ mod tests {
             band.owners.iter().map(|owner| owner.path.matches('M').count()).sum()
         };
         let size = |band: &Band| -> usize { band.owners.iter().map(|it| it.path.len()).sum() };
-        let far = band(&tokens, View::default(), LetterSize::default());
+        let far = band(&tokens, Zoom::default(), LetterSize::default());
         assert!(far.is_sampled && !far.with_gaps);
         assert!(sectors(&far) <= 1_200 && size(&far) < 100_000);
-        let mut view = View::default();
+        let mut view = Zoom::default();
         let at = Point::polar(0.13, BAND_OUTER);
         while !view.is_nearest() {
             view = view.nearer(at);
@@ -239,7 +238,7 @@ mod tests {
     #[test]
     fn each_stripe_has_the_owner_of_its_middle() {
         let tokens = largest();
-        for (start, end, node) in stripes(&tokens, View::default()) {
+        for (start, end, node) in stripes(&tokens, Zoom::default()) {
             let middle = start + 0.5 / STRIPES;
             let owner = tokens.iter().find(|token| turn(token) >= middle).unwrap_or(&tokens[0]);
             assert_eq!(owner.node, node);

@@ -3,12 +3,9 @@
 use std::fmt::Write;
 
 use ringside_lab::ring::{Agreement, FetchFrame};
+use ringside_viewer::pictures::ranges::{BAND_OUTER, KEYS, Point, SVG};
 
-use super::dial::Point;
-use super::{BAND_INNER, BAND_OUTER, SVG, arc_path};
-
-/// The radius of the circle on which keys are marked.
-pub(crate) const KEYS: f64 = BAND_INNER - 0.028;
+use super::arc_path;
 
 /// The radius of the lane that shows streamed ranges.
 const LANE: f64 = BAND_OUTER + 0.014;

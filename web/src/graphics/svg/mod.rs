@@ -8,6 +8,7 @@ mod inline;
 use std::fmt::Write as _;
 
 use js_sys::{Function, Promise};
+use ringside_viewer::pictures::xml::escaped;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
@@ -264,30 +265,9 @@ fn lines(words: &str, count: usize) -> Vec<String> {
     lines
 }
 
-/// Escapes a text for XML, and replaces control characters by spaces: XML can't represent most of them.
-pub(crate) fn escaped(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            letter if letter.is_control() => escaped.push(' '),
-            letter => escaped.push(letter),
-        }
-    }
-    escaped
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn text_is_escaped_for_xml() {
-        assert_eq!(escaped("a<b & \"c\"\u{7}>"), "a&lt;b &amp; &quot;c&quot; &gt;");
-    }
 
     #[test]
     fn styles_are_parsed_in_the_notation_of_browsers() {

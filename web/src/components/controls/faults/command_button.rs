@@ -5,7 +5,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::engine::use_run;
-use crate::format;
+use ringside_viewer::format;
 
 /// The commands of a button and its texts.
 #[derive(PartialEq, Properties)]

@@ -5,7 +5,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Select, duration};
-use crate::format;
+use ringside_viewer::format;
 
 /// The delays to choose from, in milliseconds.
 const DELAYS_MS: [f64; 7] = [100.0, 500.0, 1_000.0, 2_000.0, 5_000.0, 10_000.0, 30_000.0];

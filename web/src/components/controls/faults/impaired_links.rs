@@ -4,7 +4,7 @@ use ringside_lab::{Duration, LinkImpairment, NodeId};
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::format;
+use ringside_viewer::format;
 
 /// The links to list.
 #[derive(PartialEq, Properties)]

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::command_button::{CommandButton, each};
 use super::scope::FaultScope;
 use crate::components::controls::need_note::NeedNote;
-use crate::format;
+use ringside_viewer::format;
 
 /// Buttons to join, leave and remove. A node that joins is a selected one that is not in the ring, or else a
 /// new node with the next name; the others act on the selected members.

@@ -15,10 +15,10 @@ use super::plans::Plans;
 use super::scope::FaultScope;
 use crate::components::widgets::Panel;
 use crate::engine::use_run;
-use crate::format;
-use crate::state::disclosures::Disclosure;
 use crate::state::partition::side;
 use crate::state::{Action, Snapshot};
+use ringside_viewer::format;
+use ringside_viewer::state::disclosures::Disclosure;
 
 /// The nodes that the panel acts on, and whether all of it is shown.
 #[derive(PartialEq, Properties)]

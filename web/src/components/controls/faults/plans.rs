@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::engine::use_run;
-use crate::format;
+use ringside_viewer::format;
 
 /// The scheduled commands.
 #[derive(PartialEq, Properties)]

@@ -9,7 +9,7 @@ use super::command_button::CommandButton;
 use super::scope::FaultScope;
 use crate::components::widgets::{CHAOS, DetentSlider, PERIOD, duration};
 use crate::engine::use_run;
-use crate::format;
+use ringside_viewer::format;
 
 /// The initial time between two steps of a swizzle.
 const DEFAULT_STEP_MS: f64 = 500.0;

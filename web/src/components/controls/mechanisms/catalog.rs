@@ -5,7 +5,7 @@ use super::{
     anti_entropy, coordinator, deletes, gossip, hints, network, quorums, read_repair, service,
     streaming, versions,
 };
-use crate::state::disclosures::Group;
+use ringside_viewer::state::disclosures::Group;
 
 /// The groups, in the order of the panel.
 pub(super) const GROUPS: [Group; 11] = [

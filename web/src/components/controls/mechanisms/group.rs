@@ -7,7 +7,7 @@ use super::handle::SettingsHandle;
 use super::spec::Spec;
 use crate::components::widgets::Switch;
 use crate::state::Action;
-use crate::state::disclosures::{Disclosure, Group};
+use ringside_viewer::state::disclosures::{Disclosure, Group};
 
 /// The group, and its state.
 #[derive(PartialEq, Properties)]

@@ -9,7 +9,7 @@ use super::controls::described_slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
 use crate::components::widgets::LOSS;
-use crate::format;
+use ringside_viewer::format;
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Network extras"),

@@ -11,7 +11,7 @@ use super::handle::{InForce, SettingsHandle};
 use crate::components::widgets::Panel;
 use crate::engine::use_run;
 use crate::state::Snapshot;
-use crate::state::disclosures::{Disclosure, Disclosures, Group};
+use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
 
 /// The state that the panel shows.
 #[derive(PartialEq, Properties)]

@@ -6,7 +6,7 @@ use ringside_language::Label;
 use yew::Html;
 
 use super::handle::{InForce, SettingsHandle};
-use crate::format;
+use ringside_viewer::format;
 
 /// A group of mechanisms: its texts, its master switch and its controls.
 pub(super) struct Spec {

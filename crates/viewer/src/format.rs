@@ -1,0 +1,64 @@
+//! Formats of numbers, times and names: the lab's vocabulary, and what only the page writes.
+
+use ringside_lab::Instant;
+use ringside_language::{number, text};
+
+pub use ringside_lab::words::{
+    capital, client_name, client_text, endpoint_name, first_few, fixed, joined, kind_name, length,
+    length_ms, loss_reason, moment, moment_ms, percent, share_of, span, span_ms, thousands,
+};
+
+/// Formats the time from one instant to a later one: `+12.3 ms`.
+pub fn after(from: Instant, to: Instant) -> String {
+    format!("+{}", length(to.since(from)))
+}
+
+/// Splits an instant into whole seconds, and the three digits of the milliseconds and of the
+/// microseconds.
+pub fn clock(now: Instant) -> [String; 3] {
+    let us = now.as_us();
+    let part = us % 1_000_000;
+    [thousands(us / 1_000_000), format!("{:03}", part / 1_000), format!("{:03}", part % 1_000)]
+}
+
+/// Formats an instant in seconds, to the hundredth of a millisecond, as the log does: `12.03456`.
+pub fn log_time(now: Instant) -> String {
+    let us = now.as_us();
+    number(&format!("{}.{:05}", us / 1_000_000, us % 1_000_000 / 10))
+}
+
+/// Formats an instant to the tenth of a second: `12.0 s`.
+pub fn seconds(at: Instant) -> String {
+    let tenths = (at.as_us() + 50_000) / 100_000;
+    format!("{}{} s", thousands(tenths / 10), number(&format!(".{}", tenths % 10)))
+}
+
+/// Formats a position in a list: `1st`.
+pub fn ordinal(number: usize) -> String {
+    match (number % 10, number % 100) {
+        (1, it) if it != 11 => text!("{number}st"),
+        (2, it) if it != 12 => text!("{number}nd"),
+        (3, it) if it != 13 => text!("{number}rd"),
+        _ => text!("{number}th"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clocks_keep_their_digits_in_place() {
+        assert_eq!(clock(Instant::from_us(1_234_000_567)), ["1\u{202f}234", "000", "567"]);
+        assert_eq!(log_time(Instant::from_us(12_034_567)), "12.03456");
+        assert_eq!(seconds(Instant::from_us(1_012_094_567)), "1\u{202f}012.1 s");
+    }
+
+    #[test]
+    fn endings_and_signs_agree_with_their_numbers() {
+        assert_eq!(
+            [1, 2, 3, 4, 11, 22, 113].map(ordinal).join(" "),
+            "1st 2nd 3rd 4th 11th 22nd 113th"
+        );
+    }
+}

@@ -1,0 +1,141 @@
+//! The appearance of the kinds of messages: family, colour and shape.
+
+mod family;
+mod shape;
+
+pub use family::{Family, FamilySet};
+pub use shape::Shape;
+
+use ringside_lab::MessageKind;
+use ringside_language::{Label, label};
+
+/// The appearance of a kind of message. Shape and colour identify the conversation. A filled dot is a request
+/// or a delivery, a hollow dot is an answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MessageStyle {
+    /// The family, which determines the colour.
+    pub family: Family,
+    /// The purpose of the message, as a clause for a tooltip.
+    pub meaning: Label,
+    /// The outline of the dot.
+    pub shape: Shape,
+    /// Whether the dot is filled.
+    pub filled: bool,
+}
+
+impl MessageStyle {
+    /// Returns the appearance of a kind.
+    pub const fn of(kind: MessageKind) -> Self {
+        use Family::{Client, Gossip, Hints, Merkle, Read, Repair, Streams, Write};
+        match kind {
+            MessageKind::Request => {
+                asks(Client, Shape::Circle, label!("a client asks a node, which coordinates"))
+            }
+            MessageKind::Reply => {
+                answers(Client, Shape::Circle, label!("the coordinator answers the client"))
+            }
+            MessageKind::Write => {
+                asks(Write, Shape::Square, label!("the coordinator gives a replica a version"))
+            }
+            MessageKind::WriteAck => {
+                answers(Write, Shape::Square, label!("a replica has stored it"))
+            }
+            MessageKind::Read => asks(
+                Read,
+                Shape::Triangle,
+                label!("the coordinator asks a replica for its versions"),
+            ),
+            MessageKind::ReadAnswer => {
+                answers(Read, Shape::Triangle, label!("a replica returns its versions"))
+            }
+            MessageKind::Digest => {
+                asks(Read, Shape::Funnel, label!("asks a replica for a checksum only"))
+            }
+            MessageKind::DigestAnswer => {
+                answers(Read, Shape::Funnel, label!("a replica returns the checksum"))
+            }
+            MessageKind::Repair => {
+                asks(Repair, Shape::Diamond, label!("brings a stale replica what it lacks"))
+            }
+            MessageKind::RepairAck => {
+                answers(Repair, Shape::Diamond, label!("the replica has it now"))
+            }
+            MessageKind::Hint => asks(
+                Hints,
+                Shape::Hexagon,
+                label!("a write, to be kept for a replica that is away"),
+            ),
+            MessageKind::HandOff => {
+                asks(Hints, Shape::House, label!("brings the replica what was kept for it"))
+            }
+            MessageKind::HandOffAck => {
+                answers(Hints, Shape::House, label!("the replica has it now"))
+            }
+            MessageKind::Gossip => {
+                asks(Gossip, Shape::Speck, label!("a node sends another its view of the members"))
+            }
+            MessageKind::GossipAnswer => {
+                answers(Gossip, Shape::Speck, label!("the other answers with its own view"))
+            }
+            MessageKind::TreeHashes => {
+                asks(Merkle, Shape::Plus, label!("a node shows a part of its hash tree"))
+            }
+            MessageKind::TreeKeys => {
+                answers(Merkle, Shape::Plus, label!("the keys below hashes that differ"))
+            }
+            MessageKind::TreeVersions => {
+                asks(Merkle, Shape::Star, label!("brings the versions that differ"))
+            }
+            MessageKind::StreamRequest => {
+                asks(Streams, Shape::Bar, label!("asks for a range that became its own"))
+            }
+            MessageKind::StreamPart => {
+                answers(Streams, Shape::Bar, label!("sends a part of the range’s keys"))
+            }
+        }
+    }
+}
+
+const fn asks(family: Family, shape: Shape, meaning: Label) -> MessageStyle {
+    MessageStyle { family, meaning, shape, filled: true }
+}
+
+const fn answers(family: Family, shape: Shape, meaning: Label) -> MessageStyle {
+    MessageStyle { family, meaning, shape, filled: false }
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_lab::words::kind_name;
+
+    use super::*;
+
+    #[test]
+    fn no_two_kinds_look_the_same_without_colour() {
+        for (place, &one) in MessageKind::ALL.iter().enumerate() {
+            for &other in &MessageKind::ALL[..place] {
+                assert_ne!(kind_name(one), kind_name(other));
+                let (one, other) = (MessageStyle::of(one), MessageStyle::of(other));
+                assert_ne!((one.shape, one.filled), (other.shape, other.filled));
+            }
+        }
+    }
+
+    #[test]
+    fn each_shape_belongs_to_one_family() {
+        for &one in &MessageKind::ALL {
+            for &other in &MessageKind::ALL {
+                let (one, other) = (MessageStyle::of(one), MessageStyle::of(other));
+                assert!(one.shape != other.shape || one.family == other.family);
+            }
+            let shape = MessageStyle::of(one).shape;
+            assert_eq!(shape.radius().is_none(), shape.corners().len() >= 3);
+        }
+    }
+
+    #[test]
+    fn every_kind_is_in_the_legend_once() {
+        let listed: Vec<MessageKind> = Family::ALL.into_iter().flat_map(Family::kinds).collect();
+        assert_eq!(listed, MessageKind::ALL);
+    }
+}

@@ -1,0 +1,48 @@
+//! The page as a part of another page, or as the second window of one.
+
+/// The way in which the page belongs to another one: `?embed=1`, with `&readonly=1`, or `?screen=1`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Embedding {
+    /// The viewer can send requests.
+    Acting,
+    /// The viewer can only watch, and move time.
+    ReadOnly,
+    /// The page is the second window, and shows what the first one does.
+    Screen,
+}
+
+impl Embedding {
+    /// Reads the parameters of an address, or returns `None` if the page stands for itself.
+    pub fn read(search: &str) -> Option<Self> {
+        let has = |name: &str| {
+            let mut parameters = search.trim_start_matches('?').split('&');
+            parameters.any(|it| it.split_once('=').map_or((it, "1"), |it| it) == (name, "1"))
+        };
+        let way = if has("readonly") { Self::ReadOnly } else { Self::Acting };
+        let is_screen = has("screen").then_some(Self::Screen);
+        is_screen.or_else(|| has("embed").then_some(way))
+    }
+
+    /// Returns the parameters that embed the page in this way.
+    pub const fn written(self) -> &'static str {
+        match self {
+            Self::Acting => "?embed=1",
+            Self::ReadOnly => "?embed=1&readonly=1",
+            Self::Screen => "?screen=1",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_parameters_are_read_again() {
+        for way in [Embedding::Acting, Embedding::ReadOnly, Embedding::Screen] {
+            assert_eq!(Embedding::read(way.written()), Some(way));
+        }
+        assert_eq!(Embedding::read("?utm=1&embed"), Some(Embedding::Acting));
+        assert_eq!(["", "?readonly=1", "?embed=0"].map(Embedding::read), [None; 3]);
+    }
+}

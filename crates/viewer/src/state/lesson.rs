@@ -1,0 +1,90 @@
+//! The place in a lesson that the page shows.
+//!
+//! The lesson itself is no part of the state: it is loaded with the part of the page that shows it.
+
+use std::rc::Rc;
+
+use ringside_lab::Scenario;
+use ringside_teaching::lesson::{challenge_mark, marked_challenge};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LessonPlace {
+    /// The name of the lesson.
+    pub name: Rc<str>,
+    /// The section of the lesson.
+    pub section: Section,
+}
+
+/// A section of a lesson.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Section {
+    /// Its goal, before the first run.
+    Goal,
+    /// The run of this index, whose story is told.
+    Run(usize),
+    /// The rules, and the ways to go on.
+    Rules,
+    /// The challenge.
+    Challenge,
+}
+
+impl LessonPlace {
+    /// Creates the place of a lesson's goal.
+    pub fn goal(name: &str) -> Self {
+        Self { name: name.into(), section: Section::Goal }
+    }
+
+    /// Returns the same lesson at another section.
+    pub fn at(&self, section: Section) -> Self {
+        Self { name: self.name.clone(), section }
+    }
+
+    /// Whether the lesson fills the page. A challenge leaves it to the controls.
+    pub const fn fills_page(&self) -> bool {
+        !matches!(self.section, Section::Challenge)
+    }
+
+    /// Reads the value of an address's parameter.
+    pub fn read(text: &str) -> Self {
+        match marked_challenge(text) {
+            Some(name) => Self::goal(name).at(Section::Challenge),
+            None => Self::goal(text),
+        }
+    }
+
+    /// Returns the value of the address's parameter.
+    pub fn written(&self) -> String {
+        match &self.section {
+            Section::Challenge => challenge_mark(&self.name),
+            _ => self.name.to_string(),
+        }
+    }
+}
+
+/// Returns the place after another run was opened: a challenge outlives a reset, and anything else ends the lesson.
+pub fn outlived(
+    place: Option<LessonPlace>,
+    before: &Scenario,
+    opened: &Scenario,
+) -> Option<LessonPlace> {
+    place.filter(|place| !place.fills_page() && before == opened)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_place_in_an_address_is_read_again() {
+        let goal = LessonPlace::goal("hints");
+        assert_eq!(LessonPlace::read(&goal.written()), goal);
+        assert_eq!(
+            LessonPlace::read(&goal.at(Section::Run(1)).written()),
+            goal,
+            "a run begins again"
+        );
+        let challenge = goal.at(Section::Challenge);
+        assert_eq!(LessonPlace::read(&challenge.written()), challenge);
+        assert_eq!(LessonPlace::read("hints~01ab23cd"), challenge, "as earlier versions wrote it");
+    }
+}

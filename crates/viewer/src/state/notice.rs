@@ -1,0 +1,47 @@
+//! Notices: messages to the user.
+
+/// The tone of a notice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tone {
+    /// Something was done; the notice disappears by itself.
+    Done,
+    /// Something was refused; it stays until it is dismissed.
+    Refused,
+    /// The page could not open what its address describes; the notice stays, and is announced at once.
+    Damaged,
+}
+
+/// A message to the user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Notice {
+    pub tone: Tone,
+    pub text: String,
+    /// Whether the run that was left can be brought back.
+    pub can_undo: bool,
+}
+
+impl Notice {
+    /// Creates a notice that something was done.
+    pub fn done(text: impl Into<String>) -> Self {
+        Self { tone: Tone::Done, text: text.into(), can_undo: false }
+    }
+
+    /// Creates a notice that another run was opened, with a button that brings back the one that was left.
+    pub fn undoable(text: impl Into<String>) -> Self {
+        Self { can_undo: true, ..Self::done(text) }
+    }
+
+    /// Creates a notice that something was refused.
+    pub fn refused(text: impl Into<String>) -> Self {
+        Self {
+            tone: Tone::Refused,
+            text: ringside_lab::words::brief(&text.into()),
+            can_undo: false,
+        }
+    }
+
+    /// Creates a notice that the page could not open what its address describes.
+    pub fn damaged(text: impl Into<String>) -> Self {
+        Self { tone: Tone::Damaged, text: text.into(), can_undo: false }
+    }
+}

@@ -1,0 +1,156 @@
+//! The form for client requests, and the commands that it describes.
+
+use ringside_lab::{Command, Duration, NodeId, Operation, Person};
+
+use crate::pictures::values::{first_proposed, proposed_after};
+
+/// The operation that the form asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verb {
+    /// Puts the value.
+    Put,
+    /// Gets the key.
+    Get,
+    /// Deletes the key.
+    Delete,
+}
+
+/// The contents of the form.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RequestForm {
+    pub key: String,
+    pub value: String,
+    /// The person who asks.
+    pub person: Person,
+    /// The node that coordinates, or `None` for any.
+    pub through: Option<NodeId>,
+    /// The time after which a put value expires, or `None` for the default of the settings.
+    pub ttl: Option<Duration>,
+}
+
+impl RequestForm {
+    /// Returns the command of an operation, or `None` without a key.
+    pub fn command(&self, verb: Verb) -> Option<Command> {
+        if self.key.is_empty() {
+            return None;
+        }
+        let Self { key, value, person, through, ttl } = self.clone();
+        let (operation, value, ttl) = match verb {
+            Verb::Put => (Operation::Put, Some(value), ttl),
+            Verb::Get => (Operation::Get, None, None),
+            Verb::Delete => (Operation::Delete, None, None),
+        };
+        Some(Command::Ask { person, operation, key, value, through, ttl })
+    }
+}
+
+/// The value field: a proposal, which changes with each put, or a text of the user's own, which stays.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ValueField {
+    pub text: String,
+    /// Whether the user has typed it.
+    is_own: bool,
+}
+
+impl Default for ValueField {
+    fn default() -> Self {
+        Self { text: first_proposed(), is_own: false }
+    }
+}
+
+impl ValueField {
+    /// Takes one of the proposed values.
+    pub fn proposed(text: &str) -> Self {
+        Self { text: text.to_owned(), is_own: false }
+    }
+
+    /// Takes a text that the user has typed.
+    pub fn typed(text: String) -> Self {
+        Self { text, is_own: true }
+    }
+
+    /// Proposes the next value once the present proposal was put.
+    pub fn put(&mut self, value: &str) {
+        if !self.is_own && self.text == value {
+            self.text = proposed_after(value);
+        }
+    }
+
+    /// Proposes the value that is next in another run, after the last one that the user has put there.
+    pub fn turn(&mut self, last_put: Option<&str>) {
+        if !self.is_own {
+            self.text = last_put.map_or_else(first_proposed, proposed_after);
+        }
+    }
+}
+
+/// Fits a changed text to the number of characters that it can have: the surplus of what was inserted is left out.
+/// Returns the text, the place behind what was inserted, and the number of characters that were left out.
+pub fn fitted(before: &str, after: &str, most: usize) -> (String, usize, usize) {
+    let before: Vec<char> = before.chars().collect();
+    let mut after: Vec<char> = after.chars().collect();
+    let surplus = after.len().saturating_sub(most);
+    let same = |pairs: &mut dyn Iterator<Item = (&char, &char)>| {
+        pairs.take_while(|(one, other)| one == other).count()
+    };
+    let tail = same(&mut before.iter().rev().zip(after.iter().rev()));
+    // No character of either text belongs to both parts.
+    let head = same(&mut before.iter().zip(&after)).min(before.len().min(after.len()) - tail);
+    let end = after.len() - tail;
+    let kept = end.saturating_sub(surplus).max(head);
+    after.drain(kept..end);
+    // A text that was too long before, as that of a link, loses its end.
+    after.truncate(most);
+    (after.iter().collect(), kept.min(most), surplus)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_insertion_is_shortened_and_what_stood_there_stays() {
+        let fit = |before: &str, after: &str| fitted(before, after, 6);
+        assert_eq!(fit("abc", "abcd"), ("abcd".to_owned(), 4, 0));
+        assert_eq!(fit("abcdef", "abXcdef"), ("abcdef".to_owned(), 2, 1));
+        assert_eq!(fit("abcd", "abWXYZcd"), ("abWXcd".to_owned(), 4, 2));
+        assert_eq!(fit("", "0123456789"), ("012345".to_owned(), 6, 4));
+        assert_eq!(fit("aaaaaa", "aaaaaaaa"), ("aaaaaa".to_owned(), 0, 2));
+        assert_eq!(fit("0123456789", "0123456789x"), ("012345".to_owned(), 6, 5));
+        assert_eq!(fit("\u{1f511}", "\u{1f511}".repeat(9).as_str()).0.chars().count(), 6);
+    }
+
+    #[test]
+    fn the_next_value_is_proposed_until_the_user_types_one() {
+        let mut value = ValueField::default();
+        value.put("blue");
+        assert_eq!(value.text, "yellow");
+        value.put("something else");
+        assert_eq!(value.text, "yellow");
+        value.turn(Some("yellow"));
+        assert_eq!(value.text, "green");
+        value.turn(None);
+        assert_eq!(value.text, "blue");
+
+        let mut own = ValueField::typed("blue".to_owned());
+        own.put("blue");
+        own.turn(Some("red"));
+        assert_eq!(own.text, "blue");
+    }
+
+    #[test]
+    fn a_form_without_a_key_asks_for_nothing() {
+        let mut form = RequestForm {
+            key: String::new(),
+            value: String::new(),
+            person: Person::Other,
+            through: None,
+            ttl: None,
+        };
+        assert_eq!(form.command(Verb::Put), None);
+        form.key = "k".to_owned();
+        let get = form.command(Verb::Get).expect("a key is enough");
+        let asked = get.request().expect("a get");
+        assert_eq!((asked.client, asked.key, asked.value), (Person::Other.client(), "k", None));
+    }
+}

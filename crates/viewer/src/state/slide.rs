@@ -1,0 +1,46 @@
+//! The sentence above the ring, as the second window shows it.
+
+/// A sentence or a question, with its choices if they are shown.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Slide {
+    pub sentence: String,
+    /// The choices, each with the number of hands that were raised for it.
+    pub choices: Vec<(String, u32)>,
+}
+
+impl Slide {
+    /// Creates a slide with a sentence alone.
+    pub const fn new(sentence: String) -> Self {
+        Self { sentence, choices: Vec::new() }
+    }
+
+    /// Returns the slide as texts.
+    pub fn written(&self) -> Vec<String> {
+        let choices =
+            self.choices.iter().flat_map(|(said, hands)| [said.clone(), hands.to_string()]);
+        std::iter::once(self.sentence.clone()).chain(choices).collect()
+    }
+
+    /// Reads a slide from its texts.
+    pub fn read(texts: &[String]) -> Self {
+        let (sentence, choices) =
+            texts.split_first().map_or((String::new(), texts), |(it, rest)| (it.clone(), rest));
+        let pairs = choices.chunks_exact(2);
+        let choices = pairs.map(|it| (it[0].clone(), it[1].parse().unwrap_or_default())).collect();
+        Self { sentence, choices }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_slide_is_read_again() {
+        let choices = vec![("Red".to_owned(), 12), ("Blue".to_owned(), 0)];
+        let question = Slide { sentence: "Which?".to_owned(), choices };
+        for slide in [question, Slide::new("It is so.".to_owned()), Slide::default()] {
+            assert_eq!(Slide::read(&slide.written()), slide);
+        }
+    }
+}
