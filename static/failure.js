@@ -6,3 +6,8 @@ const sayWhy = (event) => {
 };
 addEventListener('unhandledrejection', sayWhy);
 addEventListener('error', sayWhy);
+
+// With `?heard`, what a screen reader finds is shown beside the page. Both `start.js` and trunk's loader send this event.
+if (new URLSearchParams(location.search).has('heard')) {
+  addEventListener('TrunkApplicationStarted', () => import('./heard.js'));
+}

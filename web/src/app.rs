@@ -1,163 +1,75 @@
-//! The page as a whole.
+//! The app as a whole.
 
-mod awaited;
 mod dialogs;
 mod lenses;
 mod panels;
-mod sentences;
+mod parts;
 mod view;
 
-use std::rc::Rc;
-
-use ringside_lab::NodeId;
-use ringside_lab::copies::Sentence;
 use ringside_language::{text, translated};
+use ringside_viewer::state::layout::Dialog;
+use ringside_viewer::{BrowserMessage, Part, View};
 use yew::prelude::*;
 
-use crate::browser::preferences;
-use crate::components::advisor::AdvisorView;
-use crate::components::lessons::LessonPanel;
-use crate::components::runs::RunsDialog;
-use crate::components::shell::{MainMenu, NoticeBar};
-use crate::components::story::story_bar;
-use crate::engine::{Engine, use_engine, use_run};
-use crate::parts::{Part, table};
+pub(crate) use parts::load;
+
+use crate::runtime::Runtime;
 use crate::shortcuts::use_shortcuts;
-use crate::state::layout::SidePanel;
-use crate::state::story::StoryState;
-use crate::state::{Action, Notice, State};
-use awaited::{Awaited, use_first_touch, use_screen};
-use ringside_viewer::state::lesson::LessonPlace;
 
-/// The views that are loaded with the controls.
-pub(crate) struct ControlViews {
-    /// Renders the contents of a panel.
-    panel: fn(&State, SidePanel) -> Html,
-    /// Renders what all orders of messages have shown of the promise.
-    proof: fn(&State) -> Html,
-    /// Renders the entries of the bar's menu.
-    menu: fn(&State) -> Html,
-    /// Renders what stands over any layout: dialogs and explanations.
-    dialogs: fn(&State) -> Html,
-}
-
-table! {
-    /// The panels, the menu and the dialogs.
-    CONTROL_VIEWS in controls: ControlViews = ControlViews {
-        panel: panels::panel,
-        proof: panels::proof,
-        menu: |state| html! { <MainMenu theme={state.theme} /> },
-        dialogs: dialogs::dialogs,
-    }
-}
-
-pub(crate) struct LensViews {
-    /// Renders the open lens.
-    picture: fn(&Engine, &State) -> Html,
-    /// Returns its sentence, if it has one of its own.
-    sentence: fn(&State) -> Option<Sentence>,
-}
-
-table! {
-    /// The lenses, except the ring.
-    LENS_VIEWS in lenses: LensViews = LensViews { picture: lenses::open_lens, sentence: sentences::of_lens }
-}
-
-table! {
-    /// The advisor, in the lens "Compare".
-    ADVISOR_VIEW in advisor: fn(&State) -> Html = |state| html! {
-        <AdvisorView theme={state.theme} place={state.advisor} scenario={state.scenario.clone()} quorum={state.snapshot.frame.quorum}
-            readings={state.snapshot.readings.clone()} />
-    }
-}
-
-table! {
-    /// The bar of a story.
-    STORY_VIEW in runs: fn(&Engine, &StoryState) -> Html = story_bar
-}
-
-pub(crate) struct LessonViews {
-    /// Renders the place in the lesson that is given.
-    panel: fn(&State, &LessonPlace) -> Html,
-    /// Renders the list of lessons and runs.
-    list: fn() -> Html,
-}
-
-table! {
-    /// The lessons.
-    LESSON_VIEWS in lessons: LessonViews = LessonViews {
-        panel: |state, place| html! {
-            <LessonPanel place={place.clone()} story={state.story.clone()} now={state.snapshot.frame.now}
-                operation={state.snapshot.frame.operation.as_ref().map(|it| it.request)}
-                newcomer={NodeId(state.snapshot.frame.nodes.len() as u16)} is_presented={state.is_presented} />
-        },
-        list: || html! { <RunsDialog /> },
-    }
-}
-
-/// The application: opens the run that the address describes, and provides its engine to the page.
-#[component]
-pub(crate) fn App() -> Html {
-    let started = use_memo((), |()| {
-        let (engine, state) = Engine::start()?;
-        Ok::<_, String>((engine, Rc::new(state)))
-    });
-    match &*started {
-        Ok((engine, state)) => html! {
-            <ContextProvider<Engine> context={engine.clone()}>
-                <Page first={state.clone()} />
-            </ContextProvider<Engine>>
-        },
-        Err(reason) => html! {
-            <main class="broken" role="alert">
-                <h1>{ "Ringside" }</h1>
-                <p>{ text!("The page could not be opened: {reason}.") }</p>
-            </main>
-        },
-    }
-}
-
-/// The props of `Page`.
+/// The props of `App`.
 #[derive(PartialEq, Properties)]
-struct Props {
-    /// The state when the page opens.
-    first: Rc<State>,
+pub(crate) struct Props {
+    pub(crate) runtime: Runtime,
 }
 
-/// The whole page: the view, and what stands over it.
+/// The root: it renders each view of the viewer, and provides the runtime to all components.
 #[component]
-fn Page(props: &Props) -> Html {
-    let engine = use_run();
-    let state = use_reducer(|| (*props.first).clone());
-    use_engine(&engine, &state);
-    use_shortcuts(&engine, &state);
-    use_first_touch(&engine, state.embedding.is_none());
-    use_screen(&engine, &state);
-    use_effect_with(state.disclosures, |disclosures| preferences::save_disclosures(*disclosures));
-    use_effect_with(state.checklist.clone(), preferences::save_checklist);
-    use_effect_with(state.scenario.title.clone(), |title| {
+pub(crate) fn App(Props { runtime }: &Props) -> Html {
+    let view = use_state(|| runtime.view());
+    use_effect_with(runtime.clone(), {
+        let view = view.clone();
+        move |runtime| runtime.subscribe((*view).clone(), view.setter().to_callback())
+    });
+    use_shortcuts(runtime);
+    let look = (runtime.clone(), view.layout.theme, view.presentation);
+    use_effect_with(look, |(runtime, theme, presentation)| {
+        let root = gloo::utils::document_element();
+        _ = root.set_attribute("data-theme", theme.name());
+        _ = root.set_attribute("data-layout", presentation.name());
+        runtime.read_colours();
+    });
+    use_effect_with(view.scenario.title.clone(), |title| {
         gloo::utils::document().set_title(&format!("{} \u{b7} Ringside", translated(title)));
     });
-    let on_dismiss = use_callback(engine.clone(), |notice: Rc<Notice>, engine| {
-        engine.dispatch(Action::Dismiss(notice));
-    });
-    let notices = html! {
-        <NoticeBar notice={state.notice.clone()} repeated={state.snapshot.repeated} {on_dismiss} />
-    };
+    // A dialog that has been loaded stays on the page, so that closing it returns the focus.
+    let loaded = |part| runtime.render(part, &view).unwrap_or_default();
     html! {
-        <>
-            { view::view(&engine, &state, notices) }
-            if let Some(views) = CONTROL_VIEWS.get() {
-                { (views.dialogs)(&state) }
+        <ContextProvider<Runtime> context={runtime.clone()}>
+            { view::view(runtime, &view) }
+            { loaded(Part::Overlays) }
+            { loaded(Part::Dialog(Dialog::Find)) }
+            { loaded(Part::Dialog(Dialog::Help)) }
+            if let Some(dialog) = view.layout.dialog {
+                if dialog == Dialog::Runs || view.is_missing(Part::Dialog(dialog)) {
+                    { part(runtime, &view, Part::Dialog(dialog)) }
+                }
             }
-            if state.runs {
-                { LESSON_VIEWS.get().map_or_else(|| awaited(&state, Part::Lessons), |views| (views.list)()) }
-            }
-        </>
+        </ContextProvider<Runtime>>
     }
 }
 
-/// Renders the place of a part that is not loaded yet, which loads it.
-fn awaited(state: &State, part: Part) -> Html {
-    html! { <Awaited {part} is_missing={state.parts.is_missing(part)} /> }
+/// Renders a part. Until it is loaded, its place says that it is loading, or that it did not arrive.
+fn part(runtime: &Runtime, view: &View, part: Part) -> Html {
+    if view.is_missing(part) {
+        return html! {
+            <div class="awaited" role="alert">
+                <p>{ text!("This part of the page did not arrive.") }</p>
+                <button type="button" onclick={runtime.sends(BrowserMessage::RetryParts)}>{ text!("Try again") }</button>
+            </div>
+        };
+    }
+    let rendered = if view.is_ready(part) { runtime.render(part, view) } else { None };
+    rendered.unwrap_or_else(
+        || html! { <p class="awaited" role="status">{ text!("Loading\u{2026}") }</p> },
+    )
 }

@@ -1,64 +1,9 @@
 //! Keyboard shortcuts, in one table that both the key handlers and the help read, so that they always agree.
 
 use ringside_language::{Label, label, text};
-
-use crate::state::lens::Lens;
+use ringside_viewer::Shortcut;
+use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
-
-/// The action of a key anywhere on the page, unless the focused element uses the key itself.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Shortcut {
-    /// Starts or stops time.
-    PlayOrPause,
-    /// Steps to the next event, or back before the last one.
-    Step {
-        /// Whether the direction is forward.
-        forward: bool,
-    },
-    /// Steps by the chosen unit.
-    Stride {
-        /// Whether the direction is forward.
-        forward: bool,
-    },
-    /// Moves to the next mark, or to the previous one.
-    Mark {
-        /// Whether the direction is forward.
-        forward: bool,
-    },
-    /// Moves to the start of the run.
-    ToStart,
-    /// Moves to the furthest moment of the run.
-    ToEnd,
-    /// Speeds time up.
-    Faster,
-    /// Slows time down.
-    Slower,
-    /// Switches to a lens.
-    ShowLens(Lens),
-    /// Zooms the ring in or out.
-    Zoom {
-        /// Whether to zoom in.
-        nearer: bool,
-    },
-    /// Shows the whole ring.
-    Fit,
-    /// Sends the request of the form.
-    Ask(Verb),
-    /// Cuts the selected nodes off from the others.
-    Partition,
-    /// Restores every link.
-    Heal,
-    /// Opens or closes the panel of all mechanisms.
-    Mechanisms,
-    /// Deselects all nodes.
-    DeselectNodes,
-    /// Enters or leaves stage mode.
-    Stage,
-    /// Tells the story of the scenario from its beginning.
-    TellStory,
-    /// Shows the help on the keys.
-    Help,
-}
 
 /// The action of a key inside the part of the page that has the focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
 
-use crate::parts::file_address;
+use crate::lazy::file_address;
 
 /// The file of a language.
 #[derive(Clone, Debug)]

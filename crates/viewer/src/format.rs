@@ -8,6 +8,11 @@ pub use ringside_lab::words::{
     length_ms, loss_reason, moment, moment_ms, percent, share_of, span, span_ms, thousands,
 };
 
+/// Formats a key for a sentence, with 24 letters at most.
+pub(crate) fn short_key(key: &str) -> String {
+    ringside_lab::words::shortened(&client_text(key), 24)
+}
+
 /// Formats the time from one instant to a later one: `+12.3 ms`.
 pub fn after(from: Instant, to: Instant) -> String {
     format!("+{}", length(to.since(from)))

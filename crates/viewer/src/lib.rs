@@ -1,5 +1,55 @@
-//! The parts of the app that need no browser.
+//! The Ringside app as a state machine without I/O.
+//!
+//! A [`Viewer`] holds the run that the app shows and everything that the user has chosen. It has the shape of a node of
+//! the store. Input arrives through [`Viewer::handle`] and [`Viewer::tick`]. What the browser has to do leaves as an
+//! [`Effect`], and what it has to draw is the [`View`]. The crate knows neither Yew nor the browser, so a native test
+//! can do whatever a user can.
+//!
+//! ```
+//! use std::rc::Rc;
+//!
+//! use ringside_viewer::state::request_form::Verb;
+//! use ringside_viewer::{Effect, Environment, Message, Viewer};
+//!
+//! let mut viewer = Viewer::new(Environment::default(), Rc::new(|| 0.0));
+//! viewer.handle(Message::Request(Verb::Put));
+//! let mut now_ms = 0.0;
+//! while let Some(effect) = viewer.poll_effect() {
+//!     if effect == Effect::RequestFrame && now_ms < 20_000.0 {
+//!         now_ms += 16.0;
+//!         viewer.tick(now_ms, 8.0);
+//!     }
+//! }
+//! let view = viewer.view();
+//! let write = view.snapshot.frame.operation.as_ref().unwrap();
+//! assert!(write.outcome.as_ref().unwrap().ok);
+//! ```
+//!
+//! What the first screen does not need is a [`Feature`], which is installed when its code has arrived.
 
+mod effect;
+mod environment;
+mod feature;
+pub mod features;
 pub mod format;
+mod message;
+mod part;
 pub mod pictures;
+mod session;
+mod snapshot_rate;
 pub mod state;
+mod view;
+mod viewer;
+pub mod workers;
+
+pub use effect::{Effect, HistoryEffect, Timer};
+pub use environment::{Clock, Deadline, Environment};
+pub use feature::{Change, Feature};
+pub use message::{
+    BrowserMessage, FormMessage, LayoutMessage, Mechanism, Message, SelectionMessage, Shortcut,
+    TimeMessage,
+};
+pub use part::Part;
+pub use session::Session;
+pub use view::{Guide, LensFrame, Snapshot, View};
+pub use viewer::Viewer;

@@ -1,24 +1,37 @@
-//! The dialogs and the explanations of terms, which any layout can show.
+//! The dialogs, and what else lies over the view.
 
+use ringside_viewer::View;
+use ringside_viewer::state::layout::Dialog;
 use yew::prelude::*;
 
 use crate::components::export::DropTarget;
 use crate::components::invariants::FindDialog;
+use crate::components::runs::RunsDialog;
 use crate::components::shell::Help;
 use crate::components::time::StepAnnouncer;
 use crate::components::widgets::Explainer;
-use crate::state::State;
+use crate::runtime::Runtime;
 
-/// Renders the dialogs, of which most are closed.
-pub(super) fn dialogs(state: &State) -> Html {
+pub(super) fn overlays(_: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
     html! {
         <>
-            <Explainer snapshot={state.snapshot.clone()} />
-            <FindDialog state={state.find.clone()} selected={state.key.clone()} />
-            <Help shortcuts={state.shortcuts} />
+            <Explainer snapshot={snapshot.clone()} />
             <DropTarget />
-            <StepAnnouncer lines={state.snapshot.log.clone()} now={state.snapshot.frame.now} playing={state.playing}
-                jumped={state.time.jump.is_some()} />
+            <StepAnnouncer lines={snapshot.log.clone()} now={snapshot.frame.now} playing={view.playing}
+                jumped={view.time.jump.is_some()} />
         </>
     }
+}
+
+pub(super) fn runs(_: &Runtime, _: &View) -> Html {
+    html! { <RunsDialog /> }
+}
+
+pub(super) fn find(_: &Runtime, view: &View) -> Html {
+    html! { <FindDialog state={view.snapshot.find.clone()} selected={view.selection.key.clone()} /> }
+}
+
+pub(super) fn help(_: &Runtime, view: &View) -> Html {
+    html! { <Help keys={view.layout.keys} is_open={view.layout.dialog == Some(Dialog::Help)} /> }
 }

@@ -1,9 +1,12 @@
-//! The lenses, except the ring.
+//! The lenses other than the ring. Each renders nothing until a snapshot has its frame.
 
-use ringside_lab::orders::Setting;
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::layout::{Presentation, SidePanel};
+use ringside_viewer::{LayoutMessage, LensFrame, Part, View};
 use yew::prelude::*;
 
-use super::{ADVISOR_VIEW, CONTROL_VIEWS, awaited};
+use super::part;
+use crate::components::advisor::AdvisorView;
 use crate::components::compare::CompareLens;
 use crate::components::diagram::DiagramLens;
 use crate::components::gossip::GossipLens;
@@ -12,86 +15,96 @@ use crate::components::ranges::RangesLens;
 use crate::components::staleness::{StalenessLens, StalenessStrip};
 use crate::components::twins::TwinsLens;
 use crate::components::versions::VersionsLens;
-use crate::engine::Engine;
 use crate::graphics::ranges::LetterSize;
-use crate::parts::Part;
-use crate::state::layout::{Layout, SidePanel};
-use crate::state::lens::{Lens, LensFrame};
-use crate::state::{Action, State};
-use ringside_viewer::state::compare::rows;
-use ringside_viewer::state::embedding::Embedding;
+use crate::runtime::Runtime;
 
-/// Renders the open lens; nothing for the ring.
-pub(super) fn open_lens(engine: &Engine, state: &State) -> Html {
-    let snapshot = &state.snapshot;
-    match state.lens {
-        Lens::Ring => Html::default(),
-        Lens::Diagram => html! {
-            <DiagramLens frame={snapshot.lens.diagram().unwrap_or_default()} state={state.diagram}
-                hidden={state.hidden} explains={state.time.why.is_some()} />
-        },
-        Lens::Versions => {
-            let lineage = snapshot.lens.lineage();
-            html! {
-                <VersionsLens {lineage} state={state.versions.clone()} through={state.through}
-                    playing={state.playing} />
-            }
+pub(super) fn diagram(_: &Runtime, view: &View) -> Html {
+    html! {
+        if let LensFrame::Diagram(state, frame) = &view.snapshot.lens {
+            <DiagramLens frame={frame.clone()} state={*state} hidden={view.layout.hidden} explains={view.time.why.is_some()} />
         }
-        Lens::Merkle => html! {
-            <MerkleLens frame={snapshot.lens.merkle()} state={state.merkle} />
-        },
-        Lens::Gossip => html! {
-            <GossipLens frame={snapshot.lens.gossip()} state={state.gossip} theme={state.theme}
-                playing={state.playing} />
-        },
-        Lens::Twins => twins(state),
-        Lens::Staleness => staleness(engine, state),
-        Lens::Compare => html! {
-            <CompareLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
-                quorum={snapshot.frame.quorum}
-                settings={rows(snapshot.frame.quorum).into_iter().map(|it| Setting::of_frame(&snapshot.frame, it).ok()).collect::<Vec<_>>()}
-                advisor={state.advisor.is_open.then(|| advisor(state))} />
-        },
-        Lens::Ranges => html! {
-            <RangesLens snapshot={snapshot.clone()} ring={state.ring} aim={state.aim()} chosen={state.chosen.clone()}
-                highlighted={state.time.highlighted.clone()} hidden={state.hidden}
-                is_bare={state.layout() != Layout::Window || state.is_taught()}
-                letters={if state.layout() == Layout::Stage { LetterSize::Large } else { LetterSize::Usual }}
-                is_still={state.embedding.is_some_and(|it| it != Embedding::Acting)} />
-        },
     }
 }
 
-/// Renders the staleness lens below the strip of objectives.
-fn staleness(engine: &Engine, state: &State) -> Html {
-    let snapshot = &state.snapshot;
+pub(super) fn versions(_: &Runtime, view: &View) -> Html {
     html! {
-        <StalenessLens readings={snapshot.readings.clone()} predictions={state.predictions.clone()}
-            quorum={snapshot.frame.quorum} read_out_ms={state.read_out_ms} theme={state.theme} playing={state.playing}>
-            if state.embedding.is_none() && CONTROL_VIEWS.get().is_none() {
-                { awaited(state, Part::Controls) }
-            } else if state.embedding.is_none() {
-                <StalenessStrip board={snapshot.board.clone()} verdict={state.verdict()}>
-                    <button type="button" class="link" onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Objectives)))}>
-                        { SidePanel::Objectives.title() }
-                    </button>
+        if let LensFrame::Versions(state, lineage) = &view.snapshot.lens {
+            <VersionsLens lineage={lineage.clone()} state={state.clone()} through={view.form.chosen_through}
+                playing={view.playing} />
+        }
+    }
+}
+
+pub(super) fn merkle(_: &Runtime, view: &View) -> Html {
+    html! {
+        if let LensFrame::Merkle(state, frame) = &view.snapshot.lens {
+            <MerkleLens frame={frame.clone()} state={*state} />
+        }
+    }
+}
+
+pub(super) fn gossip(_: &Runtime, view: &View) -> Html {
+    html! {
+        if let LensFrame::Gossip(state, frame) = &view.snapshot.lens {
+            <GossipLens frame={frame.clone()} state={*state} theme={view.layout.theme} playing={view.playing} />
+        }
+    }
+}
+
+pub(super) fn twins(_: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
+    html! {
+        if let LensFrame::Twins(twins) = &snapshot.lens {
+            <TwinsLens twins={twins.clone()} runs={snapshot.position.runs.clone()} shown={snapshot.position.shown}
+                sli={twins.sli} dial={snapshot.dial.clone()} theme={view.layout.theme} playing={view.playing} />
+        }
+    }
+}
+
+pub(super) fn ranges(_: &Runtime, view: &View) -> Html {
+    let letters = if view.presentation == Presentation::Stage {
+        LetterSize::Large
+    } else {
+        LetterSize::Usual
+    };
+    html! {
+        if let LensFrame::Ranges(state, frame) = &view.snapshot.lens {
+            <RangesLens snapshot={view.snapshot.clone()} ring={*state} picture={frame.clone()}
+                chosen={view.selection.nodes.clone()} highlighted={view.selection.highlighted.clone()}
+                hidden={view.layout.hidden} is_bare={view.presentation != Presentation::Window || view.is_taught()}
+                {letters} is_still={view.embedding.is_some_and(|embedding| embedding != Embedding::Acting)} />
+        }
+    }
+}
+
+pub(super) fn staleness(runtime: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
+    let on_objectives = runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Objectives)));
+    html! {
+        <StalenessLens readings={snapshot.readings.clone()} predictions={snapshot.predictions.clone()}
+            quorum={snapshot.frame.quorum} read_out_ms={view.layout.read_out_ms} theme={view.layout.theme} playing={view.playing}>
+            if view.embedding.is_none() {
+                <StalenessStrip board={snapshot.board.clone()} verdict={snapshot.verdict.clone()}>
+                    <button type="button" class="link" onclick={on_objectives}>{ SidePanel::Objectives.title() }</button>
                 </StalenessStrip>
             }
         </StalenessLens>
     }
 }
 
-/// Renders the advisor, once it is loaded.
-fn advisor(state: &State) -> Html {
-    ADVISOR_VIEW.get().map_or_else(|| awaited(state, Part::Advisor), |draw| draw(state))
+pub(super) fn compare(runtime: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
+    html! {
+        <CompareLens readings={snapshot.readings.clone()} predictions={snapshot.predictions.clone()}
+            quorum={snapshot.frame.quorum} proofs={snapshot.proofs.clone()}
+            advisor={view.layout.is_advisor_open.then(|| part(runtime, view, Part::Advisor))} />
+    }
 }
 
-/// Renders the twins lens; nothing before its first frame.
-fn twins(state: &State) -> Html {
-    let snapshot = &state.snapshot;
-    let LensFrame::Twins(twins) = &snapshot.lens else { return Html::default() };
+pub(super) fn advisor(_: &Runtime, view: &View) -> Html {
     html! {
-        <TwinsLens twins={twins.clone()} runs={snapshot.position.runs.clone()} shown={snapshot.position.shown}
-            sli={state.twins.sli} dial={snapshot.dial.clone()} theme={state.theme} playing={state.playing} />
+        if view.snapshot.advisor.is_some() {
+            <AdvisorView snapshot={view.snapshot.clone()} theme={view.layout.theme} />
+        }
     }
 }

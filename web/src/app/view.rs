@@ -1,123 +1,111 @@
-//! The one view: sentence, picture, requests, N, R and W, and the line of time.
+//! The one view: the caption, the picture, the requests, N, R and W, and the timeline.
 //!
-//! A room has the same view with larger letters. Another page and the second window get a part of it.
+//! Stage has the same view with larger letters. An embedded run and the second window show a part of it.
 
 use ringside_language::text;
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::{Part, View};
 use yew::prelude::*;
 
-use super::{CONTROL_VIEWS, LENS_VIEWS, LESSON_VIEWS, STORY_VIEW, awaited};
+use super::part;
 use crate::browser::address;
 use crate::components::controls::{QuorumPanel, Requests, fault_buttons};
 use crate::components::ring::ring;
-use crate::components::shell::{LENS_BODY, LensTabs, MAIN_MENU, PanelFrame, bar, menu, sentence};
+use crate::components::shell::{LENS_BODY, LensTabs, PanelFrame, bar, notices, sentence};
+use crate::components::story::story_bar;
 use crate::components::time::time_line;
-use crate::engine::Engine;
-use crate::parts::Part;
-use crate::state::State;
-use crate::state::lens::Lens;
-use ringside_viewer::state::embedding::Embedding;
+use crate::runtime::Runtime;
 
-/// Renders the view. `notices` are the notices to the user.
-pub(super) fn view(engine: &Engine, state: &State, notices: Html) -> Html {
-    if let Some(embedding) = state.embedding {
-        return embedded(engine, state, embedding, notices);
+pub(super) fn view(runtime: &Runtime, view: &View) -> Html {
+    if let Some(embedding) = view.embedding {
+        return embedded(runtime, view, embedding);
     }
-    let entries = CONTROL_VIEWS
-        .get()
-        .map_or_else(|| text!("Loading\u{2026}").into(), |views| (views.menu)(state));
-    let story = state.story.as_ref().filter(|_| state.lesson.is_none()).map(|story| {
-        STORY_VIEW.get().map_or_else(|| awaited(state, Part::Runs), |bar| bar(engine, story))
-    });
+    let story_bar = match &view.story {
+        Some(story) if view.lesson.is_none() => story_bar(runtime, story),
+        _ => Html::default(),
+    };
+    let lens = view.layout.lens;
     let class = classes!(
         "view",
-        (state.lens != Lens::Ring).then_some("has-lens"),
-        (state.panel.is_some() || state.lesson.is_some()).then_some("has-panel"),
-        state.is_taught().then_some("is-taught"),
+        (lens != Lens::Ring).then_some("has-lens"),
+        (view.layout.panel.is_some() || view.lesson.is_some()).then_some("has-panel"),
+        view.is_taught().then_some("is-taught"),
     );
     html! {
         <div {class}>
-            { bar(engine, state, notices, menu(MAIN_MENU, text!("Menu"), entries)) }
+            { bar(runtime, view) }
             <main>
-                { caption(engine, state, story.unwrap_or_default()) }
-                { side(engine, state) }
-                <LensTabs lens={state.lens} />
-                <div id={LENS_BODY} class="lens-body" role="tabpanel" tabindex="-1" aria-labelledby={state.lens.tab_id()}>
-                    { picture(engine, state) }
+                { sentence(runtime, view, story_bar) }
+                { side(runtime, view) }
+                <LensTabs {lens} />
+                <div id={LENS_BODY} class="lens-body" role="tabpanel" tabindex="-1" aria-labelledby={lens.tab_id()}>
+                    { picture(runtime, view) }
                 </div>
             </main>
-            { time_line(engine, state) }
+            { time_line(runtime, view) }
         </div>
     }
 }
 
-/// Renders the sentence and the picture; for another page also the line of time, and requests if they are allowed.
-fn embedded(engine: &Engine, state: &State, embedding: Embedding, notices: Html) -> Html {
+/// Renders the caption and the picture. An embedded run also has the timeline, and the requests if they are allowed.
+fn embedded(runtime: &Runtime, view: &View, embedding: Embedding) -> Html {
     html! {
         <main class={classes!("embedded", (embedding != Embedding::Acting).then_some("is-watched"))}>
             <h1 class="visually-hidden">{ "Ringside" }</h1>
-            { caption(engine, state, Html::default()) }
-            <div class="lens-body">{ picture(engine, state) }</div>
+            { sentence(runtime, view, Html::default()) }
+            <div class="lens-body">{ picture(runtime, view) }</div>
             if embedding == Embedding::Screen {
-                <output class="visually-hidden" aria-label={text!("Digest")}>{ &state.snapshot.frame.digest }</output>
+                <output class="visually-hidden" aria-label={text!("Digest")}>{ &view.snapshot.frame.digest }</output>
             } else {
                 <div class="embedded-bar">
                     if embedding == Embedding::Acting {
-                        { requests(state) }
+                        { requests(view) }
                     }
-                    { time_line(engine, state) }
+                    { time_line(runtime, view) }
                     <a href={address::without_parameters()} target="_blank" rel="noopener"
                         title={text!("Open this run with all controls")}>{ "Ringside" }</a>
                 </div>
-                { notices }
+                { notices(runtime, view) }
             }
         </main>
     }
 }
 
-fn caption(engine: &Engine, state: &State, story_bar: Html) -> Html {
-    let of_lens = LENS_VIEWS.get().and_then(|views| (views.sentence)(state));
-    sentence(engine, state, of_lens.as_ref().unwrap_or(&state.snapshot.copies.sentence), story_bar)
-}
-
-/// Renders the ring, or the lens that has taken its place, once that is loaded.
-fn picture(engine: &Engine, state: &State) -> Html {
-    match LENS_VIEWS.get() {
-        _ if state.lens == Lens::Ring => ring(engine, state),
-        Some(views) => (views.picture)(engine, state),
-        None => awaited(state, Part::Lenses),
+fn picture(runtime: &Runtime, view: &View) -> Html {
+    match view.layout.lens {
+        Lens::Ring => ring(runtime, view),
+        lens => part(runtime, view, Part::Lens(lens)),
     }
 }
 
-fn requests(state: &State) -> Html {
-    html! { <Requests form={state.request_form()} answer={state.snapshot.copies.answer.clone()} /> }
+fn requests(view: &View) -> Html {
+    html! { <Requests form={view.form.clone()} answer={view.snapshot.copies.answer.clone()} /> }
 }
 
-/// Renders the cards beside the picture. A lesson stays while a panel covers it, because it holds the viewer's answers.
-fn side(engine: &Engine, state: &State) -> Html {
-    let snapshot = &state.snapshot;
+/// Renders the cards beside the picture. A panel covers a lesson, whose open sections stay open meanwhile.
+fn side(runtime: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
     let frame = &snapshot.frame;
+    let panel = view.layout.panel;
     html! {
         <div class="side">
-            if !state.is_taught() {
-                { requests(state) }
+            if !view.is_taught() {
+                { requests(view) }
             }
             <QuorumPanel quorum={frame.quorum} promise={frame.promise.clone()} levels={frame.levels}
                 centres={frame.centres_promise} copies={snapshot.copies.clone()}
                 nodes={snapshot.dial.members().len().max(1)}>
-                { CONTROL_VIEWS.get().map(|it| (it.proof)(state)) }
+                { runtime.render(Part::Proofs, view) }
             </QuorumPanel>
-            if state.panel.is_none() && !state.is_taught() {
-                { fault_buttons(engine, frame, state.partition()) }
+            if panel.is_none() && !view.is_taught() {
+                { fault_buttons(runtime, frame, snapshot.partition.clone()) }
             }
-            if let Some(place) = &state.lesson {
-                <div class="card side-panel" hidden={state.panel.is_some()}>
-                    { LESSON_VIEWS.get().map_or_else(|| awaited(state, Part::Lessons), |it| (it.panel)(state, place)) }
-                </div>
+            if view.lesson.is_some() {
+                <div class="card side-panel" hidden={panel.is_some()}>{ part(runtime, view, Part::Lessons) }</div>
             }
-            if let Some(panel) = state.panel {
-                <PanelFrame {panel}>
-                    { CONTROL_VIEWS.get().map_or_else(|| awaited(state, Part::Controls), |it| (it.panel)(state, panel)) }
-                </PanelFrame>
+            if let Some(panel) = panel {
+                <PanelFrame {panel}>{ part(runtime, view, Part::Panel(panel)) }</PanelFrame>
             }
         </div>
     }

@@ -19,9 +19,15 @@ pub(crate) fn parameters() -> String {
     gloo::utils::window().location().search().unwrap_or_default()
 }
 
+/// Returns the page's address without its parameters and its fragment.
+pub(crate) fn page() -> String {
+    let whole = gloo::utils::window().location().href().unwrap_or_default();
+    whole.split(['?', '#']).next().unwrap_or_default().to_owned()
+}
+
 /// Returns the page's address without its parameters.
 pub(crate) fn without_parameters() -> String {
-    with_fragment(&fragment().unwrap_or_default()).replacen(&parameters(), "", 1)
+    format!("{}#{}", page(), fragment().unwrap_or_default())
 }
 
 /// Returns the page's address with another fragment.
@@ -31,8 +37,8 @@ pub(crate) fn with_fragment(fragment: &str) -> String {
     format!("{base}#{fragment}")
 }
 
-/// Whether the fragment names a part of the page, as that of a link within the page does.
-pub(crate) fn names_a_part(fragment: &str) -> bool {
+/// Whether the fragment names an element of the page, as that of a link within the page does.
+pub(crate) fn names_an_element(fragment: &str) -> bool {
     gloo::utils::document().get_element_by_id(fragment).is_some()
 }
 

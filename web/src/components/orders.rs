@@ -1,16 +1,19 @@
 //! What the search through all orders of messages has found, in a sentence.
 
-use ringside_lab::orders::{Answer, Question, Setting};
+use std::rc::Rc;
+
+use ringside_lab::orders::{Answer, Question};
 use ringside_language::text;
+use ringside_viewer::features::navigation::RunMessage;
 use yew::prelude::*;
 
-use crate::engine::{use_orders, use_run};
+use crate::runtime::use_runtime;
 
 /// The question of a [`Proof`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The setting, or `None` if its orders are not tried.
-    pub(crate) setting: Option<Setting>,
+    /// The answer, or `None` if there is none yet.
+    pub(crate) answer: Option<Rc<Answer>>,
     pub(crate) question: Question,
     /// Whether the sentence stands under one that says what can happen, and only adds what that rests on.
     #[prop_or_default]
@@ -22,11 +25,10 @@ pub(crate) struct Props {
 
 /// The answer to a question, with the way to the shortest run if there is one.
 #[component]
-pub(crate) fn Proof(Props { setting, question, is_brief, is_excepted }: &Props) -> Html {
-    let (engine, question) = (use_run(), *question);
-    let answer = use_orders(vec![setting.clone().map(|it| (it, question))]).pop().flatten();
+pub(crate) fn Proof(Props { answer, question, is_brief, is_excepted }: &Props) -> Html {
+    let (runtime, question) = (use_runtime(), *question);
     let operations = question.operation_words();
-    match answer {
+    match answer.as_deref() {
         Some(Answer::Never { .. }) if *is_excepted => Html::default(),
         Some(never @ Answer::Never { .. }) if *is_brief => {
             html! { <span title={text!("Every order of {operations}, without faults")}>{ never.words() }</span> }
@@ -34,14 +36,15 @@ pub(crate) fn Proof(Props { setting, question, is_brief, is_excepted }: &Props) 
         Some(never @ Answer::Never { .. }) => {
             html! { <>{ text!("Without faults it holds in every order of {operations}.") }{ " " }{ never.words() }</> }
         }
-        Some(ref possible @ Answer::Possible { ref run, .. }) => {
-            let run = run.clone();
+        Some(possible @ Answer::Possible { run, .. }) => {
+            let on_show =
+                runtime.sends(RunMessage::OpenShortest(question, Rc::new((**run).clone())));
             html! {
                 <>
                     if !*is_brief { { text!("It can break.") }{ " " } }
                     { possible.words() }{ " " }
                     <button type="button" class="link" aria-label={text!("Show me: {what}", what = question.words())}
-                        onclick={engine.on(move |engine| engine.show_shortest(question, &run))}>{ text!("Show me") }</button>
+                        onclick={on_show}>{ text!("Show me") }</button>
                 </>
             }
         }

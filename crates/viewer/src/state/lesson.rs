@@ -1,12 +1,10 @@
-//! The place in a lesson that the page shows.
-//!
-//! The lesson itself is no part of the state: it is loaded with the part of the page that shows it.
+//! The place in a lesson that the app shows.
 
 use std::rc::Rc;
 
-use ringside_lab::Scenario;
 use ringside_teaching::lesson::{challenge_mark, marked_challenge};
 
+/// A section of a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LessonPlace {
     /// The name of the lesson.
@@ -59,15 +57,6 @@ impl LessonPlace {
             _ => self.name.to_string(),
         }
     }
-}
-
-/// Returns the place after another run was opened: a challenge outlives a reset, and anything else ends the lesson.
-pub fn outlived(
-    place: Option<LessonPlace>,
-    before: &Scenario,
-    opened: &Scenario,
-) -> Option<LessonPlace> {
-    place.filter(|place| !place.fills_page() && before == opened)
 }
 
 #[cfg(test)]

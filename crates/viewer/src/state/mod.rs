@@ -1,17 +1,24 @@
-//! Plain data that describes what the app shows.
+//! Plain data that the session owns and the view shows. These types know nothing of the session.
 
 pub mod checklist;
 pub mod compare;
 pub mod disclosures;
 pub mod embedding;
+pub mod history;
+pub mod key_settings;
 pub mod language;
+pub mod layout;
+pub mod lens;
 pub mod lesson;
 pub mod notice;
 pub mod pace;
 pub mod request_form;
-pub mod shortcuts;
+pub mod selection;
 pub mod slide;
 pub mod speed;
+pub mod storage;
+pub mod story;
 pub mod theme;
 pub mod time;
 pub mod timeline_position;
+pub mod view_params;

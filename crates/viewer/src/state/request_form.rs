@@ -18,12 +18,16 @@ pub enum Verb {
 /// The contents of the form.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RequestForm {
+    /// The key.
     pub key: String,
+    /// The value to write.
     pub value: String,
     /// The person who asks.
     pub person: Person,
     /// The node that coordinates, or `None` for any.
     pub through: Option<NodeId>,
+    /// The coordinator that the user has chosen. Without a choice, a partition can still determine `through`.
+    pub chosen_through: Option<NodeId>,
     /// The time after which a put value expires, or `None` for the default of the settings.
     pub ttl: Option<Duration>,
 }
@@ -34,7 +38,7 @@ impl RequestForm {
         if self.key.is_empty() {
             return None;
         }
-        let Self { key, value, person, through, ttl } = self.clone();
+        let Self { key, value, person, through, ttl, .. } = self.clone();
         let (operation, value, ttl) = match verb {
             Verb::Put => (Operation::Put, Some(value), ttl),
             Verb::Get => (Operation::Get, None, None),
@@ -46,8 +50,8 @@ impl RequestForm {
 
 /// The value field: a proposal, which changes with each put, or a text of the user's own, which stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ValueField {
-    pub text: String,
+pub(crate) struct ValueField {
+    pub(crate) text: String,
     /// Whether the user has typed it.
     is_own: bool,
 }
@@ -60,24 +64,24 @@ impl Default for ValueField {
 
 impl ValueField {
     /// Takes one of the proposed values.
-    pub fn proposed(text: &str) -> Self {
+    pub(crate) fn proposed(text: &str) -> Self {
         Self { text: text.to_owned(), is_own: false }
     }
 
     /// Takes a text that the user has typed.
-    pub fn typed(text: String) -> Self {
+    pub(crate) fn typed(text: String) -> Self {
         Self { text, is_own: true }
     }
 
     /// Proposes the next value once the present proposal was put.
-    pub fn put(&mut self, value: &str) {
+    pub(crate) fn note_written(&mut self, value: &str) {
         if !self.is_own && self.text == value {
             self.text = proposed_after(value);
         }
     }
 
     /// Proposes the value that is next in another run, after the last one that the user has put there.
-    pub fn turn(&mut self, last_put: Option<&str>) {
+    pub(crate) fn reset(&mut self, last_put: Option<&str>) {
         if !self.is_own {
             self.text = last_put.map_or_else(first_proposed, proposed_after);
         }
@@ -123,18 +127,18 @@ mod tests {
     #[test]
     fn the_next_value_is_proposed_until_the_user_types_one() {
         let mut value = ValueField::default();
-        value.put("blue");
+        value.note_written("blue");
         assert_eq!(value.text, "yellow");
-        value.put("something else");
+        value.note_written("something else");
         assert_eq!(value.text, "yellow");
-        value.turn(Some("yellow"));
+        value.reset(Some("yellow"));
         assert_eq!(value.text, "green");
-        value.turn(None);
+        value.reset(None);
         assert_eq!(value.text, "blue");
 
         let mut own = ValueField::typed("blue".to_owned());
-        own.put("blue");
-        own.turn(Some("red"));
+        own.note_written("blue");
+        own.reset(Some("red"));
         assert_eq!(own.text, "blue");
     }
 
@@ -145,6 +149,7 @@ mod tests {
             value: String::new(),
             person: Person::Other,
             through: None,
+            chosen_through: None,
             ttl: None,
         };
         assert_eq!(form.command(Verb::Put), None);

@@ -1,10 +1,10 @@
-//! The state of the time controls, with its reducer.
+//! The state of the time controls.
 
 use std::rc::Rc;
 
 use ringside_lab::explain::Explanation;
 use ringside_lab::timeline::{Mark, MarkKind};
-use ringside_lab::{Instant, NodeId, RequestId};
+use ringside_lab::{Instant, RequestId};
 use ringside_language::text;
 
 /// The unit of a step in time.
@@ -78,92 +78,14 @@ pub struct Why {
 }
 
 /// The state of the time controls.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default)]
 pub struct TimeState {
     /// The kind of mark to jump to, or `None` for any.
     pub kind: Option<MarkKind>,
     /// The unit of a step in time.
     pub stride: Stride,
-    /// The progress of a seek that takes a while.
-    pub seeking: Option<Seeking>,
     /// The summary of the last jump.
     pub jump: Option<Rc<JumpSummary>>,
     /// The explanation that is open.
     pub why: Option<Rc<Why>>,
-    /// The nodes that the pointed-at sentence names.
-    pub highlighted: Rc<Vec<NodeId>>,
-}
-
-/// An action on this state.
-#[derive(Clone, Debug)]
-pub enum TimeAction {
-    /// Selects a kind of mark.
-    SetKind(Option<MarkKind>),
-    /// Selects the unit of a step.
-    SetStride(Stride),
-    /// Shows the progress of a seek, or that it is done.
-    Seek(Option<Seeking>),
-    /// Shows or hides the summary of a jump.
-    Jumped(Option<JumpSummary>),
-    /// Shows or closes an explanation.
-    Explain(Option<Why>),
-    /// Highlights the nodes of a sentence, or none.
-    Highlight(Vec<NodeId>),
-    /// Another run is shown, or another future begins: summaries and explanations no longer hold.
-    Turn,
-    /// Time goes on.
-    GoOn,
-}
-
-impl TimeState {
-    /// Returns the settings that outlive the run.
-    pub fn reset(&self) -> Self {
-        Self { kind: self.kind, stride: self.stride, ..Self::default() }
-    }
-
-    pub fn apply(&mut self, action: TimeAction) {
-        match action {
-            TimeAction::SetKind(kind) => self.kind = kind,
-            TimeAction::SetStride(stride) => self.stride = stride,
-            TimeAction::Seek(seeking) => self.seeking = seeking,
-            TimeAction::Jumped(jump) => {
-                self.seeking = None;
-                self.jump = jump.map(Rc::new);
-            }
-            TimeAction::Explain(why) => {
-                self.why = why.map(Rc::new);
-                self.highlighted = Rc::default();
-            }
-            TimeAction::Highlight(nodes) => self.highlighted = Rc::new(nodes),
-            TimeAction::Turn => *self = self.reset(),
-            TimeAction::GoOn => self.jump = None,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn selections_outlive_a_run_and_announcements_do_not() {
-        let mut state = TimeState::default();
-        state.apply(TimeAction::SetKind(Some(MarkKind::Conflict)));
-        state.apply(TimeAction::SetStride(Stride::Operation));
-        state.apply(TimeAction::Highlight(vec![NodeId(1)]));
-        let (to, part) = (Some(Instant::from_us(7)), None);
-        state.apply(TimeAction::Seek(Some(Seeking { to, part })));
-        let jump = JumpSummary {
-            place: String::new(),
-            apart: "1.0 s later".to_owned(),
-            parts: Vec::new(),
-            request: None,
-            keys: None,
-        };
-        state.apply(TimeAction::Jumped(Some(jump)));
-        assert!(state.seeking.is_none() && state.jump.is_some());
-        state.apply(TimeAction::Turn);
-        assert_eq!((state.kind, state.stride), (Some(MarkKind::Conflict), Stride::Operation));
-        assert!(state.jump.is_none() && state.highlighted.is_empty());
-    }
 }

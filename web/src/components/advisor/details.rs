@@ -4,13 +4,14 @@ use std::rc::Rc;
 
 use ringside_language::{count, text};
 use ringside_planning::advisor::{Advice, Band, Figures, Percentiles, Row};
+use ringside_viewer::features::advisor::AdvisorMessage;
+use ringside_viewer::format;
 use yew::prelude::*;
 
 use super::table::span;
 use super::view::Shared;
 use crate::components::compare::Cell;
-use crate::engine::use_run;
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The props of `Details`.
 #[derive(PartialEq, Properties)]
@@ -25,18 +26,12 @@ pub(super) struct Props {
 /// The choice in sentences, with its percentiles, and the ways to see it run.
 #[component]
 pub(super) fn Details(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { state: Shared(state), advice, row } = props;
     let nodes = state.nodes().ok().flatten();
     let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
-    let on_run = {
-        let (engine, row) = (engine.clone(), row.clone());
-        Callback::from(move |_: MouseEvent| engine.run_advised(&row))
-    };
-    let on_compare = {
-        let row = row.clone();
-        Callback::from(move |_: MouseEvent| engine.compare_advised(&row))
-    };
+    let on_run = runtime.sends(AdvisorMessage::RunSelected);
+    let on_compare = runtime.sends(AdvisorMessage::CompareSelected);
     let monotonic = if row.has_monotonic_reads() {
         text!(
             "A client that always asks the same replica never reads an older version than before."

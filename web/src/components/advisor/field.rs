@@ -1,11 +1,11 @@
 //! A field for text that is used once it is complete.
 
+use ringside_viewer::features::advisor::{AdvisorMessage, Field};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::engine::use_run;
-use crate::state::advisor::{AdvisorAction, Field};
+use crate::runtime::use_runtime;
 
 /// The props of `TextField`.
 #[derive(PartialEq, Properties)]
@@ -22,7 +22,7 @@ pub(super) struct Props {
 /// A text field with a hint, or with the reason why its text can't be used.
 #[component]
 pub(super) fn TextField(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { field, label, text, hint, problem } = props;
     let field = *field;
     let is_wide = field == Field::Objective;
@@ -30,7 +30,7 @@ pub(super) fn TextField(props: &Props) -> Html {
     let on_change = Callback::from(move |event: Event| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
         if let Some(input) = input {
-            engine.advise(AdvisorAction::Set(field, input.value()));
+            runtime.send(AdvisorMessage::Set(field, input.value()));
         }
     });
     html! {

@@ -1,13 +1,13 @@
 //! The objective, and the choices that are considered.
 
 use ringside_language::text;
+use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, Field};
 use yew::prelude::*;
 
 use super::field::TextField;
 use super::view::Shared;
 use crate::components::widgets::{Choice, Select};
-use crate::engine::{Engine, use_run};
-use crate::state::advisor::{AdvisorAction, AdvisorState, Field};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The most replicas of a key that can be chosen.
 const MOST_REPLICAS: u16 = 7;
@@ -35,26 +35,26 @@ pub(super) fn text_field(
 
 /// Renders a list to choose the text of a field from.
 pub(super) fn select_field(
-    engine: &Engine,
+    runtime: &Runtime,
     state: &AdvisorState,
     field: Field,
     label: &'static str,
     choices: Vec<Choice>,
 ) -> Html {
-    let engine = engine.clone();
+    let runtime = runtime.clone();
     let on_choose =
-        Callback::from(move |text: String| engine.advise(AdvisorAction::Set(field, text)));
+        Callback::from(move |text: String| runtime.send(AdvisorMessage::Set(field, text)));
     html! { <Select {label} {choices} value={state.text(field).to_owned()} {on_choose} /> }
 }
 
 /// The fields of the objective, of the range of N, and of what a prediction needs to know of the cluster.
 #[component]
 pub(super) fn Form(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let state = &props.state.0;
     let number = |field: Field, label: &'static str, from: u16, to: u16| {
         let choices = (from..=to).map(|it| Choice::new(it.to_string(), it.to_string()));
-        select_field(&engine, state, field, label, choices.collect())
+        select_field(&runtime, state, field, label, choices.collect())
     };
     let asked = [
         ("", text!("as the latencies suggest")),
@@ -70,7 +70,7 @@ pub(super) fn Form(props: &Props) -> Html {
             { number(Field::Down, text!("Replicas down"), 0, MOST_DOWN) }
             { text_field(state, Field::WriteEvery, text!("Key written every"), text!("on average")) }
             { text_field(state, Field::Nodes, text!("Nodes"), text!("if you know it")) }
-            { select_field(&engine, state, Field::ReadsTo, text!("A read asks"), asked.map(|(id, name)| Choice::new(id, name)).into()) }
+            { select_field(&runtime, state, Field::ReadsTo, text!("A read asks"), asked.map(|(id, name)| Choice::new(id, name)).into()) }
         </div>
     }
 }

@@ -7,12 +7,12 @@ use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Plot, Point, Points, Stroke};
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, Row};
+use ringside_viewer::features::advisor::quorum;
+use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
 use crate::components::compare::sizes;
 use crate::components::staleness::ChartCanvas;
-use crate::state::advisor::quorum;
-use ringside_viewer::state::theme::Theme;
 
 /// The least latency in milliseconds that is told apart from zero.
 const LEAST_MS: f64 = 0.001;

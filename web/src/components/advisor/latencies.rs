@@ -6,6 +6,10 @@ use ringside_lab::pbs::Preset;
 use ringside_lab::words::brief;
 use ringside_language::text;
 use ringside_planning::latencies::{Format, Note, Setting, Unit};
+use ringside_viewer::features::advisor::{
+    AdvisorMessage, AdvisorState, Field, LatencyFile, Source,
+};
+use ringside_viewer::features::files::FileMessage;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
@@ -15,10 +19,7 @@ use super::form::{select_field, text_field};
 use super::view::Shared;
 use crate::browser::files;
 use crate::components::widgets::{Choice, Select};
-use crate::engine::{Engine, use_run};
-use crate::state::Notice;
-use crate::state::advisor::{AdvisorAction, AdvisorState, Field, LatencyFile, Source};
-use crate::state::staleness::InstrumentReadings;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The values of the choices that are no presets.
 const NETWORK: &str = "network";
@@ -29,14 +30,12 @@ const FILE: &str = "file";
 pub(super) struct Props {
     /// The advisor's state.
     pub(super) state: Shared,
-    /// The readings of the instruments, with the delays of the run's network.
-    pub(super) readings: Rc<InstrumentReadings>,
 }
 
 /// The choice of latencies, and the description of the file.
 #[component]
 pub(super) fn LatencyChoice(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let input = use_node_ref();
     let state = &props.state.0;
     let mut choices = vec![Choice::new("", text!("Choose\u{2026}"))];
@@ -50,8 +49,8 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
         Some((Source::File, _)) => FILE,
     };
     let on_choose = {
-        let (engine, readings) = (engine.clone(), props.readings.clone());
-        Callback::from(move |value: String| choose(&engine, &readings, &value))
+        let runtime = runtime.clone();
+        Callback::from(move |value: String| choose(&runtime, &value))
     };
     let on_open = {
         let input = input.clone();
@@ -63,12 +62,12 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
         })
     };
     let on_file = Callback::from({
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         move |event: Event| {
             let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
             if let Some(input) = input {
                 let file = input.files().and_then(|files| files.get(0));
-                file.into_iter().for_each(|file| open(engine.clone(), file));
+                file.into_iter().for_each(|file| open(runtime.clone(), file));
                 // The same file can be chosen again after it has changed.
                 input.set_value("");
             }
@@ -88,18 +87,18 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
                 }
             </div>
             if let Some(file) = shown_file(state) {
-                { describe(&engine, state, file) }
+                { describe(&runtime, state, file) }
             }
         </section>
     }
 }
 
 /// Reads a file that was chosen here: of a scenario, the delays of its network.
-fn open(engine: Engine, file: File) {
+fn open(runtime: Runtime, file: File) {
     spawn_local(async move {
         match files::read(&file).await {
-            Ok(bytes) => engine.read_latencies(&file.name(), bytes),
-            Err(reason) => engine.refuse_file(&file.name(), &reason),
+            Ok(bytes) => runtime.send(AdvisorMessage::ReadFile(file.name(), Rc::new(bytes))),
+            Err(reason) => runtime.send(FileMessage::Unreadable(file.name(), reason)),
         }
     });
 }
@@ -110,26 +109,19 @@ fn shown_file(state: &AdvisorState) -> Option<&LatencyFile> {
     state.file.as_ref().filter(|file| is_used || file.content.models.is_err())
 }
 
-fn choose(engine: &Engine, readings: &InstrumentReadings, value: &str) {
-    if value == FILE {
-        return engine.advise(AdvisorAction::UseFile);
-    }
-    if let Ok(preset) = value.parse::<Preset>() {
-        return engine.advise(AdvisorAction::Use(Source::Preset(preset), preset.legs()));
-    }
-    if value == NETWORK {
-        match readings.close.as_ref().map(|close| &close.model_parameters) {
-            Some(Ok(model)) => {
-                engine.advise(AdvisorAction::Use(Source::Network, model.wars.legs().clone()));
-            }
-            Some(Err(reason)) => engine.say(Notice::refused(reason.clone())),
-            None => {}
-        }
+fn choose(runtime: &Runtime, value: &str) {
+    let source = match value {
+        FILE => Some(Source::File),
+        NETWORK => Some(Source::Network),
+        _ => value.parse().ok().map(Source::Preset),
+    };
+    if let Some(source) = source {
+        runtime.send(AdvisorMessage::Use(source));
     }
 }
 
 /// Describes the file's content and the assumptions, and asks for what it leaves open.
-fn describe(engine: &Engine, state: &AdvisorState, file: &LatencyFile) -> Html {
+fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, .. } = file;
     let models = content.models.as_ref().ok();
     let splittings = models.map_or(&[][..], |it| &it.all[..]);
@@ -148,7 +140,7 @@ fn describe(engine: &Engine, state: &AdvisorState, file: &LatencyFile) -> Html {
                 <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.found) }</p>
             }
             { for problems.map(problem) }
-            { settings(engine, state, file) }
+            { settings(runtime, state, file) }
             <details>
                 <summary>{ text!("What is assumed") }</summary>
                 <ul class="advisor-notes">
@@ -165,10 +157,10 @@ fn describe(engine: &Engine, state: &AdvisorState, file: &LatencyFile) -> Html {
 }
 
 /// Renders a field for each thing that the file leaves open.
-fn settings(engine: &Engine, state: &AdvisorState, file: &LatencyFile) -> Html {
+fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, tags } = file;
     let select = |field: Field, label: &'static str, none: &'static str, choices: Vec<Choice>| {
-        select_field(engine, state, field, label, [vec![Choice::new("", none)], choices].concat())
+        select_field(runtime, state, field, label, [vec![Choice::new("", none)], choices].concat())
     };
     let by_file = text!("as the file says");
     let places = [

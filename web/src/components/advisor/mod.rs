@@ -2,6 +2,7 @@
 
 mod details;
 mod field;
+mod file;
 mod form;
 mod front;
 mod latencies;

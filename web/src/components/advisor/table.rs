@@ -4,21 +4,21 @@ use ringside_lab::Quorum;
 use ringside_lab::instruments::QuorumFigures;
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, Band, FreshAfter, Row};
+use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, quorum};
+use ringside_viewer::format;
 use yew::prelude::*;
 
 use crate::components::compare::{
     Cell, ChoiceRow, ChoiceTable, Figures, Head, Span, common_cells, common_heads,
 };
-use crate::engine::Engine;
-use crate::state::advisor::{AdvisorAction, AdvisorState, quorum};
-use ringside_viewer::format;
+use crate::runtime::Runtime;
 
 /// The number of the best choices that are in sight on a laptop, above the one in force.
 const FIRST_ROWS: usize = 4;
 
 /// Renders the choices, best first. A press on a row selects it.
 pub(super) fn choices(
-    engine: &Engine,
+    runtime: &Runtime,
     state: &AdvisorState,
     advice: &Advice,
     in_force: Quorum,
@@ -31,11 +31,11 @@ pub(super) fn choices(
             cells: cells(row, quorum, state.measured(quorum)),
         })
     };
-    let engine = engine.clone();
+    let runtime = runtime.clone();
     html! {
         <ChoiceTable heads={heads(advice)} rows={advice.rows.iter().filter_map(row).collect::<Vec<_>>()} {in_force}
             first={FIRST_ROWS} selected={state.selected(advice).and_then(quorum)}
-            on_press={move |quorum| engine.advise(AdvisorAction::Select(quorum))} />
+            on_press={move |quorum| runtime.send(AdvisorMessage::Select(quorum))} />
     }
 }
 

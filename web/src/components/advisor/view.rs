@@ -2,36 +2,32 @@
 
 use std::rc::Rc;
 
-use ringside_lab::{Quorum, Scenario};
+use ringside_lab::Quorum;
 use ringside_language::{count, text};
 use ringside_planning::advisor::{Advice, Row};
+use ringside_viewer::Snapshot;
+use ringside_viewer::features::advisor::{AdvisorState, Field, quorum};
+use ringside_viewer::format::thousands;
+use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
 use super::details::Details;
+use super::file::AdviceFormat;
 use super::form::Form;
 use super::front::front;
 use super::latencies::LatencyChoice;
 use super::table::choices;
 use crate::browser::{files, styles};
 use crate::components::export::report;
-use crate::engine::{AdviceFormat, Engine, use_run};
-use crate::state::advisor::{AdvisorPlace, AdvisorState, Field, quorum};
-use crate::state::staleness::InstrumentReadings;
-use ringside_viewer::format::thousands;
-use ringside_viewer::state::theme::Theme;
+use crate::runtime::{Runtime, use_runtime};
 
 const STYLES: &str = include_str!("../../../../static/styles/advisor.css");
 
 /// The props of `AdvisorView`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The advisor's place, whose number stands for its state.
-    pub(crate) place: AdvisorPlace,
-    /// The run's scenario.
-    pub(crate) scenario: Rc<Scenario>,
-    /// The N, R and W in force.
-    pub(crate) quorum: Quorum,
-    pub(crate) readings: Rc<InstrumentReadings>,
+    /// A snapshot that has the state of the advisor.
+    pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) theme: Theme,
 }
 
@@ -39,11 +35,12 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn AdvisorView(props: &Props) -> Html {
     styles::add(STYLES);
-    let engine = use_run();
-    let Props { scenario, quorum, readings, .. } = props;
-    let state = engine.advisor_state(scenario, readings);
+    let runtime = use_runtime();
+    let Some(state) = &props.snapshot.advisor else { return Html::default() };
     let advice = match &state.advice {
-        Some(Ok(advice)) => found(&engine, &state, advice, *quorum, props.theme),
+        Some(Ok(advice)) => {
+            found(&runtime, state, advice, props.snapshot.frame.quorum, props.theme)
+        }
         Some(Err(reason)) => html! {
             <p class="advisor-problem" role="alert">{ text!("There is no prediction: {reason}.") }</p>
         },
@@ -59,22 +56,14 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
                     { text!("Which N, R and W meet your objective, with the latencies that you measured?") }
                 </p>
             }
-            { latencies(&state, readings) }
+            <LatencyChoice state={Shared(state.clone())} />
             <details class="advisor-cluster">
                 <summary>{ text!("My cluster and objective: {objective}", objective = state.text(Field::Objective)) }</summary>
-                { form(&state) }
+                <Form state={Shared(state.clone())} />
             </details>
             { advice }
         </div>
     }
-}
-
-fn latencies(state: &Rc<AdvisorState>, readings: &Rc<InstrumentReadings>) -> Html {
-    html! { <LatencyChoice state={Shared(state.clone())} readings={readings.clone()} /> }
-}
-
-fn form(state: &Rc<AdvisorState>) -> Html {
-    html! { <Form state={Shared(state.clone())} /> }
 }
 
 /// The advisor's state as a prop, equal only to itself.
@@ -89,7 +78,7 @@ impl PartialEq for Shared {
 
 /// Renders the choices, best first, with the selected one.
 fn found(
-    engine: &Engine,
+    runtime: &Runtime,
     state: &Rc<AdvisorState>,
     advice: &Rc<Advice>,
     in_force: Quorum,
@@ -97,10 +86,10 @@ fn found(
 ) -> Html {
     let selected = state.selected(advice);
     let save = |format: AdviceFormat| {
-        let (engine, advice) = (engine.clone(), advice.clone());
+        let (runtime, advice) = (runtime.clone(), advice.clone());
         let on_click = Callback::from(move |_: MouseEvent| {
             let (name, kind, content) = format.file(&advice);
-            report(&engine, name, files::save_text(name, kind, &content));
+            report(&runtime, name, files::save_text(name, kind, &content));
         });
         let name = format.name();
         html! {
@@ -110,7 +99,7 @@ fn found(
     html! {
         <>
             <p role="status">{ summary(advice) }</p>
-            { choices(engine, state, advice, in_force) }
+            { choices(runtime, state, advice, in_force) }
             <div class="advisor-save" role="group" aria-label={text!("Save the table")}>
                 { for AdviceFormat::ALL.into_iter().map(save) }
                 <span class="empty">

@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use ringside_lab::checklist::Task;
 use ringside_language::text;
+use ringside_viewer::Snapshot;
+use ringside_viewer::state::checklist::Checklist;
 use yew::prelude::*;
 
 use super::task_entry::TaskEntry;
 use crate::components::widgets::Panel;
-use crate::state::Snapshot;
-use ringside_viewer::state::checklist::Checklist;
 
 /// The checklist, and the run in which its tasks are done.
 #[derive(PartialEq, Properties)]

@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use ringside_lab::checklist::{Act, Task, acts};
 use ringside_language::text;
+use ringside_viewer::{Snapshot, TimeMessage};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
-use crate::engine::use_run;
-use crate::state::{Action, Snapshot};
+use crate::runtime::use_runtime;
 
 /// The task, and the run in which it is done.
 #[derive(PartialEq, Properties)]
@@ -55,14 +55,14 @@ struct ActsProps {
 /// The acts as buttons, in their order. They are determined when the task is opened, and stay while it is being done.
 #[component]
 fn Acts(props: &ActsProps) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let ActsProps { task, snapshot } = props;
     let acts = use_memo(*task, |task| acts(*task, &snapshot.frame));
     let button = |act: &Act| {
-        let (engine, commands) = (engine.clone(), act.commands.clone());
+        let (runtime, commands) = (runtime.clone(), act.commands.clone());
         let on_click = Callback::from(move |_: MouseEvent| {
-            commands.iter().for_each(|command| engine.act(command.clone()));
-            engine.dispatch(Action::Play(true));
+            commands.iter().for_each(|command| runtime.send(command.clone()));
+            runtime.send(TimeMessage::Play(true));
         });
         html! { <li key={act.words.clone()}><button type="button" onclick={on_click}>{ &act.words }</button></li> }
     };

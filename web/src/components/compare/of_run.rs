@@ -1,39 +1,38 @@
 //! The rows of the table under the delays of the run.
 
-use ringside_lab::orders::{Answer, Question};
+use ringside_lab::orders::Answer;
 use ringside_lab::pbs::Quantile;
 use ringside_lab::promises::{Exception, Promise, QuorumFacts, Strength};
 use ringside_lab::{Command, Instant, Quorum};
 use ringside_language::text;
+use ringside_viewer::features::proofs::{COMPARED, ProofAnswers};
+use ringside_viewer::features::staleness::{Details, Predictions};
+use ringside_viewer::format;
+use ringside_viewer::state::compare::rows;
+use ringside_viewer::workers::forecast::Forecast;
 use yew::prelude::*;
 
 use super::columns::{Cell, Figures, Head, common_cells, common_heads};
 use super::table::{ChoiceRow, ChoiceTable};
-use crate::engine::Engine;
-use crate::state::prediction::Predictions;
-use crate::state::staleness::Close;
-use crate::workers::Forecast;
-use ringside_viewer::format;
-use ringside_viewer::state::compare::rows;
-
-/// The questions that are asked of all orders for each row.
-pub(super) const QUESTIONS: [Question; 2] = [Question::StaleRead, Question::BackwardRead];
+use crate::runtime::Runtime;
 
 /// Renders what each choice promises, what all orders have shown, what PBS predicts and what was measured. A press on a row applies it.
 pub(super) fn of_run(
-    engine: &Engine,
-    close: Option<&Close>,
+    runtime: &Runtime,
+    details: Option<&Details>,
     predictions: &Predictions,
-    orders: &[Option<Answer>],
+    proofs: &ProofAnswers,
     in_force: Quorum,
 ) -> Html {
-    let promise = |quorum| close.and_then(|close| close.promise(quorum));
-    let row = |(quorum, orders): (Quorum, &[Option<Answer>])| {
+    let promise = |quorum| details.and_then(|details| details.promise(quorum));
+    let row = |quorum: Quorum| {
         let strength = promise(quorum).map(Promise::strength);
-        let measured = close.and_then(|it| it.by_quorum.iter().find(|it| it.quorum == quorum));
+        let measured = details.and_then(|it| it.by_quorum.iter().find(|it| it.quorum == quorum));
         let figures = Figures { measured, ..predicted(predictions.row(quorum), strength) };
         let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures));
-        let cells = cells.chain(orders.iter().map(|it| proved(it.as_ref()))).collect();
+        let cells = cells
+            .chain(COMPARED.map(|question| proved(proofs.get(quorum, question).map(AsRef::as_ref))))
+            .collect();
         ChoiceRow {
             quorum,
             title: promise(quorum).map(|it| it.effect(quorum)).unwrap_or_default(),
@@ -44,17 +43,16 @@ pub(super) fn of_run(
     let any = text!("fewest messages in any order");
     let last = [Head::new(any, text!("an old read")), Head::new(any, text!("new, then old"))];
     let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).chain(last).collect();
-    let rows: Vec<ChoiceRow> =
-        rows(in_force).into_iter().zip(orders.chunks(QUESTIONS.len())).map(row).collect();
-    let engine = engine.clone();
+    let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
+    let runtime = runtime.clone();
     let on_press =
-        move |it: Quorum| engine.act(Command::Quorum { n: it.n(), r: it.r(), w: it.w() });
+        move |it: Quorum| runtime.send(Command::Quorum { n: it.n(), r: it.r(), w: it.w() });
     html! {
         <div class="lens-room">
             <ChoiceTable {heads} {rows} {in_force} {on_press} />
             <small>
                 { promise(in_force).map(|it| effect(in_force, it)) }{ " " }
-                { legend(close.map_or(Instant::ZERO, |it| it.by_quorum_since)) }
+                { legend(details.map_or(Instant::ZERO, |it| it.by_quorum_since)) }
             </small>
         </div>
     }

@@ -3,17 +3,15 @@
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
-use ringside_lab::orders::Setting;
 use ringside_language::text;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::features::proofs::ProofAnswers;
+use ringside_viewer::features::staleness::{InstrumentReadings, Predictions};
 use yew::prelude::*;
 
-use super::of_run::{QUESTIONS, of_run};
+use super::of_run::of_run;
 use crate::components::widgets::{Choice, Segments};
-use crate::engine::{use_orders, use_predictions, use_run};
-use crate::state::Action;
-use crate::state::advisor::AdvisorNews;
-use crate::state::prediction::Predictions;
-use crate::state::staleness::InstrumentReadings;
+use crate::runtime::use_runtime;
 
 const RUN: &str = "run";
 const OWN: &str = "own";
@@ -25,8 +23,8 @@ pub(crate) struct Props {
     pub(crate) predictions: Rc<Predictions>,
     /// The N, R and W in force.
     pub(crate) quorum: Quorum,
-    /// The setting of each row, or `None` where orders are not tried.
-    pub(crate) settings: Vec<Option<Setting>>,
+    /// The results of model checking.
+    pub(crate) proofs: Rc<ProofAnswers>,
     /// The advisor, if the user has chosen their own delays.
     pub(crate) advisor: Option<Html>,
 }
@@ -34,17 +32,13 @@ pub(crate) struct Props {
 /// The choice of the delays, and the table for them.
 #[component]
 pub(crate) fn CompareLens(
-    Props { readings, predictions, quorum, settings, advisor }: &Props,
+    Props { readings, predictions, quorum, proofs, advisor }: &Props,
 ) -> Html {
-    let engine = use_run();
-    let close = readings.close.as_ref().filter(|_| advisor.is_none());
-    use_predictions(&engine, close.map(|close| &close.model_parameters), *quorum);
-    let settings = settings.iter().filter(|_| advisor.is_none());
-    let asked = settings.flat_map(|it| QUESTIONS.map(|question| Some((it.clone()?, question))));
-    let orders = use_orders(asked.collect());
+    let runtime = use_runtime();
+    let details = readings.details.as_ref();
     let on_choose = Callback::from({
-        let engine = engine.clone();
-        move |choice: String| engine.dispatch(Action::Advisor(AdvisorNews::Open(choice == OWN)))
+        let runtime = runtime.clone();
+        move |choice: String| runtime.send(LayoutMessage::ShowAdvisor(choice == OWN))
     });
     let choices = vec![
         Choice::new(RUN, text!("Delays of this run")),
@@ -58,7 +52,7 @@ pub(crate) fn CompareLens(
             if let Some(advisor) = advisor {
                 { advisor.clone() }
             } else {
-                { of_run(&engine, close, predictions, &orders, *quorum) }
+                { of_run(&runtime, details, predictions, proofs, *quorum) }
             }
         </section>
     }

@@ -5,13 +5,13 @@ use ringside_lab::frame::Frame;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::engine::Engine;
+use crate::runtime::Runtime;
 
 /// Renders the buttons that cut the network and crash a copy, or undo that. `partition` is the cut, if one is possible.
-pub(crate) fn fault_buttons(engine: &Engine, frame: &Frame, partition: Option<Command>) -> Html {
+pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<Command>) -> Html {
     let button = |words: String, command: Option<Command>| {
         let disabled = command.is_none();
-        let onclick = engine.on(move |engine| command.iter().for_each(|it| engine.act(it.clone())));
+        let onclick = command.map(|command| runtime.sends(command));
         html! { <button type="button" {disabled} {onclick}>{ words }</button> }
     };
     let network = if frame.cuts.is_empty() {

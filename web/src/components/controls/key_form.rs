@@ -3,16 +3,15 @@
 use ringside_lab::frame::Reader;
 use ringside_lab::{Duration, NodeId, Person};
 use ringside_language::text;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
+use ringside_viewer::{FormMessage, Message, SelectionMessage, format};
 use yew::prelude::*;
 
 use super::text_field::TextField;
 use super::writer::Writer;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Choice, Panel, Select, client_text};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::glossary::Term;
-use ringside_viewer::format;
-use ringside_viewer::state::request_form::{RequestForm, Verb};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The contents of the form.
 #[derive(PartialEq, Properties)]
@@ -50,11 +49,11 @@ const LONGEST_VALUE: usize = 200;
 /// Key and value, their expiry, the coordinator, and a button that deletes. Enter writes.
 #[component]
 pub(crate) fn KeyForm(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let RequestForm { key, value, .. } = &props.form;
     let send = |verb: Verb| {
-        let (engine, form) = (engine.clone(), props.form.clone());
-        move || engine.request(form.command(verb))
+        let runtime = runtime.clone();
+        move || runtime.send(Message::Request(verb))
     };
     let on_click = |verb: Verb| {
         let send = send(verb);
@@ -73,16 +72,16 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
             <form onsubmit={on_submit} autocomplete="off">
                 <div class="key-field">
                     <TextField label={text!("Key")} term={Term::SelectedKey} text={key.clone()}
-                        most={LONGEST_KEY} placeholder={text!("a key")} on_text={typed(&engine, Action::SetKey)} />
+                        most={LONGEST_KEY} placeholder={text!("a key")} on_text={typed(&runtime, SelectionMessage::SetKey)} />
                     if let Some(before) = &props.key_before {
-                        { back_to(&engine, before) }
+                        { back_to(&runtime, before) }
                     }
                 </div>
                 <TextField label={text!("Value")} mark=true text={value.clone()} most={LONGEST_VALUE}
-                    placeholder={text!("empty")} on_text={typed(&engine, Action::SetValue)} />
-                { expiry(&engine, props) }
+                    placeholder={text!("empty")} on_text={typed(&runtime, FormMessage::SetValue)} />
+                { expiry(&runtime, props) }
                 <div class="verbs">
-                    { coordinator(&engine, props) }
+                    { coordinator(&runtime, props) }
                     // Without it, Enter would not write.
                     <button type="submit" hidden=true />
                     <button type="button" disabled={no_key} onclick={on_click(Verb::Delete)}>
@@ -90,7 +89,7 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
                     </button>
                 </div>
                 <div class="asker">
-                    { person(&engine, props) }
+                    { person(&runtime, props) }
                     <Writer reader={props.reader.clone()} />
                 </div>
             </form>
@@ -99,10 +98,10 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
 }
 
 /// Renders the button that selects the user's own key again, after that of another operation.
-fn back_to(engine: &Engine, key: &str) -> Html {
+fn back_to(runtime: &Runtime, key: &str) -> Html {
     let on_click = {
-        let (engine, key) = (engine.clone(), key.to_owned());
-        Callback::from(move |_: MouseEvent| engine.dispatch(Action::SetKey(key.clone())))
+        let key = key.to_owned();
+        runtime.sends(SelectionMessage::SetKey(key.clone()))
     };
     html! {
         <button type="button" class="quiet key-before" onclick={on_click}
@@ -115,11 +114,11 @@ fn back_to(engine: &Engine, key: &str) -> Html {
 }
 
 /// Renders the choice of the person who asks.
-fn person(engine: &Engine, props: &Props) -> Html {
-    let engine = engine.clone();
+fn person(runtime: &Runtime, props: &Props) -> Html {
+    let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         let person = if text == OTHER { Person::Other } else { Person::You };
-        engine.dispatch(Action::SetPerson(person));
+        runtime.send(FormMessage::SetPerson(person));
     });
     html! {
         <Select label={text!("As")}
@@ -129,27 +128,28 @@ fn person(engine: &Engine, props: &Props) -> Html {
 }
 
 /// Renders the choice of the coordinator.
-fn coordinator(engine: &Engine, props: &Props) -> Html {
-    let engine = engine.clone();
-    let on_choose =
-        Callback::from(move |text: String| engine.dispatch(Action::SetThrough(text.parse().ok())));
+fn coordinator(runtime: &Runtime, props: &Props) -> Html {
+    let runtime = runtime.clone();
+    let on_choose = Callback::from(move |text: String| {
+        runtime.send(FormMessage::SetThrough(text.parse().ok()))
+    });
     let mut choices = vec![Choice::new(AUTOMATIC, text!("Automatic"))];
     choices.extend((0..props.nodes).map(|node| {
         let name = NodeId(node as u16).to_string();
         Choice::new(name.clone(), name)
     }));
-    let chosen = props.form.through.map_or(AUTOMATIC.to_owned(), |node| node.to_string());
+    let chosen = props.form.chosen_through.map_or(AUTOMATIC.to_owned(), |node| node.to_string());
     html! {
         <Select label={text!("Through")} term={Term::Through} {choices} value={chosen} {on_choose} />
     }
 }
 
 /// Renders the choice of the expiry time.
-fn expiry(engine: &Engine, props: &Props) -> Html {
-    let engine = engine.clone();
+fn expiry(runtime: &Runtime, props: &Props) -> Html {
+    let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         let seconds = text.parse().ok().filter(|seconds| *seconds > 0);
-        engine.dispatch(Action::SetTtl(seconds.map(Duration::from_secs)));
+        runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });
     let default = props.default_ttl.map_or(text!("never").to_owned(), format::span);
     let mut choices = vec![Choice::new(DEFAULT, text!("Default ({default})"))];
@@ -164,7 +164,10 @@ fn expiry(engine: &Engine, props: &Props) -> Html {
 }
 
 /// Returns the callback that dispatches the text of a field.
-fn typed(engine: &Engine, action: fn(String) -> Action) -> Callback<String> {
-    let engine = engine.clone();
-    Callback::from(move |text| engine.dispatch(action(text)))
+fn typed<M: Into<Message> + 'static>(
+    runtime: &Runtime,
+    message: fn(String) -> M,
+) -> Callback<String> {
+    let runtime = runtime.clone();
+    Callback::from(move |text| runtime.send(message(text)))
 }

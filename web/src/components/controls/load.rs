@@ -7,11 +7,11 @@ use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Preset};
 use yew::prelude::*;
 
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{
     Choice, DetentSlider, Panel, RATE, SHARE, Select, Switch, WORKING_SET,
 };
-use crate::engine::{Engine, use_run};
-use crate::state::glossary::Term;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The load that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -35,7 +35,7 @@ const DEFAULT_EXPONENT: f64 = 0.99;
 /// The switch of the load, its rate, its mix of operations and its keys.
 #[component]
 pub(crate) fn LoadPanel(props: &Props) -> Html {
-    let (engine, load) = (use_run(), &props.load);
+    let (runtime, load) = (use_runtime(), &props.load);
     let distribution = match load.distribution {
         Distribution::Uniform => UNIFORM,
         Distribution::Zipf { .. } => ZIPF,
@@ -55,7 +55,7 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
         Choice::new(LATEST, text!("newest keys first")),
         Choice::new(HOTSPOT, text!("hot set of keys")),
     ];
-    let on_choose = Callback::from(change(&engine, load, move |load, name: String| {
+    let on_choose = Callback::from(change(&runtime, load, move |load, name: String| {
         load.distribution = match name.as_str() {
             ZIPF => Distribution::Zipf { exponent },
             LATEST => Distribution::Latest { exponent },
@@ -66,18 +66,18 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
     }));
     let switch = html! {
         <Switch label={text!("Load")} on={load.on}
-            on_switch={Callback::from(change(&engine, load, |load, on: bool| load.on = on))} />
+            on_switch={Callback::from(change(&runtime, load, |load, on: bool| load.on = on))} />
     };
     html! {
         <Panel name="load" title={text!("Load")} term={Term::Load} aside={switch}>
-            { workloads(&engine, load) }
+            { workloads(&runtime, load) }
             <DetentSlider label={text!("Rate")} scale={&RATE} value={load.rate}
-                on_set={Callback::from(change(&engine, load, |load, rate: f64| load.rate = rate))} />
+                on_set={Callback::from(change(&runtime, load, |load, rate: f64| load.rate = rate))} />
             <DetentSlider label={text!("Reads")} scale={&SHARE} value={load.read_share}
-                on_set={Callback::from(change(&engine, load, |load, share: f64| load.read_share = share))} />
+                on_set={Callback::from(change(&runtime, load, |load, share: f64| load.read_share = share))} />
             <DetentSlider label={text!("Working set")} term={Term::WorkingSet} scale={&WORKING_SET}
                 value={f64::from(load.keys)}
-                on_set={Callback::from(change(&engine, load, |load, keys: f64| load.keys = keys as u32))} />
+                on_set={Callback::from(change(&runtime, load, |load, keys: f64| load.keys = keys as u32))} />
             <Select label={text!("Popularity")} term={Term::Popularity} {choices} value={distribution}
                 {on_choose} />
         </Panel>
@@ -85,12 +85,12 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
 }
 
 /// Renders the choice of a built-in workload, with one for any other load while that is in force.
-fn workloads(engine: &Engine, load: &Load) -> Html {
+fn workloads(runtime: &Runtime, load: &Load) -> Html {
     let present = preset_of(load);
     let other = present.is_none().then(|| Choice::new(OWN, text!("own" in "workload")));
     let presets = PRESETS.iter().map(|it| Choice::new(it.name, it.title.text()));
     let choices: Vec<Choice> = other.into_iter().chain(presets).collect();
-    let on_choose = Callback::from(change(engine, load, |load, name: String| {
+    let on_choose = Callback::from(change(runtime, load, |load, name: String| {
         if let Some(Ok(workload)) = workload::preset(&name) {
             *load = workload.over(load);
         }
@@ -111,15 +111,15 @@ fn preset_of(load: &Load) -> Option<&'static Preset> {
 
 /// Returns a function that changes one part of the load and leaves the rest.
 fn change<T>(
-    engine: &Engine,
+    runtime: &Runtime,
     load: &Load,
     set: impl Fn(&mut Load, T) + 'static,
 ) -> impl Fn(T) + 'static {
-    let (engine, load) = (engine.clone(), load.clone());
+    let (runtime, load) = (runtime.clone(), load.clone());
     move |value| {
         let mut changed = load.clone();
         set(&mut changed, value);
-        engine.act(Command::Load(changed));
+        runtime.send(Command::Load(changed));
     }
 }
 

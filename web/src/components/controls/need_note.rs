@@ -4,7 +4,7 @@ use ringside_lab::promises::{CentresPromise, Dependent, needs};
 use ringside_lab::{Quorum, Settings};
 use yew::prelude::*;
 
-use crate::engine::use_run;
+use crate::runtime::use_runtime;
 
 /// The setting, and those in force.
 #[derive(PartialEq, Properties)]
@@ -23,13 +23,13 @@ pub(super) struct Props {
 /// Nothing if the setting lacks nothing.
 #[component]
 pub(super) fn NeedNote(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { of, settings, quorum, centres } = props;
     let Some(need) = needs(settings, *quorum, *centres).into_iter().find(|it| it.of == *of) else {
         return Html::default();
     };
     let command = need.command(settings, *quorum);
-    let on_click = Callback::from(move |_: MouseEvent| engine.act(command.clone()));
+    let on_click = runtime.sends(command.clone());
     html! {
         <div class="need" role="status">
             <p>{ need.words }</p>

@@ -7,9 +7,9 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::latency::{LatencyForm, mean_ms, scaled_to};
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Choice, DetentSlider, LOSS, MEAN, Panel, Select};
-use crate::engine::use_run;
-use crate::state::glossary::Term;
+use crate::runtime::use_runtime;
 
 /// The settings that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ const OWN_LEGS: &str = "legs";
 /// all other messages.
 #[component]
 pub(crate) fn NetworkPanel(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { latency, legs, loss } = props;
     let form = LatencyForm::of(latency);
     let mean = mean_ms(latency);
@@ -50,25 +50,25 @@ pub(crate) fn NetworkPanel(props: &Props) -> Html {
         choices.push(Choice::new(OWN_LEGS, text!("by leg")));
     }
     let on_choose = {
-        let (engine, has_legs) = (engine.clone(), legs.is_some());
+        let (runtime, has_legs) = (runtime.clone(), legs.is_some());
         Callback::from(move |name: String| {
             if let Ok(preset) = name.parse() {
-                engine.act(Command::Legs(Some(Legs::Preset(preset))));
+                runtime.send(Command::Legs(Some(Legs::Preset(preset))));
                 return;
             }
             if has_legs && name != OWN_LEGS {
-                engine.act(Command::Legs(None));
+                runtime.send(Command::Legs(None));
             }
             if let Some(model) = LatencyForm::named(&name).and_then(|form| form.with_mean(mean)) {
-                engine.act(Command::Latency(model));
+                runtime.send(Command::Latency(model));
             }
         })
     };
     let on_mean = {
-        let (engine, latency) = (engine.clone(), latency.clone());
-        Callback::from(move |mean| engine.act(Command::Latency(scaled_to(&latency, mean))))
+        let (runtime, latency) = (runtime.clone(), latency.clone());
+        Callback::from(move |mean| runtime.send(Command::Latency(scaled_to(&latency, mean))))
     };
-    let on_loss = Callback::from(move |loss| engine.act(Command::Loss(loss)));
+    let on_loss = Callback::from(move |loss| runtime.send(Command::Loss(loss)));
     // The model and its mean are then those of gossip, hints, repairs and all other messages.
     let (mean_of, of_legs) = match legs {
         None => (text!("Mean"), String::new()),

@@ -6,14 +6,14 @@ use ringside_lab::copies::CopiesFrame;
 use ringside_lab::promises::{CentresPromise, Promise, Strength};
 use ringside_lab::{Command, Level, Levels, Quorum};
 use ringside_language::text;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::seats::seats;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Choice, Select, Stepper};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::glossary::Term;
-use crate::state::layout::SidePanel;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The sizes that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -38,14 +38,14 @@ pub(crate) struct Props {
 /// is fixed, and there is a consistency level for reads and one for writes.
 #[component]
 pub(crate) fn QuorumPanel(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { quorum, promise, centres, .. } = props;
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let set = |sizes: fn(Quorum, u16) -> (u16, u16, u16)| {
-        let (engine, quorum) = (engine.clone(), *quorum);
+        let (runtime, quorum) = (runtime.clone(), *quorum);
         Callback::from(move |number: u16| {
             let (n, r, w) = sizes(quorum, number);
-            engine.act(Command::Quorum { n, r, w });
+            runtime.send(Command::Quorum { n, r, w });
         })
     };
     let fixed = centres.map(|_| text!("N is the sum of the replicas in all data centres"));
@@ -61,16 +61,16 @@ pub(crate) fn QuorumPanel(props: &Props) -> Html {
                     on_set={set(|quorum, w| (quorum.n(), quorum.r(), w))} />
             </div>
             if centres.is_some() {
-                { level_choices(&engine, props.levels) }
+                { level_choices(&runtime, props.levels) }
             }
             { seats(&props.copies) }
-            { promised(&engine, promise, *centres, props.children.clone()) }
+            { promised(&runtime, promise, *centres, props.children.clone()) }
         </section>
     }
 }
 
 /// Renders the choices of the consistency levels. `R` or `W` is shown while there is no level, and any replicas count.
-fn level_choices(engine: &Engine, levels: Levels) -> Html {
+fn level_choices(runtime: &Runtime, levels: Levels) -> Html {
     let select = |label: &'static str,
                   size: &'static str,
                   level: Option<Level>,
@@ -78,9 +78,9 @@ fn level_choices(engine: &Engine, levels: Levels) -> Html {
         let none = level.is_none().then(|| Choice::new(size, size));
         let named = Level::ALL.into_iter().map(|it| Choice::new(it.name(), it.name()));
         let choices: Vec<Choice> = none.into_iter().chain(named).collect();
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         let on_choose = Callback::from(move |name: String| {
-            engine.act(command(Level::ALL.into_iter().find(|it| it.name() == name)));
+            runtime.send(command(Level::ALL.into_iter().find(|it| it.name() == name)));
         });
         html! { <Select {label} {choices} value={level.map_or(size, Level::name)} {on_choose} /> }
     };
@@ -94,7 +94,7 @@ fn level_choices(engine: &Engine, levels: Levels) -> Html {
 
 /// Renders what reads are promised, and the way to its limits.
 fn promised(
-    engine: &Engine,
+    runtime: &Runtime,
     promise: &Promise,
     centres: Option<CentresPromise>,
     proof: Html,
@@ -115,7 +115,7 @@ fn promised(
             if centres.is_none() {
                 <small class="proof">{ proof }</small>
             }
-            <button type="button" class="link" onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Promises)))}>
+            <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Promises)))}>
                 { if is_kept { text!("Except when \u{2026}") } else { text!("What is promised?") } }
             </button>
         </p>

@@ -4,15 +4,14 @@ use ringside_lab::Person;
 use ringside_lab::copies::Answer;
 use ringside_lab::story::opening::VALUES;
 use ringside_language::text;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
+use ringside_viewer::{FormMessage, LayoutMessage, Message, format};
 use yew::prelude::*;
 
 use crate::components::widgets::{value_mark, value_text};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::layout::SidePanel;
-use crate::state::lens::Lens;
-use ringside_viewer::format;
-use ringside_viewer::state::request_form::{RequestForm, Verb};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The next request, and the last answer.
 #[derive(PartialEq, Properties)]
@@ -24,20 +23,19 @@ pub(crate) struct Props {
 /// Three values, a way to others, Write and Read; below them the answer, in a room of fixed height.
 #[component]
 pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let pick = |value: &'static str| {
         html! {
             <button type="button" aria-label={value} title={value} aria-pressed={(form.value == value).to_string()}
-                onclick={engine.sends(Action::ProposeValue(value))}>{ value_mark(value) }</button>
+                onclick={runtime.sends(FormMessage::ProposeValue(value))}>{ value_mark(value) }</button>
         }
     };
     let send = |verb, words: &'static str, key: char| {
-        let command = form.command(verb);
-        let disabled = command.is_none();
+        let disabled = form.key.is_empty();
         html! {
             <button type="button" class="primary" {disabled} title={format!("{words} ({key})")}
                 aria-keyshortcuts={format!("Alt+{key} {key}")}
-                onclick={engine.on(move |engine| engine.request(command.clone()))}>{ words }</button>
+                onclick={runtime.sends(Message::Request(verb))}>{ words }</button>
         }
     };
     let unusual = [
@@ -53,7 +51,7 @@ pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
                 <span class="picks">
                     { for VALUES.map(pick) }
                     <button type="button" aria-label={more.title()} title={more.title()}
-                        onclick={engine.sends(Action::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
+                        onclick={runtime.sends(LayoutMessage::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
                 </span>
                 <span class="sends">
                     { send(Verb::Put, text!("Write" in "button"), 'P') }
@@ -63,7 +61,7 @@ pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
             <small class="requests-next">{ unusual.join(" \u{b7} ") }</small>
             <div class="answer">
                 if let Some(answer) = answer {
-                    { answered(&engine, answer) }
+                    { answered(&runtime, answer) }
                 } else {
                     <strong>{ text!("Try it yourself.") }</strong>
                     <small>{ text!("Write a value, or read the one that is there.") }</small>
@@ -73,7 +71,7 @@ pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
     }
 }
 
-fn answered(engine: &Engine, answer: &Answer) -> Html {
+fn answered(runtime: &Runtime, answer: &Answer) -> Html {
     let request = answer.request;
     let value = |value: &Option<String>| {
         html! {
@@ -89,11 +87,11 @@ fn answered(engine: &Engine, answer: &Answer) -> Html {
                 if count == Some(0) { { " " }{ text!("nothing") } }
             </strong>
             <small>{ &answer.detail }</small>
-            <button type="button" class="link" onclick={engine.on(move |engine| engine.why(request))}>
+            <button type="button" class="link" onclick={runtime.sends(Message::Explain(request))}>
                 { text!("Why?") }
             </button>
             if count > Some(1) {
-                <button type="button" class="link" onclick={engine.sends(Action::Look(Lens::Versions))}>
+                <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowLens(Lens::Versions))}>
                     { text!("Keep one, or merge them") }
                 </button>
             }

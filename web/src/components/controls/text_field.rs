@@ -1,15 +1,15 @@
 //! A field for a key or a value.
 
 use ringside_language::text;
+use ringside_viewer::state::notice::Notice;
+use ringside_viewer::state::request_form::fitted;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{label_text, value_mark};
-use crate::engine::use_run;
-use crate::state::Notice;
-use crate::state::glossary::Term;
-use ringside_viewer::state::request_form::fitted;
+use crate::runtime::use_runtime;
 
 /// The text of the field, and its limit.
 #[derive(PartialEq, Properties)]
@@ -34,7 +34,7 @@ pub(super) struct Props {
 /// A field that takes text up to a limit, and says how much it has left out.
 #[component]
 pub(super) fn TextField(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { label, term, mark, text, most, placeholder, on_text } = props;
     let on_input = {
         let (label, before, most, on_text) = (label.clone(), text.clone(), *most, on_text.clone());
@@ -47,7 +47,7 @@ pub(super) fn TextField(props: &Props) -> Html {
                 // The browser counts in units of UTF-16.
                 let place: usize = text.chars().take(place).map(char::len_utf16).sum();
                 let _ = input.set_selection_range(place as u32, place as u32);
-                engine.say(Notice::refused(text!(
+                runtime.send(Notice::refused(text!(
                     "{label}: {most} characters is the most, so the last {left_out} of yours were left out."
                 )));
             }

@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::Explained;
-use crate::state::glossary::Term;
+use crate::components::widgets::glossary::Term;
 use ringside_viewer::format;
 
 /// The person who asks.

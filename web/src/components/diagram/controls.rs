@@ -2,13 +2,17 @@
 
 use ringside_lab::Instant;
 use ringside_language::text;
+use ringside_viewer::features::diagram;
+use ringside_viewer::features::diagram::{DiagramMessage, DiagramState};
+use ringside_viewer::format;
+use ringside_viewer::pictures::diagram::{Room, svg};
+use ringside_viewer::state::notice::Notice;
+use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::browser::files;
-use crate::engine::{Engine, use_run};
-use crate::state::Notice;
-use crate::state::diagram::{DiagramAction, DiagramState};
-use ringside_viewer::format;
+use crate::graphics::diagram_canvas::DiagramCanvas;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The name of the saved picture.
 const FILE_NAME: &str = "ringside-diagram.svg";
@@ -28,62 +32,66 @@ pub(super) struct Props {
 #[component]
 pub(super) fn Controls(props: &Props) -> Html {
     let Props { state, follows, window: (from, to) } = props;
-    let engine = use_run();
-    let on_press = |act: fn(&Engine)| {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| act(&engine))
-    };
+    let runtime = use_runtime();
     let width = format::span(state.width.duration());
     let (narrower, wider) = (state.width.beside(false), state.width.beside(true));
-    let follow = |engine: &Engine| engine.diagram(DiagramAction::Move(None));
-    let table = |engine: &Engine| engine.diagram(DiagramAction::ToggleTable);
     html! {
         <div class="diagram-controls" role="group" aria-label={text!("Diagram window")}>
             <div class="diagram-group">
                 <button type="button" aria-label={text!("Narrower window")} title={text!("Narrower (-)")}
-                    disabled={narrower.is_none()} onclick={on_press(|engine| engine.widen_diagram(false))}>
+                    disabled={narrower.is_none()} onclick={runtime.sends(DiagramMessage::Narrow)}>
                     { "−" }
                 </button>
                 <output class="diagram-width" aria-label={text!("Width of the window")}>{ width }</output>
                 <button type="button" aria-label={text!("Wider window")} title={text!("Wider (+)")}
-                    disabled={wider.is_none()} onclick={on_press(|engine| engine.widen_diagram(true))}>
+                    disabled={wider.is_none()} onclick={runtime.sends(DiagramMessage::Widen)}>
                     { "+" }
                 </button>
             </div>
             <div class="diagram-group">
                 <button type="button" aria-label={text!("Earlier")} title={text!("Earlier ([)")}
-                    onclick={on_press(|engine| engine.move_diagram(false))}>{ "←" }</button>
+                    onclick={runtime.sends(DiagramMessage::MoveEarlier)}>{ "←" }</button>
                 <button type="button" aria-label={text!("Later")} title={text!("Later (])")}
-                    disabled={*follows} onclick={on_press(|engine| engine.move_diagram(true))}>{ "→" }</button>
+                    disabled={*follows} onclick={runtime.sends(DiagramMessage::MoveLater)}>{ "→" }</button>
                 <button type="button" aria-pressed={follows.to_string()}
-                    title={text!("Keep the window at the current time (N)")} onclick={on_press(follow)}>
+                    title={text!("Keep the window at the current time (N)")} onclick={runtime.sends(DiagramMessage::FollowNow)}>
                     { text!("Follow now") }
                 </button>
                 <button type="button"
                     title={text!("Show the whole of the selected operation, or of the one that “Why?” explains (F)")}
-                    onclick={on_press(Engine::fit_diagram_to_operation)}>{ text!("Operation") }</button>
+                    onclick={runtime.sends(DiagramMessage::FitOperation)}>{ text!("Operation") }</button>
             </div>
             <p class="diagram-window">
                 { text!("{start} to {end}", start = format::moment(*from), end = format::moment(*to)) }
             </p>
             <div class="diagram-group">
                 <button type="button" class="quiet" aria-pressed={state.table.to_string()}
-                    aria-label={text!("Table of events")} onclick={on_press(table)}>{ text!("Table") }</button>
+                    aria-label={text!("Table of events")} onclick={runtime.sends(DiagramMessage::ToggleTable)}>{ text!("Table") }</button>
                 <button type="button" class="quiet" aria-label={text!("Save picture (SVG)")}
                     title={text!("Save the picture as an SVG file")} disabled={state.table}
-                    onclick={on_press(save)}>{ text!("Save picture") }</button>
+                    onclick={runtime.on(save)}>{ text!("Save picture") }</button>
             </div>
         </div>
     }
 }
 
 /// Saves the picture as an SVG file.
-fn save(engine: &Engine) {
-    let svg = engine.diagram_svg();
+fn save(runtime: &Runtime) {
+    let svg = picture_as_svg(runtime);
     let saved = svg.is_some_and(|svg| files::save_text(FILE_NAME, "image/svg+xml", &svg));
-    engine.say(if saved {
+    runtime.send(if saved {
         Notice::done(text!("Saved the diagram as {file}.", file = FILE_NAME))
     } else {
         Notice::refused(text!("The picture could not be saved."))
     });
+}
+
+/// Draws the diagram with all its lanes, in the width and the colours of its canvas.
+fn picture_as_svg(runtime: &Runtime) -> Option<String> {
+    let element = gloo::utils::document().query_selector(".diagram-canvas").ok()??;
+    let canvas = DiagramCanvas::new(element.dyn_into().ok()?)?;
+    let room = Room { height: 0.0, ..canvas.room() };
+    let picture =
+        runtime.read(|viewer| diagram::picture(viewer, room, canvas.palette().size_px))?;
+    Some(svg(&picture, canvas.palette()))
 }

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use ringside_language::{count, text};
-use ringside_viewer::format;
+use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::pictures::diagram::Description;
+use ringside_viewer::{Message, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
 use crate::components::widgets::KindMark;
-use crate::engine::{Engine, Step, use_run};
-use crate::state::diagram::DiagramAction;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `EventCard`.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ pub(super) struct Props {
 #[component]
 pub(super) fn EventCard(props: &Props) -> Html {
     let Props { event, parts, clocks, gone, explains } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     html! {
         <div class="diagram-card">
             <div class="diagram-description" role="status" aria-label={text!("Selected event")}>
@@ -40,7 +40,7 @@ pub(super) fn EventCard(props: &Props) -> Html {
                 } }
             </div>
             <div class="diagram-steps" role="group" aria-label={text!("Event navigation")}>
-                { buttons(&engine, event.as_deref()) }
+                { buttons(&runtime, event.as_deref()) }
             </div>
         </div>
     }
@@ -104,21 +104,20 @@ fn hint(gone: bool, explains: bool) -> Html {
     html! { <p class="empty">{ text }</p> }
 }
 
-fn buttons(engine: &Engine, event: Option<&Description>) -> Html {
+fn buttons(runtime: &Runtime, event: Option<&Description>) -> Html {
     let step = |name: &'static str, sign: &'static str, step: Step, disabled: bool| {
-        let engine = engine.clone();
-        let on_click = Callback::from(move |_: MouseEvent| engine.step_in_diagram(step));
+        let on_click = runtime.sends(DiagramMessage::Step(step));
         html! {
             <button type="button" aria-label={name} title={name} {disabled} onclick={on_click}>
                 { sign }
             </button>
         }
     };
-    let on_event = |act: fn(&Engine, &Description)| {
-        let (engine, event) = (engine.clone(), event.cloned());
+    let on_event = |act: fn(&Runtime, &Description)| {
+        let (runtime, event) = (runtime.clone(), event.cloned());
         Callback::from(move |_: MouseEvent| {
             if let Some(event) = &event {
-                act(&engine, event);
+                act(&runtime, event);
             }
         })
     };
@@ -130,22 +129,22 @@ fn buttons(engine: &Engine, event: Option<&Description>) -> Html {
             { step(text!("Next event on the lane"), "▶", Step::After, false) }
             if event.is_some() {
                 { step(text!("Other end of the message"), "⤢", Step::Across, !has_message) }
-                <button type="button" disabled={request.is_none()} onclick={on_event(|engine, event| {
+                <button type="button" disabled={request.is_none()} onclick={on_event(|runtime, event| {
                     if let Some(request) = event.request {
-                        engine.select(request);
+                        runtime.send(SelectionMessage::SelectOperation(request));
                     }
                 })}>{ text!("Select operation") }</button>
-                <button type="button" disabled={request.is_none()} onclick={on_event(|engine, event| {
+                <button type="button" disabled={request.is_none()} onclick={on_event(|runtime, event| {
                     if let Some(request) = event.request {
-                        engine.why(request);
+                        runtime.send(Message::Explain(request));
                     }
                 })}>{ text!("Why?") }</button>
                 <button type="button" title={text!("Go to the time of this event")}
-                    onclick={on_event(|engine, event| engine.to_entry(event.number, event.at))}>
+                    onclick={on_event(|runtime, event| runtime.send(TimeMessage::ToEntry(event.number, event.at)))}>
                     { text!("Go there") }
                 </button>
                 <button type="button" class="quiet" aria-label={text!("Deselect event")}
-                    onclick={on_event(|engine, _| engine.diagram(DiagramAction::Choose(None)))}>
+                    onclick={on_event(|runtime, _| runtime.send(DiagramMessage::Choose(None)))}>
                     { text!("Deselect") }
                 </button>
             }

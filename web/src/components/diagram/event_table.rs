@@ -3,10 +3,11 @@
 use std::rc::Rc;
 
 use ringside_language::{count, text};
+use ringside_viewer::features::diagram::DiagramMessage;
 use ringside_viewer::pictures::diagram::Row;
 use yew::prelude::*;
 
-use crate::engine::use_run;
+use crate::runtime::use_runtime;
 
 /// The props of `EventTable`.
 #[derive(PartialEq, Properties)]
@@ -21,12 +22,12 @@ pub(super) struct Props {
 #[component]
 pub(super) fn EventTable(props: &Props) -> Html {
     let Props { rows, chosen } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let Some((rows, left_out)) = rows else { return Html::default() };
     let row = |row: &Row| {
         let on_click = {
-            let (engine, number) = (engine.clone(), row.number);
-            Callback::from(move |_: MouseEvent| engine.choose_event(number))
+            let number = row.number;
+            runtime.sends(DiagramMessage::Choose(Some(number)))
         };
         let is_chosen = *chosen == Some(row.number);
         html! {

@@ -1,17 +1,21 @@
 //! The canvas of the diagram, with its pointer and key handlers.
 
+use std::cell::RefCell;
+
 use ringside_language::{Label, label, text};
-use ringside_viewer::format;
+use ringside_viewer::features::diagram;
+use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::pictures::diagram::Description;
+use ringside_viewer::{LensFrame, Message, Viewer, format};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlCanvasElement, HtmlElement};
 use yew::prelude::*;
 
 use crate::components::shell::back_to_ring;
-use crate::components::widgets::{KindMark, use_canvas_room};
-use crate::engine::{Engine, Step, use_run};
+use crate::components::widgets::{KindMark, RoomCanvas, use_canvas_room};
+use crate::graphics::diagram_canvas::DiagramCanvas;
 use crate::keys;
-use crate::state::diagram::DiagramAction;
+use crate::runtime::{Painter, Runtime, use_runtime};
 
 /// The props of `Plot`.
 #[derive(PartialEq, Properties)]
@@ -43,14 +47,16 @@ const KEYS: Label = label!(
 #[component]
 pub(super) fn Plot(props: &Props) -> Html {
     let Props { title, full_height, ample_height } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let (room, canvas) = (use_node_ref(), use_node_ref());
-    use_canvas_room(&room, &canvas, fit, Engine::set_diagram_canvas);
+    let painted = use_canvas_room::<DiagramCanvas>(&room, &canvas);
     let pointed = use_state(|| None::<Pointed>);
     let on_move = {
-        let (engine, pointed) = (engine.clone(), pointed.clone());
+        let runtime = runtime.clone();
+        let painted = painted.clone();
+        let pointed = pointed.clone();
         Callback::from(move |event: PointerEvent| {
-            pointed.set(place_of(&event).and_then(|place| point(&engine, place)));
+            pointed.set(place_of(&event).and_then(|place| point(&runtime, &painted, place)));
         })
     };
     let on_leave = {
@@ -58,20 +64,22 @@ pub(super) fn Plot(props: &Props) -> Html {
         Callback::from(move |_: PointerEvent| pointed.set(None))
     };
     let on_click = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
+        let painted = painted.clone();
         Callback::from(move |event: MouseEvent| {
             let Some((x, y, _)) = place_of(&event) else { return };
-            match engine.diagram_at(x, y) {
-                Some(found) => engine.choose_event(found.number),
-                None => engine.diagram(DiagramAction::Choose(None)),
-            }
+            let event = event_at(&runtime, &painted, x, y);
+            runtime.send(DiagramMessage::Choose(event.map(|event| event.number)));
         })
     };
     let on_scroll = {
-        let (engine, room) = (engine.clone(), room.clone());
+        let (runtime, room) = (runtime.clone(), room.clone());
         Callback::from(move |_: Event| {
-            if let Some(room) = room.cast::<Element>() {
-                engine.fit_diagram(f64::from(room.scroll_top()));
+            if let Some(room) = room.cast::<HtmlElement>() {
+                if let Some(canvas) = painted.borrow_mut().as_mut() {
+                    canvas.fit_room(&room);
+                }
+                runtime.paint();
             }
         })
     };
@@ -81,7 +89,7 @@ pub(super) fn Plot(props: &Props) -> Html {
         <div class="diagram-plot" style={format!("--ample:{ample_height:.0}px")}>
             <div ref={room} class="diagram-room" tabindex="0" role="application"
                 aria-roledescription={text!("space-time diagram")} aria-label={title.clone()}
-                aria-describedby="diagram-keys" onkeydown={on_key(&engine)} onscroll={on_scroll}
+                aria-describedby="diagram-keys" onkeydown={on_key(&runtime)} onscroll={on_scroll}
                 onpointermove={on_move} onpointerleave={on_leave} onclick={on_click}>
                 <canvas ref={canvas} class="diagram-canvas" aria-hidden="true" />
                 <div class="diagram-spacer" style={spacer} />
@@ -101,8 +109,12 @@ fn place_of(event: &MouseEvent) -> Option<(f64, f64, (f64, f64))> {
     Some((x - edge.left(), y - edge.top(), (edge.width(), edge.height())))
 }
 
-fn point(engine: &Engine, (x, y, (width, height)): (f64, f64, (f64, f64))) -> Option<Pointed> {
-    let event = engine.diagram_at(x, y)?;
+fn point(
+    runtime: &Runtime,
+    canvas: &RefCell<Option<DiagramCanvas>>,
+    (x, y, (width, height)): (f64, f64, (f64, f64)),
+) -> Option<Pointed> {
+    let event = event_at(runtime, canvas, x, y)?;
     Some(Pointed { event, x, y, flipped: (x > width * 0.55, y > height * 0.55) })
 }
 
@@ -129,16 +141,56 @@ fn tip(pointed: &Pointed) -> Html {
     }
 }
 
-/// Fits the picture to its room, whose height the stylesheet needs for the spacer.
-fn fit(engine: &Engine, room: &HtmlElement) {
-    let height = format!("{}px", room.client_height());
-    let _ = room.style().set_property("--room-height", &height);
-    engine.fit_diagram(f64::from(room.scroll_top()));
+fn event_at(
+    runtime: &Runtime,
+    canvas: &RefCell<Option<DiagramCanvas>>,
+    x: f64,
+    y: f64,
+) -> Option<Description> {
+    let canvas = canvas.borrow();
+    let canvas = canvas.as_ref()?;
+    runtime.read(|viewer| diagram::event_at(viewer, canvas.room(), canvas.palette().size_px, x, y))
+}
+
+fn has_chosen_event(runtime: &Runtime) -> bool {
+    matches!(&runtime.view().snapshot.lens, LensFrame::Diagram(state, _) if state.chosen.is_some())
+}
+
+impl RoomCanvas for DiagramCanvas {
+    fn open(canvas: HtmlCanvasElement) -> Option<Self> {
+        Self::new(canvas)
+    }
+
+    fn fit_room(&mut self, room: &HtmlElement) {
+        // The stylesheet needs the height for the spacer.
+        _ = room.style().set_property("--room-height", &format!("{}px", room.client_height()));
+        self.fit(f64::from(room.scroll_top()));
+    }
+
+    fn size_message(&self) -> Option<Message> {
+        Some(DiagramMessage::Resize(self.room()).into())
+    }
+}
+
+impl Painter for RefCell<Option<DiagramCanvas>> {
+    fn paint(&self, viewer: &Viewer) {
+        if let Some(canvas) = &*self.borrow()
+            && let Some(picture) = diagram::picture(viewer, canvas.room(), canvas.palette().size_px)
+        {
+            canvas.paint(&picture);
+        }
+    }
+
+    fn read_colours(&self) {
+        if let Some(canvas) = &mut *self.borrow_mut() {
+            canvas.read_colours();
+        }
+    }
 }
 
 /// Handles the keys while the diagram has the focus: elsewhere some of them move time.
-fn on_key(engine: &Engine) -> Callback<KeyboardEvent> {
-    let engine = engine.clone();
+fn on_key(runtime: &Runtime) -> Callback<KeyboardEvent> {
+    let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
         // With Alt, letters also reach the page past a screen reader.
         let letter = event.alt_key().then(|| keys::letter_of(&event.code())).flatten();
@@ -150,20 +202,20 @@ fn on_key(engine: &Engine) -> Callback<KeyboardEvent> {
             return;
         }
         match letter.unwrap_or_else(|| event.key()).as_str() {
-            "ArrowLeft" => engine.step_in_diagram(Step::Before),
-            "ArrowRight" => engine.step_in_diagram(Step::After),
-            "ArrowUp" => engine.step_in_diagram(Step::Up),
-            "ArrowDown" => engine.step_in_diagram(Step::Down),
-            "[" => engine.move_diagram(false),
-            "]" => engine.move_diagram(true),
-            "+" | "=" => engine.widen_diagram(true),
-            "-" => engine.widen_diagram(false),
-            "n" | "N" => engine.diagram(DiagramAction::Move(None)),
-            "f" | "F" => engine.fit_diagram_to_operation(),
-            "Enter" => engine.with_chosen_request(Engine::select),
-            "w" | "W" => engine.with_chosen_request(Engine::why),
-            "Escape" if engine.deselect_event() => {}
-            "Escape" => back_to_ring(&engine),
+            "ArrowLeft" => runtime.send(DiagramMessage::Step(Step::Before)),
+            "ArrowRight" => runtime.send(DiagramMessage::Step(Step::After)),
+            "ArrowUp" => runtime.send(DiagramMessage::Step(Step::Up)),
+            "ArrowDown" => runtime.send(DiagramMessage::Step(Step::Down)),
+            "[" => runtime.send(DiagramMessage::MoveEarlier),
+            "]" => runtime.send(DiagramMessage::MoveLater),
+            "+" | "=" => runtime.send(DiagramMessage::Widen),
+            "-" => runtime.send(DiagramMessage::Narrow),
+            "n" | "N" => runtime.send(DiagramMessage::FollowNow),
+            "f" | "F" => runtime.send(DiagramMessage::FitOperation),
+            "Enter" => runtime.send(DiagramMessage::SelectOperation),
+            "w" | "W" => runtime.send(DiagramMessage::ExplainOperation),
+            "Escape" if has_chosen_event(&runtime) => runtime.send(DiagramMessage::Choose(None)),
+            "Escape" => back_to_ring(&runtime),
             _ => return,
         }
         event.prevent_default();

@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_viewer::format;
+use ringside_viewer::features::diagram::DiagramState;
 use ringside_viewer::pictures::diagram::DiagramFrame;
 use ringside_viewer::pictures::kinds::{Family, FamilySet};
+use ringside_viewer::{LayoutMessage, format};
 use yew::prelude::*;
 
 use super::controls::Controls;
@@ -14,9 +15,7 @@ use super::event_table::EventTable;
 use super::plot::Plot;
 use super::signs::Signs;
 use crate::components::ranges::Legend;
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::diagram::DiagramState;
+use crate::runtime::use_runtime;
 
 /// The props of `DiagramLens`.
 #[derive(PartialEq, Properties)]
@@ -35,10 +34,9 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn DiagramLens(props: &Props) -> Html {
     let Props { frame, state, hidden, explains } = props;
-    let engine = use_run();
-    use_effect_with(engine.clone(), Engine::open_diagram);
-    let on_toggle = use_callback(engine, |family: Family, engine| {
-        engine.dispatch(Action::ToggleFamily(family));
+    let runtime = use_runtime();
+    let on_toggle = use_callback(runtime, |family: Family, runtime| {
+        runtime.send(LayoutMessage::ToggleFamily(family));
     });
     html! {
         <section class="diagram" aria-labelledby="diagram-heading">

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::text;
+use ringside_viewer::features::navigation::RunMessage;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
@@ -11,23 +12,20 @@ use super::form::ShortForm;
 use super::located_error::LocatedError;
 use super::text::ScenarioText;
 use crate::components::widgets::{Picture, icon};
-use crate::engine::use_run;
-use crate::state::Origin;
+use crate::runtime::use_runtime;
 
 /// The props of `ScenarioEditor`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The scenario of the shown run.
     pub(crate) scenario: Rc<Scenario>,
-    /// Whether time runs.
-    pub(crate) playing: bool,
 }
 
 /// A button, and the dialog that it opens: the run's scenario as text, checked as a scenario file is. The
 /// changes stay until they are opened or discarded, also while the dialog is closed.
 #[component]
 pub(crate) fn ScenarioEditor(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let dialog = use_node_ref();
     let draft = use_state(|| None::<Rc<str>>);
     let error = use_state(|| None::<Rc<LocatedError>>);
@@ -66,11 +64,11 @@ pub(crate) fn ScenarioEditor(props: &Props) -> Html {
     let on_edit = set_draft.reform(|text: String| Some(text.into()));
     let on_discard = set_draft.reform(|_: MouseEvent| None);
     let on_open = {
-        let (playing, close) = (props.playing, close.clone());
+        let close = close.clone();
         let (text, set_draft, error) = (text.clone(), set_draft, error.clone());
         Callback::from(move |_: MouseEvent| match Scenario::parse(&text) {
             Ok(scenario) => {
-                engine.open(scenario, Origin::Own, playing);
+                runtime.send(RunMessage::OpenScenario(Rc::new(scenario)));
                 set_draft.emit(None);
                 close.emit(());
             }

@@ -3,14 +3,15 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
+use ringside_lab::instruments::Timescale;
 use ringside_language::text;
-use ringside_planning::rules::{RulesFormat, Store};
+use ringside_planning::rules::{RulesFormat, Store, rules};
 use yew::prelude::*;
 
-use super::documents::save_document;
+use super::report;
 use crate::browser::files;
 use crate::components::widgets::{Choice, Select};
-use crate::engine::use_run;
+use crate::runtime::use_runtime;
 
 /// The props of `AlertRules`.
 #[derive(PartialEq, Properties)]
@@ -22,7 +23,7 @@ pub(super) struct Props {
 /// The choices of the format and of the store, and the button that saves the file.
 #[component]
 pub(super) fn AlertRules(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let (format, store) = (use_state(|| RulesFormat::Prometheus), use_state(Store::default));
     let on_format = {
         let format = format.setter();
@@ -48,8 +49,8 @@ pub(super) fn AlertRules(props: &Props) -> Html {
                 RulesFormat::Grafana => "application/json",
                 _ => "application/yaml",
             };
-            let scenario = scenario.clone();
-            save_document(&engine, name, kind, move |it| (it.rules)(&scenario, format, store));
+            let text = rules(&scenario, format, store, Timescale::Full);
+            report(&runtime, &name, files::save_text(&name, kind, &text));
         })
     };
     let has_none = props.scenario.slo.objectives.is_empty();

@@ -3,24 +3,24 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
+use ringside_lab::export::csv;
 use ringside_language::{Label, label, text};
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::notice::Notice;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::alert_rules::AlertRules;
 use super::documents::reports;
-use super::drop;
-use super::embed::Embed;
-use super::link::copy_link;
+use super::embed::embed;
 use super::pictures::Pictures;
 use super::record::Records;
-use super::report;
+use super::{drop, report};
 use crate::browser::files;
 use crate::components::widgets::{Picture, icon};
-use crate::engine::{Engine, use_run};
-use crate::state::Notice;
-use crate::state::lens::Lens;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `ExportDialog`.
 #[derive(PartialEq, Properties)]
@@ -34,7 +34,7 @@ pub(crate) struct Props {
 /// A button, and the dialog that it opens, whose content is created each time.
 #[component]
 pub(crate) fn ExportDialog(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let open = use_state(|| false);
     let dialog = use_node_ref();
     use_effect_with((dialog.clone(), *open), |(dialog, open)| {
@@ -77,18 +77,18 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
                             { icon(Picture::Close) }
                         </button>
                     </div>
-                    { body(&engine, props, &close) }
+                    { body(&runtime, props, &close) }
                 }
             </dialog>
         </>
     }
 }
 
-fn body(engine: &Engine, props: &Props, close: &Callback<()>) -> Html {
+fn body(runtime: &Runtime, props: &Props, close: &Callback<()>) -> Html {
     let Props { scenario, lens } = props;
     let on_link = {
-        let engine = engine.clone();
-        close.reform(move |_: MouseEvent| copy_link(engine.clone()))
+        let runtime = runtime.clone();
+        close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
     };
     html! {
         <div class="export-parts">
@@ -100,15 +100,15 @@ fn body(engine: &Engine, props: &Props, close: &Callback<()>) -> Html {
                     </div>
                 }) }
             { part(label!("Embed"), text!("The stage with this run, as a part of your own page or slides."),
-                html! { <Embed title={scenario.title.clone()} /> }) }
+                embed(runtime)) }
             { part(label!("Scenario"), text!("The run as a file, with your commands in its schedule. A scenario file \
-                can also be dropped anywhere on the page."), scenarios(engine, scenario, close)) }
+                can also be dropped anywhere on the page."), scenarios(runtime, scenario, close)) }
             { part(label!("Picture"), text!("The open lens, or one of its charts, as shown now."),
                 html! { <Pictures scenario={scenario.clone()} lens={*lens} /> }) }
             { part(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, \
-                in English. While the twins lens is open, it compares both runs."), reports(engine, scenario)) }
+                in English. While the twins lens is open, it compares both runs."), reports(runtime, scenario)) }
             { part(label!("Series"), text!("The measurements over virtual time, one line per window."),
-                series(engine, scenario)) }
+                series(runtime, scenario)) }
             { part(label!("History"), text!("The operations of the clients, for “ringside check”, or the events of \
                 each host, for ShiViz. The run is repeated from its start to write the file."),
                 html! { <Records scenario={scenario.clone()} /> }) }
@@ -130,16 +130,17 @@ fn part(name: Label, description: &'static str, body: Html) -> Html {
 }
 
 /// Renders the buttons that save the run's scenario and open another one.
-fn scenarios(engine: &Engine, scenario: &Rc<Scenario>, close: &Callback<()>) -> Html {
+fn scenarios(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -> Html {
     let on_save = {
-        let (engine, scenario) = (engine.clone(), scenario.clone());
+        let (runtime, scenario) = (runtime.clone(), scenario.clone());
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
-            match engine.scenario_file() {
+            let file = runtime.export(|viewer| viewer.lab().to_scenario());
+            match file.check().map(|()| file.to_json()) {
                 Ok(text) => {
-                    report(&engine, &name, files::save_text(&name, "application/json", &text));
+                    report(&runtime, &name, files::save_text(&name, "application/json", &text));
                 }
-                Err(reason) => engine.say(Notice::refused(text!(
+                Err(reason) => runtime.send(Notice::refused(text!(
                     "This run can\u{2019}t be saved as a scenario: {reason}."
                 ))),
             }
@@ -155,12 +156,12 @@ fn scenarios(engine: &Engine, scenario: &Rc<Scenario>, close: &Callback<()>) -> 
         }
     });
     let on_file = {
-        let (engine, close) = (engine.clone(), close.clone());
+        let (runtime, close) = (runtime.clone(), close.clone());
         Callback::from(move |event: Event| {
             let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
             let file = input.and_then(|it| it.files()).and_then(|files| files.get(0));
             if let Some(file) = file {
-                drop::open(engine.clone(), file);
+                drop::open(runtime.clone(), file);
                 close.emit(());
             }
         })
@@ -175,12 +176,20 @@ fn scenarios(engine: &Engine, scenario: &Rc<Scenario>, close: &Callback<()>) -> 
     }
 }
 
-fn series(engine: &Engine, scenario: &Rc<Scenario>) -> Html {
+fn series(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let on_save = {
-        let (engine, scenario) = (engine.clone(), scenario.clone());
+        let (runtime, scenario) = (runtime.clone(), scenario.clone());
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, "-series.csv");
-            report(&engine, &name, files::save_text(&name, "text/csv", &engine.series_file()));
+            report(
+                &runtime,
+                &name,
+                files::save_text(
+                    &name,
+                    "text/csv",
+                    &runtime.export(|viewer| csv(&viewer.lab().series())),
+                ),
+            );
         })
     };
     html! {

@@ -1,39 +1,40 @@
-//! The buttons that save a report, and the function that saves any document.
+//! The buttons that save a report.
 
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
+use ringside_lab::twins::Companion;
 use ringside_language::text;
-use ringside_planning::report::ReportFormat;
+use ringside_planning::report::{ReportFormat, Subject};
+use ringside_viewer::Viewer;
+use ringside_viewer::features::twins;
 use yew::prelude::*;
 
 use super::report;
-use crate::browser::files;
-use crate::engine::{DOCUMENT_WRITERS, DocumentWriters, Engine};
+use crate::browser::{address, files};
+use crate::runtime::Runtime;
 
-/// Writes a document and saves it as a file.
-pub(super) fn save_document(
-    engine: &Engine,
-    name: String,
-    kind: &'static str,
-    write: impl FnOnce(&DocumentWriters) -> String + 'static,
-) {
-    engine.with_part(&DOCUMENT_WRITERS, move |engine, writers| {
-        report(engine, &name, files::save_text(&name, kind, &write(writers)));
-    });
+/// Writes a report about the run so far. While the Twins lens is open, it compares both runs.
+fn write_report(viewer: &Viewer, format: ReportFormat) -> String {
+    let other_run = twins::other_run(viewer);
+    let answers = other_run.map(Companion::compared_in_english);
+    let other = other_run.map(|companion| companion.timeline().lab()).zip(answers.as_ref());
+    let subject = Subject { run: viewer.lab(), other, base: Some(&address::without_parameters()) };
+    ringside_planning::report::report(&subject, format)
 }
 
 /// Renders the buttons that save a report about the run, one per format.
-pub(super) fn reports(engine: &Engine, scenario: &Rc<Scenario>) -> Html {
+pub(super) fn reports(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let save = |format: ReportFormat| {
-        let (engine, scenario) = (engine.clone(), scenario.clone());
+        let (runtime, scenario) = (runtime.clone(), scenario.clone());
         Callback::from(move |_: MouseEvent| {
             let (ending, kind) = match format {
                 ReportFormat::Html => ("-report.html", "text/html"),
                 ReportFormat::Markdown => ("-report.md", "text/markdown"),
             };
-            let (name, writer) = (files::name(&scenario, ending), engine.clone());
-            save_document(&engine, name, kind, move |it| (it.report)(&writer, format));
+            let name = files::name(&scenario, ending);
+            let text = runtime.export(|viewer| write_report(viewer, format));
+            report(&runtime, &name, files::save_text(&name, kind, &text));
         })
     };
     html! {

@@ -1,25 +1,28 @@
 //! Files that are dropped on the page.
 
+use std::rc::Rc;
+
 use gloo::events::{EventListener, EventListenerOptions};
 use ringside_language::text;
+use ringside_viewer::features::files::FileMessage;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{DataTransfer, DragEvent, Event, File};
 use yew::prelude::*;
 
 use crate::browser::files;
-use crate::engine::{Engine, use_run};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The whole page as a target of files, with a hint while a file is dragged over it. The export
 /// dialog has a button for the same.
 #[component]
 pub(crate) fn DropTarget() -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let dragging = use_state(|| false);
-    use_effect_with(engine, {
+    use_effect_with(runtime, {
         let setter = dragging.setter();
-        move |engine| {
-            let listeners = listeners(engine, &setter);
+        move |runtime| {
+            let listeners = listeners(runtime, &setter);
             move || drop(listeners)
         }
     });
@@ -33,7 +36,7 @@ pub(crate) fn DropTarget() -> Html {
     }
 }
 
-fn listeners(engine: &Engine, dragging: &UseStateSetter<bool>) -> [EventListener; 4] {
+fn listeners(runtime: &Runtime, dragging: &UseStateSetter<bool>) -> [EventListener; 4] {
     let document = gloo::utils::document();
     let on = |name: &'static str, act: Box<dyn Fn(&DragEvent)>| {
         let options = EventListenerOptions::enable_prevent_default();
@@ -60,13 +63,13 @@ fn listeners(engine: &Engine, dragging: &UseStateSetter<bool>) -> [EventListener
         })
     };
     let on_drop = {
-        let (engine, dragging) = (engine.clone(), dragging.clone());
+        let (runtime, dragging) = (runtime.clone(), dragging.clone());
         Box::new(move |event: &DragEvent| {
             event.prevent_default();
             dragging.set(false);
             let files = event.data_transfer().and_then(|it| it.files());
             if let Some(file) = files.and_then(|files| files.get(0)) {
-                open(engine.clone(), file);
+                open(runtime.clone(), file);
             }
         })
     };
@@ -79,10 +82,12 @@ fn listeners(engine: &Engine, dragging: &UseStateSetter<bool>) -> [EventListener
 }
 
 /// Reads a file and opens what it holds.
-pub(super) fn open(engine: Engine, file: File) {
+pub(super) fn open(runtime: Runtime, file: File) {
     spawn_local(async move {
-        let bytes = files::read(&file).await;
-        engine.open_file(&file.name(), bytes);
+        runtime.send(match files::read(&file).await {
+            Ok(bytes) => FileMessage::Open(file.name(), Rc::new(bytes)),
+            Err(reason) => FileMessage::Unreadable(file.name(), reason),
+        });
     });
 }
 

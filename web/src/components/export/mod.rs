@@ -5,22 +5,20 @@ mod dialog;
 mod documents;
 mod drop;
 mod embed;
-mod link;
 mod pictures;
 mod record;
 
 pub(crate) use dialog::ExportDialog;
 pub(crate) use drop::DropTarget;
-pub(crate) use link::copy_link;
 
 use ringside_language::text;
+use ringside_viewer::state::notice::Notice;
 
-use crate::engine::Engine;
-use crate::state::Notice;
+use crate::runtime::Runtime;
 
 /// Notifies the user that a file was saved, or that the browser refused to.
-pub(crate) fn report(engine: &Engine, name: &str, saved: bool) {
-    engine.say(if saved {
+pub(crate) fn report(runtime: &Runtime, name: &str, saved: bool) {
+    runtime.send(if saved {
         Notice::done(text!("Saved {name}."))
     } else {
         Notice::refused(text!("The browser could not save {name}."))

@@ -4,6 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::text;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::notice::Notice;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
@@ -12,10 +14,8 @@ use yew::prelude::*;
 use crate::browser::files;
 use crate::components::shell::LENS_BODY;
 use crate::components::widgets::{Choice, Select};
-use crate::engine::{Engine, use_run};
 use crate::graphics::svg;
-use crate::state::Notice;
-use crate::state::lens::Lens;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `Pictures`.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ pub(super) struct Props {
 #[component]
 pub(super) fn Pictures(props: &Props) -> Html {
     let Props { scenario, lens } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let chosen = use_state(String::new);
     let shown = shown(*lens);
     let place = shown.iter().position(|it| it.name == *chosen).unwrap_or_default();
@@ -44,13 +44,13 @@ pub(super) fn Pictures(props: &Props) -> Html {
         Callback::from(move |name: String| chosen.set(name))
     };
     let save = |as_png: bool| {
-        let (engine, scenario) = (engine.clone(), scenario.clone());
+        let (runtime, scenario) = (runtime.clone(), scenario.clone());
         let (name, element) = (name.clone(), element.clone());
         Callback::from(move |_: MouseEvent| {
             let slug = name.to_lowercase().replace(|it: char| !it.is_ascii_alphanumeric(), "-");
             let file = |ending: &str| files::name(&scenario, &format!("-{slug}.{ending}"));
             save_picture(
-                engine.clone(),
+                runtime.clone(),
                 &element,
                 as_png,
                 file(if as_png { "png" } else { "svg" }),
@@ -66,7 +66,7 @@ pub(super) fn Pictures(props: &Props) -> Html {
     }
 }
 
-fn save_picture(engine: Engine, element: &Element, as_png: bool, name: String) {
+fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String) {
     let svg = svg::svg(element);
     spawn_local(async move {
         let saved = if as_png {
@@ -74,7 +74,7 @@ fn save_picture(engine: Engine, element: &Element, as_png: bool, name: String) {
         } else {
             files::save_text(&name, "image/svg+xml", &svg)
         };
-        engine.say(if saved {
+        runtime.send(if saved {
             Notice::done(text!("Saved {name}."))
         } else {
             Notice::refused(text!("The browser can\u{2019}t make this picture."))

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::report;
 use crate::browser::files;
-use crate::engine::{Engine, use_run};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The time that one slice may take.
 const BUDGET_MS: f64 = 12.0;
@@ -39,7 +39,7 @@ type CurrentJob = Rc<RefCell<Option<Job>>>;
 /// One button per format, and the progress of the writing.
 #[component]
 pub(super) fn Records(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let job: CurrentJob = use_mut_ref(|| None);
     let part = use_state(|| None::<f64>);
     // Closing the dialog cancels the writing.
@@ -48,17 +48,20 @@ pub(super) fn Records(props: &Props) -> Html {
         move |()| move || drop(job.take())
     });
     let begin = |format: RecordFormat| {
-        let (engine, scenario) = (engine.clone(), props.scenario.clone());
+        let (runtime, scenario) = (runtime.clone(), props.scenario.clone());
         let (job, setter) = (job.clone(), part.setter());
         Callback::from(move |_: MouseEvent| {
             let (ending, kind) = match format {
                 RecordFormat::History => ("-history.jsonl", "application/jsonl"),
                 RecordFormat::Shiviz => ("-shiviz.log", "text/plain"),
             };
-            let (record, name) = (engine.record(format), files::name(&scenario, ending));
+            let (record, name) = (
+                runtime.export(|viewer| Record::of(viewer.lab(), format)),
+                files::name(&scenario, ending),
+            );
             job.replace(Some(Job { record, name, kind }));
             setter.set(Some(0.0));
-            write_slice(job.clone(), setter.clone(), engine.clone());
+            write_slice(job.clone(), setter.clone(), runtime.clone());
         })
     };
     let on_cancel = {
@@ -91,7 +94,7 @@ pub(super) fn Records(props: &Props) -> Html {
 }
 
 /// Writes for one slice of time, and again once the browser has painted.
-fn write_slice(current: CurrentJob, part: UseStateSetter<Option<f64>>, engine: Engine) {
+fn write_slice(current: CurrentJob, part: UseStateSetter<Option<f64>>, runtime: Runtime) {
     let now = || gloo::utils::window().performance().map_or(0.0, |it| it.now());
     let began_ms = now();
     let (done, so_far) = {
@@ -105,10 +108,10 @@ fn write_slice(current: CurrentJob, part: UseStateSetter<Option<f64>>, engine: E
     };
     if !done {
         part.set(Some(so_far));
-        Timeout::new(0, move || write_slice(current, part, engine)).forget();
+        Timeout::new(0, move || write_slice(current, part, runtime)).forget();
         return;
     }
     part.set(None);
     let Some(Job { record, name, kind }) = current.take() else { return };
-    report(&engine, &name, files::save_text(&name, kind, &record.into_text()));
+    report(&runtime, &name, files::save_text(&name, kind, &record.into_text()));
 }

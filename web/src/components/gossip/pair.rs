@@ -10,9 +10,9 @@ use yew::prelude::*;
 
 use super::belief::{BeliefKind, age, error_words, heartbeat, truth_word};
 use crate::components::staleness::{Chart, most_rows};
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Choice, Select};
 use crate::graphics::charts::{Table, phi_plot, phi_summary, phi_table};
-use crate::state::glossary::Term;
 use ringside_viewer::format;
 use ringside_viewer::state::theme::Theme;
 

@@ -5,15 +5,15 @@ use std::rc::Rc;
 use ringside_lab::NodeId;
 use ringside_lab::gossip::Beliefs;
 use ringside_language::text;
+use ringside_viewer::features::gossip::{GossipFrame, GossipMessage, GossipState};
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::{Mechanism, Message};
 use yew::prelude::*;
 
 use super::belief::BeliefKind;
 use super::matrix::{DENSE, Matrix, ROOMY};
 use super::pair::Pair;
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::gossip::{GossipAction, GossipFrame, GossipState};
-use ringside_viewer::state::theme::Theme;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `GossipLens`.
 #[derive(PartialEq, Properties)]
@@ -32,10 +32,10 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn GossipLens(props: &Props) -> Html {
     let Props { frame, state, theme, playing } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let on_choose =
-        use_callback(engine.clone(), |(observer, subject): (NodeId, NodeId), engine| {
-            engine.dispatch(Action::Gossip(GossipAction::Choose(observer, subject)));
+        use_callback(runtime.clone(), |(observer, subject): (NodeId, NodeId), runtime| {
+            runtime.send(GossipMessage::Choose(observer, subject));
         });
     let body = frame.as_ref().map(|frame| {
         let beliefs = frame.beliefs.clone();
@@ -43,7 +43,7 @@ pub(crate) fn GossipLens(props: &Props) -> Html {
         let listed_nodes = listed.len();
         html! {
             <>
-                { head(&engine, &beliefs, state.errors_only) }
+                { head(&runtime, &beliefs, state.errors_only) }
                 if listed.is_empty() {
                     <p class="empty">{ text!("No belief is wrong: there is nothing to list.") }</p>
                 } else {
@@ -78,17 +78,9 @@ fn listed(beliefs: &Beliefs, errors_only: bool) -> Vec<usize> {
     all.clone().filter(is_listed).collect()
 }
 
-fn head(engine: &Engine, beliefs: &Beliefs, errors_only: bool) -> Html {
-    let on_switch = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.set(|settings| settings.gossip.on = true))
-    };
-    let on_errors = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| {
-            engine.dispatch(Action::Gossip(GossipAction::SetErrorsOnly(!errors_only)));
-        })
-    };
+fn head(runtime: &Runtime, beliefs: &Beliefs, errors_only: bool) -> Html {
+    let on_switch = runtime.sends(Message::SwitchOn(Mechanism::Gossip));
+    let on_errors = runtime.sends(GossipMessage::SetErrorsOnly(!errors_only));
     html! {
         <div class="lens-lead">
             if !beliefs.on {

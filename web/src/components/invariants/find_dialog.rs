@@ -2,20 +2,18 @@
 
 use ringside_lab::story::Moment;
 use ringside_language::{count, text};
-use web_sys::HtmlDialogElement;
+use ringside_viewer::features::find::{FindMessage, FindPhase, FindState, MOST_SEEDS};
+use ringside_viewer::{LayoutMessage, format};
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Picture, Select, Switch, icon};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::find::{FindAction, FindPhase, FindState, MOST_SEEDS};
-use ringside_viewer::format;
+use crate::components::widgets::{Choice, Picture, Select, Switch, icon, use_modal};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `FindDialog`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The state of the search.
-    pub(crate) state: FindState,
+    /// The state of the search, or `None` while the dialog is closed.
+    pub(crate) state: Option<FindState>,
     /// The selected key.
     pub(crate) selected: String,
 }
@@ -24,30 +22,13 @@ pub(crate) struct Props {
 /// and closed while there is nothing to choose.
 #[component]
 pub(crate) fn FindDialog(props: &Props) -> Html {
-    let engine = use_run();
-    let state = &props.state;
-    let dialog = use_node_ref();
-    use_effect_with((dialog.clone(), state.open), |(dialog, open)| {
-        let Some(dialog) = dialog.cast::<HtmlDialogElement>() else { return };
-        if *open && !dialog.open() {
-            // This fails only for a dialog that is open or not on the page.
-            let _ = dialog.show_modal();
-        } else if !*open && dialog.open() {
-            dialog.close();
-        }
-    });
-    let on_close = {
-        let engine = engine.clone();
-        Callback::from(move |()| {
-            engine.stop_finding();
-            engine.dispatch(Action::Find(FindAction::Close));
-        })
-    };
-    // Escape would close the dialog by itself, but the state decides whether it is open.
+    let runtime = use_runtime();
+    let dialog = use_modal(props.state.is_some());
+    let on_close = runtime.sends::<()>(LayoutMessage::ShowDialog(None));
     let on_cancel = on_close.reform(|event: Event| event.prevent_default());
     html! {
         <dialog ref={dialog} class="ask find-dialog" aria-labelledby="find-heading" oncancel={on_cancel}>
-            if state.open {
+            if let Some(state) = &props.state {
                 <div class="export-head">
                     <h2 id="find-heading">{ text!("Find a run") }</h2>
                     <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")}
@@ -59,37 +40,33 @@ pub(crate) fn FindDialog(props: &Props) -> Html {
                     { text!("The seeds of this scenario are tried one after the other, with what you have done in \
                              this run. The first run in which it happens opens at that moment.") }
                 </p>
-                { form(&engine, state, &props.selected) }
+                { form(&runtime, state, &props.selected) }
             }
         </dialog>
     }
 }
 
-fn form(engine: &Engine, state: &FindState, selected: &str) -> Html {
-    let change = |action: fn(String) -> FindAction| {
-        let engine = engine.clone();
-        Callback::from(move |text: String| engine.dispatch(Action::Find(action(text))))
+fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
+    let change = |action: fn(String) -> FindMessage| {
+        let runtime = runtime.clone();
+        Callback::from(move |text: String| runtime.send(action(text)))
     };
     let choice =
         |(place, condition): (usize, &Moment)| Choice::new(place.to_string(), condition.words());
-    let choices: Vec<Choice> = state.conditions().iter().enumerate().map(choice).collect();
-    let (condition, can_be_limited) = state.condition(selected);
+    let choices: Vec<Choice> = state.conditions.iter().enumerate().map(choice).collect();
+    let (_, can_be_limited) = state.condition(selected);
     let on_limit = {
-        let engine = engine.clone();
-        Callback::from(move |only| engine.dispatch(Action::Find(FindAction::OnlyKey(only))))
+        let runtime = runtime.clone();
+        Callback::from(move |only| runtime.send(FindMessage::OnlyKey(only)))
     };
     let is_searching = matches!(state.phase, FindPhase::Searching(_));
-    let on_click = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| {
-            if is_searching { engine.stop_finding() } else { engine.find_run(&condition) }
-        })
-    };
+    let on_click =
+        runtime.sends(if is_searching { FindMessage::Cancel } else { FindMessage::Start });
     html! {
         <>
             <fieldset class="find-choices" disabled={is_searching}>
                 <Select label={text!("A run in which")} {choices} value={state.chosen.to_string()}
-                    on_choose={change(|text| FindAction::Choose(text.parse().unwrap_or_default()))} />
+                    on_choose={change(|text| FindMessage::Choose(text.parse().unwrap_or_default()))} />
                 if can_be_limited {
                     <div class="find-key">
                         <span aria-hidden="true">{ text!("Only key {key}", key = format::client_text(selected)) }</span>

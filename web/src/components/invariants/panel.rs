@@ -2,17 +2,19 @@
 
 use std::rc::Rc;
 
-use ringside_lab::orders::{Question, Setting};
-use ringside_lab::promises::{Finding, Invariant, InvariantStatus, Outcome};
+use ringside_lab::Quorum;
+use ringside_lab::orders::Question;
+use ringside_lab::promises::{Finding, InvariantStatus, Outcome};
 use ringside_language::text;
+use ringside_viewer::features::find::FindMessage;
+use ringside_viewer::features::proofs::ProofAnswers;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
 use crate::components::orders::Proof;
 use crate::components::widgets::{Panel, Picture, client_text, icon};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::find::{FindAction, FindState};
-use ringside_viewer::format;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `InvariantsPanel`.
 #[derive(PartialEq, Properties)]
@@ -21,31 +23,33 @@ pub(crate) struct Props {
     pub(crate) list: Option<Rc<Vec<InvariantStatus>>>,
     /// The selected key.
     pub(crate) selected: String,
-    /// The setting in force, or `None` if its orders are not tried.
-    pub(crate) setting: Option<Setting>,
+    /// The results of model checking.
+    pub(crate) proofs: Rc<ProofAnswers>,
+    /// The N, R and W in force.
+    pub(crate) quorum: Quorum,
 }
 
 /// The promises of this configuration, and whether they have held up to the moment shown: for all keys, and for the
 /// selected one.
 #[component]
 pub(crate) fn InvariantsPanel(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let list = props.list.as_deref().map_or(&[][..], Vec::as_slice);
     let (of_key, of_all): (Vec<_>, Vec<_>) = list.iter().partition(|it| it.invariant.is_of_key());
-    let on_find = find(&engine, None);
+    let on_find = runtime.sends(FindMessage::Open(None));
     html! {
         <Panel name="invariants" title={text!("Invariants")}>
             <div class="invariants-body">
                 <h3>{ text!("All keys, up to now") }</h3>
                 <ul aria-label={text!("Invariants of all keys")}>
-                    { for of_all.into_iter().map(|it| row(&engine, it, props.setting.as_ref())) }
+                    { for of_all.into_iter().map(|it| row(&runtime, it, props)) }
                 </ul>
                 if of_key.is_empty() {
                     <p class="invariants-note">{ no_key(&props.selected) }</p>
                 } else {
                     <h3>{ text!("Key “") }{ client_text(&props.selected) }{ text!("”") }</h3>
                     <ul aria-label={text!("Invariants of the selected key")}>
-                        { for of_key.into_iter().map(|it| row(&engine, it, props.setting.as_ref())) }
+                        { for of_key.into_iter().map(|it| row(&runtime, it, props)) }
                     </ul>
                 }
                 <button type="button" class="invariants-find" aria-haspopup="dialog" onclick={on_find}>
@@ -63,17 +67,7 @@ fn no_key(selected: &str) -> &'static str {
     text!("The history of the selected key is judged once a client has asked for it.")
 }
 
-/// Returns the callback that opens the search for a run, with a condition if one is given.
-fn find(engine: &Engine, breach: Option<Invariant>) -> Callback<MouseEvent> {
-    let engine = engine.clone();
-    Callback::from(move |_: MouseEvent| {
-        let condition = breach.and_then(Invariant::breach);
-        let state = FindState::with(condition.as_ref());
-        engine.dispatch(Action::Find(FindAction::Open(state)));
-    })
-}
-
-fn row(engine: &Engine, status: &InvariantStatus, setting: Option<&Setting>) -> Html {
+fn row(runtime: &Runtime, status: &InvariantStatus, props: &Props) -> Html {
     let invariant = status.invariant;
     let (class, picture, sign) = match status.outcome() {
         Outcome::Kept => ("is-fine", Picture::Fine, text!("promised, and held")),
@@ -88,17 +82,17 @@ fn row(engine: &Engine, status: &InvariantStatus, setting: Option<&Setting>) -> 
             </span>
             <div>
                 <p class="invariant-name" title={invariant.meaning()}>{ invariant.name() }</p>
-                <p>{ finding(engine, status) }</p>
+                <p>{ finding(runtime, status) }</p>
                 if status.outcome() != Outcome::Kept {
                     <p class="invariant-reason">{ status.promise_words() }</p>
                 }
                 if let Some(question) = Question::of_invariant(invariant) {
-                    <p class="invariant-reason"><Proof setting={setting.cloned()} {question} /></p>
+                    <p class="invariant-reason"><Proof answer={props.proofs.get(props.quorum, question).cloned()} {question} /></p>
                 }
                 if invariant.breach().is_some() && status.finding == Finding::Holds {
                     <button type="button" class="link-button" aria-haspopup="dialog"
                         aria-label={text!("Find a run that breaks it: {name}", name = invariant.name())}
-                        onclick={find(engine, Some(invariant))}>
+                        onclick={runtime.sends(FindMessage::Open(Some(invariant)))}>
                         { text!("Find a run that breaks it") }
                     </button>
                 }
@@ -108,14 +102,13 @@ fn row(engine: &Engine, status: &InvariantStatus, setting: Option<&Setting>) -> 
 }
 
 /// Renders what the run has shown; evidence is a button that leads to it.
-fn finding(engine: &Engine, status: &InvariantStatus) -> Html {
-    let (engine, invariant) = (engine.clone(), status.invariant);
+fn finding(runtime: &Runtime, status: &InvariantStatus) -> Html {
+    let (runtime, invariant) = (runtime.clone(), status.invariant);
     match status.finding.clone() {
         Finding::Broken(evidence) => {
             let at = text!("Broken first at {moment}", moment = format::moment(evidence.at));
             let why = evidence.why.clone();
-            let on_click =
-                Callback::from(move |_: MouseEvent| engine.to_evidence(invariant, &evidence));
+            let on_click = runtime.sends(TimeMessage::ToEvidence(invariant, evidence.clone()));
             html! {
                 <>
                     <button type="button" class="link-button" title={text!("Go there, and see why")} onclick={on_click}>
@@ -126,7 +119,10 @@ fn finding(engine: &Engine, status: &InvariantStatus) -> Html {
             }
         }
         Finding::Differs { key, .. } => {
-            let on_click = Callback::from(move |_: MouseEvent| engine.show_copies(&key));
+            let on_click = Callback::from(move |_: MouseEvent| {
+                runtime.send(SelectionMessage::SetKey(key.clone()));
+                runtime.send(LayoutMessage::ShowLens(Lens::Versions));
+            });
             html! {
                 <button type="button" class="link-button" title={text!("See the versions on each replica")}
                     onclick={on_click}>

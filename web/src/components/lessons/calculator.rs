@@ -1,17 +1,19 @@
 //! The calculator that compares two clocks.
 
+use std::rc::Rc;
+
 use ringside_language::text;
 use ringside_teaching::clocks::Clocks;
+use ringside_viewer::features::lessons::LessonMessage;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::engine::use_run;
-use crate::state::lens::Lens;
+use crate::runtime::use_runtime;
 
 /// Compares two version vectors.
 #[component]
 pub(crate) fn ClockCalculator() -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let typed = use_state(|| ["A:2,B:7".to_owned(), "A:1,B:8".to_owned()]);
     let clocks = Clocks::parse(&typed[0], &typed[1]);
     let field = |index, label| field(&typed, index, label);
@@ -30,7 +32,7 @@ pub(crate) fn ClockCalculator() -> Html {
     };
     let on_run = clocks.ok().map(|clocks| {
         Callback::from(move |_: MouseEvent| {
-            engine.open_calculated(clocks.scenario(), Lens::Versions);
+            runtime.send(LessonMessage::ShowCalculated(Rc::new(clocks.scenario())));
         })
     });
     html! {

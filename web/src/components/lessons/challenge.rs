@@ -1,55 +1,30 @@
 //! The challenge of a lesson, with the verdict that a teacher's command would give.
 
-use std::rc::Rc;
-
 use ringside_lab::{Command, NodeId};
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::{Grading, Judged};
+use ringside_teaching::lesson::{Grading, Judged, Lesson};
+use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{LayoutMessage, View, format};
 use yew::prelude::*;
 
-use super::panel::{NEXT_ID, Taught};
-use crate::components::export::copy_link;
+use super::panel::NEXT_ID;
 use crate::components::widgets::{Picture, icon};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::layout::SidePanel;
-use ringside_viewer::format;
+use crate::runtime::Runtime;
 
-/// The lesson.
-#[derive(PartialEq, Properties)]
-pub(super) struct Props {
-    pub(super) lesson: Taught,
-    /// The node that would join next.
-    pub(super) newcomer: NodeId,
-}
-
-/// The task and its criteria. The run is judged before its link is copied.
-#[component]
-pub(super) fn Challenge(props: &Props) -> Html {
-    let engine = use_run();
-    let Taught(lesson) = &props.lesson;
-    use_effect_with((engine.clone(), props.lesson.clone()), |(engine, Taught(lesson))| {
-        engine.hold_to(Some(lesson.clone()));
-        let engine = engine.clone();
-        move || engine.hold_to(None)
-    });
-    let grade = use_state(|| None::<Rc<Result<Grading, String>>>);
-    let judge = |copies: bool| {
-        let (engine, lesson, grade) = (engine.clone(), lesson.clone(), grade.setter());
-        Callback::from(move |_: MouseEvent| {
-            let (grade, copying) = (grade.clone(), copies.then(|| engine.clone()));
-            let on_grade = Callback::from(move |it: Rc<Result<Grading, String>>| {
-                grade.set(Some(it));
-                copying.iter().for_each(|engine| copy_link(engine.clone()));
-            });
-            engine.judge(&lesson, on_grade);
-        })
-    };
+/// Renders the task and its criteria, or its grade once the run has been checked.
+pub(super) fn challenge(
+    runtime: &Runtime,
+    view: &View,
+    lesson: &Lesson,
+    grade: Option<&Result<Grading, String>>,
+) -> Html {
+    let newcomer = NodeId(view.snapshot.frame.nodes.len() as u16);
     let text = &lesson.text;
     html! {
         <div class="lesson-body">
             <p>{ translated(text.get("challenge")) }</p>
-            <div class="run-buttons">{ tools(&engine, &lesson.challenge.allowed, props.newcomer) }</div>
+            <div class="run-buttons">{ tools(runtime, &lesson.challenge.allowed, newcomer) }</div>
             if grade.is_none() {
                 <ul class="lesson-goals">
                     { for lesson.challenge.goals.iter().map(|goal| html! {
@@ -61,29 +36,29 @@ pub(super) fn Challenge(props: &Props) -> Html {
                         length = lesson.challenge.lasts) }
                 </p>
             }
-            <div role="status">{ grade.as_deref().map(verdict) }</div>
+            <div role="status">{ grade.map(verdict) }</div>
             <div class="lesson-buttons">
-                <button type="button" id={NEXT_ID} class="primary" onclick={judge(false)}>
+                <button type="button" id={NEXT_ID} class="primary" onclick={runtime.sends(LessonMessage::Next)}>
                     { text!("Check this run") }
                 </button>
-                <button type="button" onclick={judge(true)}>{ text!("Check and copy the link") }</button>
+                <button type="button" onclick={runtime.sends(LessonMessage::CheckAndShare)}>{ text!("Check and copy the link") }</button>
             </div>
         </div>
     }
 }
 
 /// Renders the ways to the allowed commands that the main view lacks.
-fn tools(engine: &Engine, allowed: &[String], newcomer: NodeId) -> Html {
+fn tools(runtime: &Runtime, allowed: &[String], newcomer: NodeId) -> Html {
     let has = |names: &[&str]| allowed.iter().any(|it| names.contains(&it.as_str()));
     let panel = |panel: SidePanel| {
         html! {
-            <button type="button" onclick={engine.sends(Action::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>
+            <button type="button" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>
         }
     };
     html! {
         <>
             if has(&["join"]) {
-                <button type="button" onclick={engine.on(move |engine| engine.act(Command::Join(newcomer)))}>
+                <button type="button" onclick={runtime.sends(Command::Join(newcomer))}>
                     { text!("Join {nodes}", nodes = newcomer) }
                 </button>
             }

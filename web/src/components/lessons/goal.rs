@@ -1,37 +1,22 @@
 //! The beginning of a lesson: its goal, and the lessons before it.
 
+use std::sync::Arc;
+
 use ringside_language::{count, text, translated};
+use ringside_teaching::lesson::Lesson;
+use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::features::second_window::WindowMessage;
 use yew::prelude::*;
 
-use super::panel::{NEXT_ID, Taught};
-use crate::engine::{find_lesson, use_run};
-use ringside_viewer::state::lesson::LessonPlace;
+use super::panel::NEXT_ID;
+use crate::runtime::Runtime;
 
-/// The lesson.
-#[derive(PartialEq, Properties)]
-pub(super) struct Props {
-    pub(super) place: LessonPlace,
-    pub(super) lesson: Taught,
-}
-
-/// The goal of a lesson, and the button that begins it.
-#[component]
-pub(super) fn Goal(props: &Props) -> Html {
-    let engine = use_run();
-    let Taught(lesson) = &props.lesson;
-    let on_begin = {
-        let (engine, place, lesson) = (engine.clone(), props.place.clone(), lesson.clone());
-        Callback::from(move |_: MouseEvent| engine.tell_in_lesson(&place, &lesson, 0))
-    };
-    let on_present = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.present_in_window())
-    };
-    let before = lesson.after.iter().filter_map(|name| find_lesson(name)).map(|before| {
-        let (engine, name) = (engine.clone(), before.name.clone());
-        let on_open = Callback::from(move |_: MouseEvent| {
-            engine.go_in_lesson(Some(LessonPlace::goal(&name)));
-        });
+/// Renders the goal of a lesson, and the button that begins it.
+pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]) -> Html {
+    let on_begin = runtime.sends(LessonMessage::Next);
+    let on_present = runtime.sends(WindowMessage::Open);
+    let before = builds_on.iter().map(|before| {
+        let on_open = runtime.sends(LessonMessage::Open(before.name.clone()));
         let title = translated(before.text.get("title"));
         html! { <li><button type="button" class="quiet" onclick={on_open}>{ title }</button></li> }
     });

@@ -5,11 +5,10 @@ mod challenge;
 mod goal;
 mod outcome;
 mod panel;
-mod progress;
 mod question;
 mod rules;
 mod styles;
 
 pub(crate) use calculator::ClockCalculator;
-pub(crate) use panel::{LessonPanel, NEXT_ID};
+pub(crate) use panel::lesson_panel;
 pub(crate) use styles::add_styles;

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use ringside_lab::BuiltIn;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Choice, Question, Text};
+use ringside_viewer::features::lessons::Solved;
+use ringside_viewer::format;
+use ringside_viewer::state::view_params::ViewParams;
 use yew::prelude::*;
 
 use super::panel::NEXT_ID;
 use crate::browser::address::with_fragment;
-use crate::engine::Solved;
-use crate::state::view_params::ViewParams;
-use ringside_viewer::format;
 
 /// The outcome of a question.
 pub(super) struct Outcome<'a> {

@@ -2,36 +2,31 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Question, Text};
+use ringside_viewer::features::lessons::{LessonMessage, Progress, Stage};
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
 use super::panel::NEXT_ID;
-use super::progress::{Act, Progress, Stage};
 use crate::components::shell::CHOICES;
+use crate::runtime::Runtime;
 
 /// The element id of the form, to which the choices belong although they stand under the question.
 const FORM: &str = "lesson-form";
 
 /// Renders a question.
 pub(super) fn question(
+    runtime: &Runtime,
     text: &Text,
     question: &Question,
     number: String,
     stage: Stage,
     progress: &Progress,
-    act: &Callback<Act>,
-    on_reveal: Callback<()>,
 ) -> Html {
-    let act = act.clone();
-    let on_submit = {
-        let act = act.clone();
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            match stage {
-                Stage::Think => act.emit(Act::ShowChoices),
-                _ => on_reveal.emit(()),
-            }
-        })
+    let on_submit =
+        runtime.sends(LessonMessage::Next).reform(|event: SubmitEvent| event.prevent_default());
+    let act = {
+        let runtime = runtime.clone();
+        Callback::from(move |message: LessonMessage| runtime.send(message))
     };
     let word = match stage {
         Stage::Think => text!("Show the choices"),
@@ -71,9 +66,9 @@ fn choice(
     index: usize,
     stage: Stage,
     progress: &Progress,
-    act: &Callback<Act>,
+    act: &Callback<LessonMessage>,
 ) -> Html {
-    let on_pick = act.reform(move |_: Event| Act::Pick(index));
+    let on_pick = act.reform(move |_: Event| LessonMessage::Pick(index));
     let is_picked = progress.picked == Some(index);
     html! {
         <label class={classes!("lesson-choice", is_picked.then_some("is-picked"))}>
@@ -90,7 +85,7 @@ fn hands(
     question: &Question,
     stage: Stage,
     progress: &Progress,
-    act: &Callback<Act>,
+    act: &Callback<LessonMessage>,
 ) -> Html {
     let most = progress.hands.iter().copied().max().unwrap_or_default().max(1);
     let row = |index: usize| {
@@ -98,7 +93,7 @@ fn hands(
         let on_count = act.reform(move |event: InputEvent| {
             let input: HtmlInputElement = event.target_unchecked_into();
             // An empty field is no hand.
-            Act::Count(index, input.value().parse().unwrap_or_default())
+            LessonMessage::CountHands(index, input.value().parse().unwrap_or_default())
         });
         let said = translated(text.get(&question.choices[index].id));
         html! {

@@ -1,35 +1,21 @@
 //! The end of a lesson: the rules to remember, something to try, and the challenge.
 
 use ringside_language::{text, translated};
+use ringside_teaching::lesson::Lesson;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::state::layout::Dialog;
 use yew::prelude::*;
 
-use super::panel::{NEXT_ID, Taught};
-use crate::engine::use_run;
-use crate::state::Action;
-use ringside_viewer::state::lesson::LessonPlace;
+use super::panel::NEXT_ID;
+use crate::runtime::Runtime;
 
-/// The lesson.
-#[derive(PartialEq, Properties)]
-pub(super) struct Props {
-    pub(super) place: LessonPlace,
-    pub(super) lesson: Taught,
-}
-
-/// The rules, and the ways to go on.
-#[component]
-pub(super) fn Rules(props: &Props) -> Html {
-    let engine = use_run();
-    let Taught(lesson) = &props.lesson;
+/// Renders the rules, and the ways to go on.
+pub(super) fn rules(runtime: &Runtime, lesson: &Lesson) -> Html {
     let text = &lesson.text;
-    let on_try = {
-        let (engine, lesson) = (engine.clone(), lesson.clone());
-        Callback::from(move |_: MouseEvent| engine.try_freely(&lesson))
-    };
-    let on_challenge = {
-        let (engine, place, lesson) = (engine.clone(), props.place.clone(), lesson.clone());
-        Callback::from(move |_: MouseEvent| engine.begin_challenge(&place, &lesson))
-    };
-    let on_list = Callback::from(move |_: MouseEvent| engine.dispatch(Action::OpenRuns(true)));
+    let on_try = runtime.sends(LessonMessage::TryFreely);
+    let on_challenge = runtime.sends(LessonMessage::Next);
+    let on_list = runtime.sends(LayoutMessage::ShowDialog(Some(Dialog::Runs)));
     html! {
         <div class="lesson-body">
             <h3>{ text!("To remember") }</h3>

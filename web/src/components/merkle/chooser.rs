@@ -1,18 +1,17 @@
 //! The choice of the exchange and the range whose trees are shown, and the buttons that go on in time.
 
-use ringside_lab::sorted::sort_by_key;
 use std::rc::Rc;
 
 use ringside_lab::merkle::{Ending, ExchangeFrame, ExchangeLine, RangeLine};
+use ringside_lab::sorted::sort_by_key;
 use ringside_lab::{NodeId, RequestId};
 use ringside_language::{count, text};
+use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage, MerkleState, Watched};
+use ringside_viewer::format;
 use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Select};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::merkle::{MerkleAction, MerkleFrame, MerkleState, Watched};
-use ringside_viewer::format;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The most ranges that are listed, those that differ first.
 const MOST_RANGES: usize = 60;
@@ -30,13 +29,13 @@ pub(super) struct Props {
 #[component]
 pub(super) fn Chooser(props: &Props) -> Html {
     let Props { frame, state } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let on_choose = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         let running = frame.running.clone();
         Callback::from(move |value: String| {
             if let Some(watched) = watched(&value, &running) {
-                engine.dispatch(Action::Merkle(MerkleAction::Watch(watched)));
+                runtime.send(MerkleMessage::Watch(watched));
             }
         })
     };
@@ -59,25 +58,22 @@ pub(super) fn Chooser(props: &Props) -> Html {
             <div class="tree-fields">
                 <Select label={text!("Exchange")} {choices} value={value(state.watched)} {on_choose} />
                 if let Watched::Standing(pair) = state.watched {
-                    { replicas(&engine, &frame.running, pair) }
+                    { replicas(&runtime, &frame.running, pair) }
                 }
                 if let Some(shown) = &frame.shown {
-                    { ranges(&engine, shown, state.range) }
+                    { ranges(&runtime, shown, state.range) }
                 }
             </div>
             <div class="tree-moves">
-                { next_exchange(&engine, frame.settings.on) }
-                if let Some(line) = line { { replay(&engine, line) } }
+                { next_exchange(&runtime, frame.settings.on) }
+                if let Some(line) = line { { replay(&runtime, line) } }
             </div>
         </div>
     }
 }
 
-fn next_exchange(engine: &Engine, on: bool) -> Html {
-    let on_click = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.to_next_exchange())
-    };
+fn next_exchange(runtime: &Runtime, on: bool) -> Html {
+    let on_click = runtime.sends(MerkleMessage::ToNextExchange);
     html! {
         <button type="button" disabled={!on} onclick={on_click}
             title={text!("Runs on until the next exchange begins")}>
@@ -86,16 +82,10 @@ fn next_exchange(engine: &Engine, on: bool) -> Html {
     }
 }
 
-fn replay(engine: &Engine, line: &ExchangeLine) -> Html {
+fn replay(runtime: &Runtime, line: &ExchangeLine) -> Html {
     let (exchange, began) = (line.exchange, line.began);
-    let on_step = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.to_next_step(exchange))
-    };
-    let on_again = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.to_begin_of(exchange, began))
-    };
+    let on_step = runtime.sends(MerkleMessage::ToNextStep(exchange));
+    let on_again = runtime.sends(MerkleMessage::ToBeginning(exchange, began));
     html! {
         <>
             <button type="button" disabled={line.ended.is_some()} onclick={on_step}
@@ -109,7 +99,7 @@ fn replay(engine: &Engine, line: &ExchangeLine) -> Html {
     }
 }
 
-fn ranges(engine: &Engine, shown: &ExchangeFrame, wanted: Option<usize>) -> Html {
+fn ranges(runtime: &Runtime, shown: &ExchangeFrame, wanted: Option<usize>) -> Html {
     let mut listed: Vec<(usize, &RangeLine)> = shown.ranges.iter().enumerate().collect();
     sort_by_key(&mut listed, |(index, range)| (range.differs != Some(true), *index));
     listed.truncate(MOST_RANGES);
@@ -125,9 +115,9 @@ fn ranges(engine: &Engine, shown: &ExchangeFrame, wanted: Option<usize>) -> Html
     });
     let value = wanted.or(here).map_or(String::new(), |index| index.to_string());
     let on_choose = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         Callback::from(move |value: String| {
-            engine.dispatch(Action::Merkle(MerkleAction::SetRange(value.parse().ok())));
+            runtime.send(MerkleMessage::SetRange(value.parse().ok()));
         })
     };
     html! {
@@ -146,11 +136,11 @@ fn range_name(index: usize, range: &RangeLine, all: usize) -> String {
     text!("{place} of {all}: {result}, {keys}", place = index + 1)
 }
 
-fn replicas(engine: &Engine, running: &[NodeId], [a, b]: [NodeId; 2]) -> Html {
+fn replicas(runtime: &Runtime, running: &[NodeId], [a, b]: [NodeId; 2]) -> Html {
     let choices: Vec<Choice> =
         running.iter().map(|node| Choice::new(node.0.to_string(), node.to_string())).collect();
     let set = |place: usize| {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         Callback::from(move |value: String| {
             let Some(node) = value.parse().ok().map(NodeId) else { return };
             let mut pair = [a, b];
@@ -160,7 +150,7 @@ fn replicas(engine: &Engine, running: &[NodeId], [a, b]: [NodeId; 2]) -> Html {
             } else {
                 pair[place] = node;
             }
-            engine.dispatch(Action::Merkle(MerkleAction::Watch(Watched::Standing(pair))));
+            runtime.send(MerkleMessage::Watch(Watched::Standing(pair)));
         })
     };
     html! {

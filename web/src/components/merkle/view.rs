@@ -5,6 +5,8 @@ use std::rc::Rc;
 use ringside_lab::NodeId;
 use ringside_lab::merkle::{Ending, ExchangeFrame, ExchangeLine};
 use ringside_language::{count, text};
+use ringside_viewer::features::merkle::{MerkleFrame, MerkleState, Watched};
+use ringside_viewer::{Mechanism, Message, format};
 use yew::prelude::*;
 
 use super::bytes::{both_ways, bytes};
@@ -13,9 +15,7 @@ use super::keys::keys;
 use super::levels::levels;
 use super::messages::messages;
 use super::picture::picture;
-use crate::engine::{Engine, use_run};
-use crate::state::merkle::{MerkleFrame, MerkleState, Watched};
-use ringside_viewer::format;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `MerkleLens`.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn MerkleLens(props: &Props) -> Html {
     let Props { frame, state } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let body = frame.as_ref().map(|frame| {
         let shown = match &frame.shown {
             Some(shown) => exchange(shown),
@@ -38,7 +38,7 @@ pub(crate) fn MerkleLens(props: &Props) -> Html {
         };
         html! {
             <>
-                { lead(&engine, frame) }
+                { lead(&runtime, frame) }
                 if frame.settings.on || !frame.lines.is_empty() {
                     <Chooser frame={frame.clone()} state={*state} />
                 }
@@ -88,11 +88,8 @@ fn reason_for_nothing(frame: &MerkleFrame, state: MerkleState) -> &'static str {
     }
 }
 
-fn lead(engine: &Engine, frame: &MerkleFrame) -> Html {
-    let on_switch = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.set(|settings| settings.anti_entropy.on = true))
-    };
+fn lead(runtime: &Runtime, frame: &MerkleFrame) -> Html {
+    let on_switch = runtime.sends(Message::SwitchOn(Mechanism::AntiEntropy));
     let sentence = match &frame.shown {
         _ if !frame.settings.on => {
             text!("Anti-entropy is off: replicas do not compare what they hold.").to_owned()

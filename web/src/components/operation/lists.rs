@@ -4,14 +4,16 @@ use std::rc::Rc;
 
 use ringside_lab::{MessageId, RequestId};
 use ringside_language::text;
+use ringside_viewer::features::readings::log_up_to;
+use ringside_viewer::state::layout::Tab;
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot};
 use yew::prelude::*;
 
 use super::event_log::EventLog;
 use super::messages::Messages;
-use crate::engine::{Engine, use_run};
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
-use crate::state::{Action, Snapshot, Tab};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The lists, and which of them is shown.
 #[derive(PartialEq, Properties)]
@@ -29,12 +31,17 @@ pub(crate) struct Props {
 /// Tabs for the event log and the messages in flight.
 #[component]
 pub(crate) fn Lists(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { snapshot, tab, picked, playing } = props;
-    let on_select =
-        use_callback(engine.clone(), |request: RequestId, engine| engine.select(request));
-    let on_why = use_callback(engine.clone(), |request: RequestId, engine| engine.why(request));
-    let on_more = use_callback(engine.clone(), |number: u64, engine| engine.log_up_to(number));
+    let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
+        runtime.send(SelectionMessage::SelectOperation(request))
+    });
+    let on_why = use_callback(runtime.clone(), |request: RequestId, runtime| {
+        runtime.send(Message::Explain(request))
+    });
+    let on_more = use_callback(runtime.clone(), |number: u64, runtime| {
+        runtime.read(|viewer| log_up_to(viewer, number))
+    });
     let selected = snapshot.frame.operation.as_ref().map(|operation| operation.request);
     let body = match tab {
         Tab::Log => {
@@ -52,9 +59,9 @@ pub(crate) fn Lists(props: &Props) -> Html {
         <section class="panel lists" aria-labelledby="lists-heading">
             <h2 id="lists-heading" class="visually-hidden">{ text!("Events and messages") }</h2>
             <div class="tabs" role="tablist" aria-label={text!("Events and messages")}
-                onkeydown={switch_by_key(&engine, *tab)}>
-                { tab_button(&engine, *tab, Tab::Log, "tab-log", text!("Event log").to_owned()) }
-                { tab_button(&engine, *tab, Tab::Flights, "tab-flights", flying) }
+                onkeydown={switch_by_key(&runtime, *tab)}>
+                { tab_button(&runtime, *tab, Tab::Log, "tab-log", text!("Event log").to_owned()) }
+                { tab_button(&runtime, *tab, Tab::Flights, "tab-flights", flying) }
             </div>
             <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id_of(*tab)}>
                 { body }
@@ -70,10 +77,9 @@ const fn id_of(tab: Tab) -> &'static str {
     }
 }
 
-fn tab_button(engine: &Engine, shown: Tab, tab: Tab, id: &'static str, text: String) -> Html {
+fn tab_button(runtime: &Runtime, shown: Tab, tab: Tab, id: &'static str, text: String) -> Html {
     let chosen = shown == tab;
-    let engine = engine.clone();
-    let on_click = Callback::from(move |_: MouseEvent| engine.dispatch(Action::ShowTab(tab)));
+    let on_click = runtime.sends(LayoutMessage::ShowTab(tab));
     html! {
         <button type="button" role="tab" {id} aria-selected={chosen.to_string()}
             aria-controls="tab-body" tabindex={if chosen { "0" } else { "-1" }} onclick={on_click}>
@@ -83,8 +89,8 @@ fn tab_button(engine: &Engine, shown: Tab, tab: Tab, id: &'static str, text: Str
 }
 
 /// Returns the handler of the arrow keys, which lead from one tab to the other.
-fn switch_by_key(engine: &Engine, shown: Tab) -> Callback<KeyboardEvent> {
-    let engine = engine.clone();
+fn switch_by_key(runtime: &Runtime, shown: Tab) -> Callback<KeyboardEvent> {
+    let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
         let other = match keys::within(KeyScope::Tabs, &event.key()) {
             Some(Navigation::Previous | Navigation::Next) if shown == Tab::Log => Tab::Flights,
@@ -93,7 +99,7 @@ fn switch_by_key(engine: &Engine, shown: Tab) -> Callback<KeyboardEvent> {
             _ => return,
         };
         event.prevent_default();
-        engine.dispatch(Action::ShowTab(other));
+        runtime.send(LayoutMessage::ShowTab(other));
         if let Some(tab) = gloo::utils::document().get_element_by_id(id_of(other)) {
             use wasm_bindgen::JsCast;
             if let Some(tab) = tab.dyn_ref::<web_sys::HtmlElement>() {

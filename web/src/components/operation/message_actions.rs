@@ -2,11 +2,11 @@
 
 use ringside_lab::{Command, Endpoint, InFlight, MessageId};
 use ringside_language::text;
+use ringside_viewer::format;
 use yew::prelude::*;
 
 use crate::components::widgets::{DetentSlider, Picture, SLOWNESS, duration, icon};
-use crate::engine::use_run;
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The initial position of the delay slider.
 pub(super) const DEFAULT_DELAY_MS: f64 = 50.0;
@@ -31,7 +31,7 @@ pub(super) struct Props {
 /// The button that shows or hides the less common actions on a message, and these actions.
 #[component]
 pub(super) fn MessageActions(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { flight, name, open, .. } = props;
     let id = flight.id;
     let between_nodes = matches!((flight.from, flight.to), (Endpoint::Node(_), Endpoint::Node(_)));
@@ -40,10 +40,7 @@ pub(super) fn MessageActions(props: &Props) -> Html {
     } else {
         text!("A message from or to a client never arrives twice")
     };
-    let act = |command: Command| {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.act(command.clone()))
-    };
+    let act = |command: Command| runtime.sends(command.clone());
     let by = duration(props.delay_ms);
     html! {
         <>

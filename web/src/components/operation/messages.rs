@@ -2,12 +2,12 @@
 
 use ringside_lab::{Command, Endpoint, InFlight, Instant, MessageId, NodeId};
 use ringside_language::{count, text};
+use ringside_viewer::format;
 use yew::prelude::*;
 
 use super::message_actions::{DEFAULT_DELAY_MS, MessageActions};
 use crate::components::widgets::KindMark;
-use crate::engine::{Engine, use_run};
-use ringside_viewer::format;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The messages to list.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ pub(crate) struct Props {
 /// duplicate and delay it.
 #[component]
 pub(crate) fn Messages(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { flights, flying, playing, .. } = props;
     // The message selected on the ring is open, until another one is opened or it is closed.
     let opened = use_state(|| None::<MessageId>);
@@ -61,7 +61,7 @@ pub(crate) fn Messages(props: &Props) -> Html {
             } else if flights.is_empty() {
                 <p class="empty">{ text!("No messages are in flight.") }</p>
             }
-            <ul>{ for flights.iter().map(|flight| row(&engine, props, flight, &actions)) }</ul>
+            <ul>{ for flights.iter().map(|flight| row(&runtime, props, flight, &actions)) }</ul>
             if !playing && more > 0 {
                 <p class="empty">
                     { count!(more as u64, "and # message that arrive later", "and # messages that arrive later") }
@@ -72,7 +72,7 @@ pub(crate) fn Messages(props: &Props) -> Html {
 }
 
 fn row(
-    engine: &Engine,
+    runtime: &Runtime,
     props: &Props,
     flight: &InFlight,
     actions: &impl Fn(&InFlight, String) -> Html,
@@ -97,8 +97,7 @@ fn row(
     };
     let name = format!("{what} {way}");
     let button = |label: &'static str, full_label: String, command: Command| {
-        let engine = engine.clone();
-        let on_click = Callback::from(move |_: MouseEvent| engine.act(command.clone()));
+        let on_click = runtime.sends(command.clone());
         html! {
             <button type="button" aria-label={full_label} onclick={on_click}>{ label }</button>
         }

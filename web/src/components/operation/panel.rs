@@ -3,6 +3,8 @@
 use ringside_lab::frame::{Ask, OperationFrame, ReplicaProgress, Vote};
 use ringside_lab::{Instant, Operation, RequestId};
 use ringside_language::text;
+use ringside_viewer::format::capital;
+use ringside_viewer::{Message, SelectionMessage, format};
 use yew::prelude::*;
 
 use super::in_progress::InProgress;
@@ -10,12 +12,9 @@ use super::lamps::Lamps;
 use super::side_effects::SideEffects;
 use super::version_list::VersionList;
 use super::votes::Votes;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Panel, Picture, client_text, icon, value_text};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::glossary::Term;
-use ringside_viewer::format;
-use ringside_viewer::format::capital;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The operation that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -35,11 +34,8 @@ pub(crate) struct Props {
 /// The selected operation: the request, the lamps of its quorum, each replica, and the outcome.
 #[component]
 pub(crate) fn OperationPanel(props: &Props) -> Html {
-    let engine = use_run();
-    let on_follow_own = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.dispatch(Action::FollowOwn))
-    };
+    let runtime = use_runtime();
+    let on_follow_own = runtime.sends(SelectionMessage::SelectOwnOperation);
     let aside = html! {
         <span class="operation-asides">
             if let Some(follows) = props.follows {
@@ -49,11 +45,11 @@ pub(crate) fn OperationPanel(props: &Props) -> Html {
                         { text!("Mine") }
                     </button>
                 }
-                { follow_button(&engine, follows) }
+                { follow_button(&runtime, follows) }
             }
             if let Some(operation) = &props.operation {
-                { neighbours(&engine, operation) }
-                { why_button(&engine, operation.request) }
+                { neighbours(&runtime, operation) }
+                { why_button(&runtime, operation.request) }
             }
         </span>
     };
@@ -71,9 +67,8 @@ pub(crate) fn OperationPanel(props: &Props) -> Html {
 }
 
 /// Renders the button that lets the view follow the run, or hold what it shows.
-fn follow_button(engine: &Engine, follows: bool) -> Html {
-    let engine = engine.clone();
-    let on_click = Callback::from(move |_: MouseEvent| engine.follow_run(!follows));
+fn follow_button(runtime: &Runtime, follows: bool) -> Html {
+    let on_click = runtime.sends(SelectionMessage::SetFollowing(!follows));
     let title = if follows {
         text!(
             "The view follows the run. Press to hold this operation; selecting anything holds it \
@@ -128,12 +123,13 @@ fn request(operation: &OperationFrame) -> Html {
 }
 
 /// Renders the buttons that lead to the previous and the next operation.
-fn neighbours(engine: &Engine, operation: &OperationFrame) -> Html {
+fn neighbours(runtime: &Runtime, operation: &OperationFrame) -> Html {
     let [before, after] = operation.neighbours;
     let button = |to: Option<RequestId>, name: &'static str, picture: Picture| {
-        let engine = engine.clone();
-        let on_click =
-            Callback::from(move |_: MouseEvent| to.into_iter().for_each(|it| engine.select(it)));
+        let runtime = runtime.clone();
+        let on_click = Callback::from(move |_: MouseEvent| {
+            to.into_iter().for_each(|it| runtime.send(SelectionMessage::SelectOperation(it)))
+        });
         html! {
             <button type="button" class="icon-button operation-step" aria-label={name} title={name}
                 disabled={to.is_none()} onclick={on_click}>
@@ -150,9 +146,8 @@ fn neighbours(engine: &Engine, operation: &OperationFrame) -> Html {
 }
 
 /// Renders the button that explains the outcome.
-fn why_button(engine: &Engine, request: RequestId) -> Html {
-    let engine = engine.clone();
-    let on_click = Callback::from(move |_: MouseEvent| engine.why(request));
+fn why_button(runtime: &Runtime, request: RequestId) -> Html {
+    let on_click = runtime.sends(Message::Explain(request));
     html! { <button type="button" class="why-button" onclick={on_click}>{ text!("Why?") }</button> }
 }
 

@@ -3,14 +3,14 @@
 use ringside_lab::NodeId;
 use ringside_lab::frame::{KeyFrame, ReplicaFrame};
 use ringside_language::text;
+use ringside_viewer::format;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
 use yew::prelude::*;
 
 use super::version_list::VersionList;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Explained, Panel};
-use crate::engine::{Engine, use_run};
-use crate::state::glossary::Term;
-use ringside_viewer::format;
-use ringside_viewer::state::request_form::{RequestForm, Verb};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The key that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -28,7 +28,7 @@ const ASKED_HERE: usize = 5;
 /// they all agree.
 #[component]
 pub(crate) fn ReplicasPanel(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Some(frame) = &props.key_frame else {
         return html! {
             <Panel name="replicas" title={text!("On the replicas")}>
@@ -50,7 +50,7 @@ pub(crate) fn ReplicasPanel(props: &Props) -> Html {
                 <th scope="row">{ replica.node.to_string() }</th>
                 <td><VersionList versions={replica.versions.clone()} detailed=true /></td>
                 <td class="replica-asks">
-                    if place < ASKED_HERE { { asks(&engine, &props.form, replica.node) } }
+                    if place < ASKED_HERE { { asks(&runtime, &props.form, replica.node) } }
                 </td>
             </tr>
         }
@@ -72,12 +72,12 @@ pub(crate) fn ReplicasPanel(props: &Props) -> Html {
 }
 
 /// Renders the buttons that put the value of the form and get the key, both through one replica.
-fn asks(engine: &Engine, form: &RequestForm, node: NodeId) -> Html {
+fn asks(runtime: &Runtime, form: &RequestForm, node: NodeId) -> Html {
     let button = |verb: Verb, word: &'static str| {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         let form = RequestForm { through: Some(node), ..form.clone() };
         let on_click = Callback::from(move |_: MouseEvent| {
-            form.command(verb).into_iter().for_each(|command| engine.act(command));
+            form.command(verb).into_iter().for_each(|command| runtime.send(command));
         });
         html! {
             <button type="button" class="quiet" aria-label={text!("{word} through {node}")} onclick={on_click}>

@@ -6,7 +6,7 @@ use ringside_lab::words::loss_reason;
 use ringside_language::text;
 use yew::prelude::*;
 
-use crate::state::glossary::Term;
+use crate::components::widgets::glossary::Term;
 use ringside_viewer::format;
 
 /// The operation whose side effects are listed.

@@ -4,8 +4,8 @@ use ringside_lab::frame::VersionFrame;
 use ringside_language::text;
 use yew::prelude::*;
 
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Picture, client_text, icon, value_mark};
-use crate::state::glossary::Term;
 
 /// The versions to list.
 #[derive(PartialEq, Properties)]

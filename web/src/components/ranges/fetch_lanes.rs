@@ -3,17 +3,17 @@
 use std::rc::Rc;
 
 use ringside_lab::ring::FetchFrame;
+use ringside_viewer::features::ranges::RangesFrame;
 use ringside_viewer::pictures::ranges::{Dial, Point, Zoom};
 use yew::prelude::*;
 
 use crate::graphics::ranges::{fetch_paths, fetch_place};
-use crate::state::ring::RingPicture;
 
 /// The ranges to draw.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The keys, ranges and flows on the ring.
-    pub(crate) picture: Rc<RingPicture>,
+    pub(crate) picture: Rc<RangesFrame>,
     /// The places of the nodes.
     pub(crate) dial: Rc<Dial>,
     /// The visible part of the ring.

@@ -2,10 +2,9 @@
 
 use ringside_lab::ring::Party;
 use ringside_language::text;
-use yew::prelude::*;
-
-use crate::graphics::messages::FlowTotals;
 use ringside_viewer::format;
+use ringside_viewer::pictures::ranges::FlowTotals;
+use yew::prelude::*;
 
 /// The flow that the notice describes.
 #[derive(PartialEq, Properties)]

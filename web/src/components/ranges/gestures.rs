@@ -5,13 +5,14 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
+use ringside_viewer::LensFrame;
+use ringside_viewer::features::ranges::RangesMessage;
+use ringside_viewer::pictures::ranges::Point;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, HtmlElement, MouseEvent, Touch, TouchEvent, WheelEvent};
 use yew::prelude::*;
 
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::ring::RingAction;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The wheel movement for one step of the zoom, in CSS pixels: a notch of a mouse wheel, or a short pinch.
 const STEP_PX: f64 = 40.0;
@@ -26,17 +27,17 @@ const SPREAD: f64 = 1.35;
 /// drag.
 #[hook]
 pub(crate) fn use_gestures(room: &NodeRef) {
-    let engine = use_run();
-    use_effect_with((engine, room.clone()), |(engine, room)| {
+    let runtime = use_runtime();
+    use_effect_with((runtime, room.clone()), |(runtime, room)| {
         let room = room.cast::<HtmlElement>();
         let listeners =
-            room.map(|room| (zoom(engine, &room), drag(engine, &room), pinch(engine, &room)));
+            room.map(|room| (zoom(runtime, &room), drag(runtime, &room), pinch(runtime, &room)));
         move || drop(listeners)
     });
 }
 
-fn zoom(engine: &Engine, room: &HtmlElement) -> EventListener {
-    let (engine, turned, dial) = (engine.clone(), Cell::new(0.0), room.clone());
+fn zoom(runtime: &Runtime, room: &HtmlElement) -> EventListener {
+    let (runtime, turned, dial) = (runtime.clone(), Cell::new(0.0), room.clone());
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(room, "wheel", options, move |event| {
         let Some(event) = event.dyn_ref::<WheelEvent>().filter(|event| event.ctrl_key()) else {
@@ -49,7 +50,7 @@ fn zoom(engine: &Engine, room: &HtmlElement) -> EventListener {
             return;
         }
         turned.set(0.0);
-        step(&engine, &dial, place(event), sum < 0.0);
+        step(&runtime, &dial, place(event), sum < 0.0);
     })
 }
 
@@ -76,13 +77,13 @@ impl Fingers {
 }
 
 /// Listens for two fingers, which zoom and pan the ring; one finger scrolls the page.
-fn pinch(engine: &Engine, room: &HtmlElement) -> [EventListener; 2] {
+fn pinch(runtime: &Runtime, room: &HtmlElement) -> [EventListener; 2] {
     let since = Rc::new(Cell::new(None::<Fingers>));
     let down = {
         let since = since.clone();
         EventListener::new(room, "touchstart", move |event| since.set(Fingers::of(event)))
     };
-    let (engine, dial) = (engine.clone(), room.clone());
+    let (runtime, dial) = (runtime.clone(), room.clone());
     let options = EventListenerOptions::enable_prevent_default();
     let moved = EventListener::new_with_options(room, "touchmove", options, move |event| {
         let (Some(before), Some(now)) = (since.get(), Fingers::of(event)) else { return };
@@ -90,10 +91,10 @@ fn pinch(engine: &Engine, room: &HtmlElement) -> [EventListener; 2] {
         let spread = now.apart / before.apart;
         let is_step = !(1.0 / SPREAD..SPREAD).contains(&spread);
         if is_step {
-            step(&engine, &dial, now.middle, spread > 1.0);
+            step(&runtime, &dial, now.middle, spread > 1.0);
         }
         let ((x, y), (new_x, new_y)) = (before.middle, now.middle);
-        shift(&engine, &dial, (x - new_x, y - new_y));
+        shift(&runtime, &dial, (x - new_x, y - new_y));
         let apart = if is_step { now.apart } else { before.apart };
         since.set(Some(Fingers { apart, ..now }));
     });
@@ -101,20 +102,25 @@ fn pinch(engine: &Engine, room: &HtmlElement) -> [EventListener; 2] {
 }
 
 /// Zooms by one step, and keeps the point under a place of the page where it is.
-fn step(engine: &Engine, room: &HtmlElement, (x, y): (f64, f64), zoom_in: bool) {
-    let Some((left, top)) = dial_edge(room) else { return };
-    let Some(at) = engine.place(x - left, y - top) else { return };
-    let action = if zoom_in { RingAction::Nearer(at) } else { RingAction::Farther(at) };
-    engine.dispatch(Action::Ring(action));
+fn step(runtime: &Runtime, room: &HtmlElement, (x, y): (f64, f64), zoom_in: bool) {
+    let Ok(Some(dial)) = room.query_selector(".dial") else { return };
+    let LensFrame::Ranges(state, _) = runtime.view().snapshot.lens else { return };
+    let edge = dial.get_bounding_client_rect();
+    let half = edge.width().min(edge.height()).max(1.0) / 2.0;
+    let at = state
+        .view
+        .unproject(Point { x: (x - edge.left()) / half - 1.0, y: (y - edge.top()) / half - 1.0 });
+    let action = if zoom_in { RangesMessage::ZoomInAt(at) } else { RangesMessage::ZoomOutAt(at) };
+    runtime.send(action);
 }
 
 /// Pans the visible part by a distance in CSS pixels.
-fn shift(engine: &Engine, room: &HtmlElement, (right, down): (f64, f64)) {
+fn shift(runtime: &Runtime, room: &HtmlElement, (right, down): (f64, f64)) {
     let half = (f64::from(room.client_width().min(room.client_height())) / 2.0).max(1.0);
-    engine.dispatch(Action::Ring(RingAction::Move(right / half, down / half)));
+    runtime.send(RangesMessage::Move(right / half, down / half));
 }
 
-fn drag(engine: &Engine, room: &HtmlElement) -> [EventListener; 3] {
+fn drag(runtime: &Runtime, room: &HtmlElement) -> [EventListener; 3] {
     let from = Rc::new(Cell::new(None::<(f64, f64)>));
     let window: EventTarget = gloo::utils::window().into();
     let down = {
@@ -127,7 +133,7 @@ fn drag(engine: &Engine, room: &HtmlElement) -> [EventListener; 3] {
         })
     };
     let moved = {
-        let (engine, from, room) = (engine.clone(), from.clone(), room.clone());
+        let (runtime, from, room) = (runtime.clone(), from.clone(), room.clone());
         EventListener::new(&window, "mousemove", move |event| {
             let (Some((x, y)), Some(event)) = (from.get(), event.dyn_ref::<MouseEvent>()) else {
                 return;
@@ -137,7 +143,7 @@ fn drag(engine: &Engine, room: &HtmlElement) -> [EventListener; 3] {
                 return;
             }
             from.set(Some((new_x, new_y)));
-            shift(&engine, &room, (x - new_x, y - new_y));
+            shift(&runtime, &room, (x - new_x, y - new_y));
         })
     };
     let up = EventListener::new(&window, "mouseup", move |_| from.set(None));
@@ -147,10 +153,4 @@ fn drag(engine: &Engine, room: &HtmlElement) -> [EventListener; 3] {
 /// Returns the place of a mouse event on the page.
 fn place(event: &MouseEvent) -> (f64, f64) {
     (f64::from(event.client_x()), f64::from(event.client_y()))
-}
-
-/// Returns the upper left corner of the dial on the page.
-fn dial_edge(room: &HtmlElement) -> Option<(f64, f64)> {
-    let edge = room.query_selector(".dial").ok()??.get_bounding_client_rect();
-    Some((edge.left(), edge.top()))
 }

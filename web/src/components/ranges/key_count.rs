@@ -2,17 +2,17 @@
 
 use ringside_lab::ring::Agreement;
 use ringside_language::{count, text};
+use ringside_viewer::features::ranges::RangesFrame;
+use ringside_viewer::format;
 use yew::prelude::*;
 
-use crate::state::glossary::Term;
-use crate::state::ring::RingPicture;
-use ringside_viewer::format;
+use crate::components::widgets::glossary::Term;
 
 /// The keys to count.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The keys, ranges and flows on the ring.
-    pub(crate) picture: std::rc::Rc<RingPicture>,
+    pub(crate) picture: std::rc::Rc<RangesFrame>,
 }
 
 /// One line per mark: the replicas of a key agree, some lack the newest version, or they hold different versions.

@@ -4,18 +4,18 @@ use std::rc::Rc;
 
 use ringside_lab::ring::{Agreement, KeyPoint};
 use ringside_language::{count, text};
+use ringside_viewer::features::ranges::RangesFrame;
 use ringside_viewer::format;
 use ringside_viewer::pictures::ranges::{KEYS, Point, SVG, Zoom};
 use yew::prelude::*;
 
 use crate::graphics::ranges::push_key;
-use crate::state::ring::RingPicture;
 
 /// The keys to draw.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The keys, ranges and flows on the ring.
-    pub(crate) picture: Rc<RingPicture>,
+    pub(crate) picture: Rc<RangesFrame>,
     /// The visible part of the ring.
     pub(crate) view: Zoom,
 }

@@ -14,8 +14,8 @@ use yew::prelude::*;
 use super::node_holdings::holdings;
 use super::placement::centre_mark;
 use super::viewpoint::ViewpointStatus;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Picture, icon};
-use crate::state::glossary::Term;
 
 /// The node, and its state in the picture.
 #[derive(PartialEq, Properties)]

@@ -4,8 +4,8 @@ use ringside_lab::frame::VersionFrame;
 use ringside_language::text;
 use yew::prelude::*;
 
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Picture, icon, lettered_mark, value_text};
-use crate::state::glossary::Term;
 use ringside_viewer::format;
 
 /// The number of siblings that are shown by their values; more are shown by their marks.

@@ -1,21 +1,20 @@
 //! The ring as tables: the contents of the picture as text.
 
-use ringside_lab::sorted::sort_by_key;
 use std::rc::Rc;
 
 use ringside_lab::Status;
 use ringside_lab::frame::NodeFrame;
 use ringside_lab::ring::{Agreement, FetchFrame, KeyPoint, RingNode};
+use ringside_lab::sorted::sort_by_key;
 use ringside_language::text;
+use ringside_viewer::features::ranges::RangesFrame;
+use ringside_viewer::{SelectionMessage, Snapshot, format};
 use yew::prelude::*;
 
 use super::key_points::agreement;
 use super::node_button::{state, suspected_by};
 use crate::components::widgets::client_text;
-use crate::engine::{Engine, use_run};
-use crate::state::ring::RingPicture;
-use crate::state::{Action, Snapshot};
-use ringside_viewer::format;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The state that the tables show.
 #[derive(PartialEq, Properties)]
@@ -23,7 +22,7 @@ pub(crate) struct Props {
     /// The latest snapshot.
     pub(crate) snapshot: Rc<Snapshot>,
     /// The keys, ranges and flows on the ring.
-    pub(crate) picture: Rc<RingPicture>,
+    pub(crate) picture: Rc<RangesFrame>,
 }
 
 /// The number of names that a cell lists.
@@ -33,8 +32,8 @@ const NAMED: usize = 6;
 /// replicas disagree and the busiest of the others.
 #[component]
 pub(crate) fn RingTable(props: &Props) -> Html {
-    let engine = use_run();
-    let RingPicture { frame, .. } = &*props.picture;
+    let runtime = use_runtime();
+    let RangesFrame { frame, .. } = &*props.picture;
     let nodes = &props.snapshot.frame.nodes;
     let has_centres = props.snapshot.frame.placement.is_some();
     let node = |node: &NodeFrame| {
@@ -71,7 +70,7 @@ pub(crate) fn RingTable(props: &Props) -> Html {
                 <thead><tr>
                     { heads(&[text!("Key"), text!("Replicas"), text!("Place"), text!("Asked for")]) }
                 </tr></thead>
-                <tbody>{ for keys.into_iter().map(|key| key_row(&engine, key)) }</tbody>
+                <tbody>{ for keys.into_iter().map(|key| key_row(&runtime, key)) }</tbody>
             </table>
         </div>
     }
@@ -147,7 +146,7 @@ fn fetch_row(fetch: &FetchFrame) -> Html {
     }
 }
 
-fn keys_caption(picture: &RingPicture) -> String {
+fn keys_caption(picture: &RangesFrame) -> String {
     let (shown, held) = (picture.frame.keys.len() as u64, picture.frame.held);
     if shown < held {
         let [shown, held] = [shown, held].map(format::thousands);
@@ -157,10 +156,10 @@ fn keys_caption(picture: &RingPicture) -> String {
     }
 }
 
-fn key_row(engine: &Engine, key: &KeyPoint) -> Html {
+fn key_row(runtime: &Runtime, key: &KeyPoint) -> Html {
     let on_select = {
-        let (engine, key) = (engine.clone(), key.key.clone());
-        Callback::from(move |_: MouseEvent| engine.dispatch(Action::SetKey(key.clone())))
+        let key = key.key.clone();
+        runtime.sends(SelectionMessage::SetKey(key.clone()))
     };
     let class = match key.agreement {
         Agreement::Full => "is-agreed",

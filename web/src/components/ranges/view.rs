@@ -1,15 +1,18 @@
 //! The stage: the ring, its nodes, and the messages between them.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use ringside_lab::frame::{Frame, NodeFrame, VersionFrame};
 use ringside_lab::{NodeId, Token};
 use ringside_language::{count, text};
-use ringside_viewer::format;
+use ringside_viewer::features::ranges;
+use ringside_viewer::features::ranges::{RangesFrame, RangesMessage, RangesState};
 use ringside_viewer::pictures::kinds::FamilySet;
-use ringside_viewer::pictures::ranges::{Cuts, Point, SVG};
+use ringside_viewer::pictures::ranges::{Cuts, KEYS, Point, SVG};
+use ringside_viewer::{LensFrame, SelectionMessage, Snapshot, Viewer, format};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlCanvasElement, HtmlElement};
 use yew::prelude::*;
 
 use super::cut_lines::CutLines;
@@ -27,21 +30,23 @@ use super::surroundings::Tools;
 use super::table::RingTable;
 use super::tags::{LISTED_REPLICAS, Tags};
 use super::viewpoint::{ViewpointLines, viewpoint_status};
-use crate::components::widgets::use_canvas_room;
-use crate::engine::{Engine, use_run};
+use crate::components::widgets::{RoomCanvas, use_canvas_room};
+use crate::graphics::messages::MessageCanvas;
 use crate::graphics::ranges::LetterSize;
-use crate::state::ring::{RingAction, RingPicture, RingView};
-use crate::state::{Action, Snapshot};
+use crate::runtime::{Painter, Runtime, use_runtime};
 
-/// The state that the stage shows.
+/// The reach of a click around a key's mark, in CSS pixels.
+const KEY_REACH_PX: f64 = 12.0;
+
+/// The state that the lens shows.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The latest snapshot.
     pub(crate) snapshot: Rc<Snapshot>,
     /// The viewpoint, the zoom and the form of the ring.
-    pub(crate) ring: RingView,
-    /// The point to zoom in on.
-    pub(crate) aim: Point,
+    pub(crate) ring: RangesState,
+    /// The keys and the flow of messages.
+    pub(crate) picture: Rc<RangesFrame>,
     /// The selected nodes.
     pub(crate) chosen: Rc<Vec<NodeId>>,
     /// The nodes that the sentence under the pointer is about.
@@ -62,26 +67,27 @@ pub(crate) struct Props {
 /// The ring with its nodes, keys, cuts and clients, and the canvas for moving messages; or all that as a table.
 #[component]
 pub(crate) fn RangesLens(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Snapshot { frame, dial, .. } = &*props.snapshot;
-    let RingView { as_table, .. } = props.ring;
+    let RangesState { as_table, .. } = props.ring;
     let (room, canvas) = (use_node_ref(), use_node_ref());
-    use_canvas_room(&room, &canvas, fit_dial, Engine::set_canvas);
+    let painted = use_canvas_room::<MessageCanvas>(&room, &canvas);
     use_gestures(&room);
     let cuts =
         use_memo((dial.clone(), frame.cuts.clone()), |(dial, cut)| Cuts::new(dial.members(), cut));
     let list = use_memo(preference_list(frame), Clone::clone);
-    let on_toggle_node = use_callback(engine.clone(), |node, engine| {
-        engine.dispatch(Action::ToggleNode(node));
+    let on_toggle_node = use_callback(runtime.clone(), |node, runtime| {
+        runtime.send(SelectionMessage::ToggleNode(node));
     });
-    let seen = (engine.clone(), dial.clone());
-    let on_focus_node = use_callback(seen, |node, (engine, dial)| {
+    let seen = (runtime.clone(), dial.clone());
+    let on_focus_node = use_callback(seen, |node, (runtime, dial)| {
         if let Some(place) = dial.node(node) {
-            engine.dispatch(Action::Ring(RingAction::Show(place)));
+            runtime.send(RangesMessage::Show(place));
         }
     });
-    let on_click = use_callback(engine.clone(), |event, engine| pick(&event, engine));
-    let picture = props.snapshot.lens.ring().unwrap_or_default();
+    let on_click =
+        use_callback(runtime.clone(), move |event, runtime| pick(&event, runtime, &painted));
+    let picture = props.picture.clone();
     let flowing = picture.flow.is_some().then_some("is-flowing");
     let room_class = classes!("stage-room", as_table.then_some("is-away"), flowing);
     html! {
@@ -112,7 +118,7 @@ pub(crate) fn RangesLens(props: &Props) -> Html {
                 </div>
             }
             if !props.is_bare {
-                <Tools snapshot={props.snapshot.clone()} ring={props.ring} aim={props.aim} hidden={props.hidden} />
+                <Tools snapshot={props.snapshot.clone()} ring={props.ring} hidden={props.hidden} />
             }
         </section>
     }
@@ -121,13 +127,13 @@ pub(crate) fn RangesLens(props: &Props) -> Html {
 /// Renders the dial: the still picture, and the nodes.
 fn dial_of(
     props: &Props,
-    picture: &Rc<RingPicture>,
+    picture: &Rc<RangesFrame>,
     list: &Rc<Vec<NodeId>>,
     cuts: &Rc<Cuts>,
     [on_toggle, on_focus]: [&Callback<NodeId>; 2],
 ) -> Html {
     let Snapshot { frame, tokens, dial, .. } = &*props.snapshot;
-    let RingView { view, observer, .. } = props.ring;
+    let RangesState { view, observer, .. } = props.ring;
     let node = |node: &NodeFrame| {
         let rank = list.iter().position(|other| *other == node.id).map(|place| place + 1);
         let seen = |by: &NodeId| observer.is_none_or(|observer| observer == *by);
@@ -176,7 +182,7 @@ fn dial_of(
 }
 
 /// Returns the keys that a node is behind on, without those that are still on their way to it.
-fn debt(picture: &RingPicture, node: NodeId) -> Option<Debt> {
+fn debt(picture: &RangesFrame, node: NodeId) -> Option<Debt> {
     let frame = &picture.frame;
     let it = frame.nodes.get(node.index()).filter(|it| it.overdue > 0)?;
     let should_hold = (it.share * frame.held as f64).max(1.0);
@@ -213,18 +219,41 @@ fn hub_name(frame: &Frame, place: Point) -> Html {
 // Yew matches unkeyed children from the last one on. So what comes and goes beside the canvas stands in a
 // fragment or an `if`, which is always one child; otherwise the canvas itself would be created again.
 
-/// Makes the dial as large as its room allows, and tells the stylesheet how many units of its picture a pixel
-/// has, so that no letter becomes too small to read.
-fn fit_dial(engine: &Engine, room: &HtmlElement) {
-    let side = room.client_width().min(room.client_height()).max(1);
-    let _ = room.style().set_property("--side", &format!("{side}px"));
-    let unit = 2.0 * SVG / f64::from(side);
-    let _ = room.style().set_property("--unit", &format!("{unit:.3}"));
-    engine.fit();
+impl RoomCanvas for MessageCanvas {
+    fn open(canvas: HtmlCanvasElement) -> Option<Self> {
+        Self::new(canvas)
+    }
+
+    /// Also tells the stylesheet the side of the dial, and the size of a pixel in its units.
+    fn fit_room(&mut self, room: &HtmlElement) {
+        let side = room.client_width().min(room.client_height()).max(1);
+        let _ = room.style().set_property("--side", &format!("{side}px"));
+        let unit = 2.0 * SVG / f64::from(side);
+        let _ = room.style().set_property("--unit", &format!("{unit:.3}"));
+        self.fit();
+    }
+}
+
+impl Painter for RefCell<Option<MessageCanvas>> {
+    fn paint(&self, viewer: &Viewer) {
+        match (&*self.borrow(), ranges::painting(viewer)) {
+            (Some(canvas), Some((scene, Some(streams)))) => {
+                canvas.paint_flow(viewer.lab(), &scene, streams)
+            }
+            (Some(canvas), Some((scene, None))) => canvas.paint(viewer.lab(), &scene),
+            _ => {}
+        }
+    }
+
+    fn read_colours(&self) {
+        if let Some(canvas) = &mut *self.borrow_mut() {
+            canvas.read_colours();
+        }
+    }
 }
 
 /// Selects the message under a click on the stage; a click on a node is left to the node.
-fn pick(event: &MouseEvent, engine: &Engine) {
+fn pick(event: &MouseEvent, runtime: &Runtime, canvas: &RefCell<Option<MessageCanvas>>) {
     // Yew listens at the root of the page, so the current target of an event is not the dial.
     let Some(target) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) else { return };
     let within = |selector: &str| target.closest(selector).ok().flatten();
@@ -232,7 +261,36 @@ fn pick(event: &MouseEvent, engine: &Engine) {
     let Ok(Some(dial)) = room.query_selector(".dial") else { return };
     let edge = dial.get_bounding_client_rect();
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-    engine.pick(x - edge.left(), y - edge.top());
+    let message = canvas.borrow().as_ref().and_then(|canvas| {
+        runtime.read(|viewer| selection_at(viewer, canvas, x - edge.left(), y - edge.top()))
+    });
+    if let Some(message) = message {
+        runtime.send(message);
+    }
+}
+
+/// Returns the selection of the message near a place on the canvas in a pause, or else of the key whose mark is there.
+fn selection_at(
+    viewer: &Viewer,
+    canvas: &MessageCanvas,
+    x: f64,
+    y: f64,
+) -> Option<SelectionMessage> {
+    let view = viewer.view();
+    let (scene, _) = ranges::painting(viewer)?;
+    if !view.playing
+        && let Some(message) = canvas.find(viewer.lab(), &scene, x, y)
+    {
+        return Some(SelectionMessage::SelectMessage(message));
+    }
+    let LensFrame::Ranges(_, picture) = &view.snapshot.lens else { return None };
+    let (place, unit_px) = canvas.place(scene.view, x, y)?;
+    let keys = picture.frame.keys.iter();
+    let (_, key) = keys
+        .map(|key| (Point::polar(key.place, KEYS).distance(place) * unit_px, key))
+        .filter(|(distance_px, _)| *distance_px <= KEY_REACH_PX)
+        .min_by(|(one, _), (other, _)| one.total_cmp(other))?;
+    Some(SelectionMessage::SetKey(key.key.clone()))
 }
 
 fn preference_list(frame: &Frame) -> Vec<NodeId> {
@@ -248,7 +306,7 @@ fn has_counted(frame: &Frame, node: NodeId) -> bool {
 }
 
 /// Describes the still picture for screen readers.
-fn described(snapshot: &Snapshot, picture: &RingPicture, list: &[NodeId]) -> String {
+fn described(snapshot: &Snapshot, picture: &RangesFrame, list: &[NodeId]) -> String {
     let Snapshot { frame, tokens, dial, .. } = snapshot;
     let tokens: &[Token] = tokens;
     let ring = text!(

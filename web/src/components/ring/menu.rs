@@ -4,14 +4,14 @@ use ringside_lab::Command;
 use ringside_lab::frame::NodeFrame;
 use ringside_language::text;
 use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage};
 use yew::prelude::*;
 
 use crate::components::widgets::use_focus_inside;
-use crate::engine::use_run;
 use crate::graphics::ring::over;
-use crate::state::Action;
-use crate::state::layout::SidePanel;
+use crate::runtime::use_runtime;
 
 /// The node, and its place.
 #[derive(PartialEq, Properties)]
@@ -27,38 +27,38 @@ pub(super) struct Props {
 /// What can be done to a node, with the crash under the pointer.
 #[component]
 pub(super) fn NodeMenu(Props { node, name, place, form }: &Props) -> Html {
-    let (engine, id) = (use_run(), node.id);
-    let (menu, onkeydown) = use_focus_inside(id.0.into(), engine.sends(Action::ClearNodes));
-    let entry = |(words, command): (&'static str, Option<Command>)| {
-        let disabled = command.is_none();
-        let onclick = engine.on(move |engine| match command.clone() {
-            Some(command) if command.request().is_none() => engine.act(command),
-            request => engine.request(request),
-        });
-        html! { <button type="button" {disabled} {onclick}>{ words }</button> }
+    let (runtime, id) = (use_runtime(), node.id);
+    let (menu, onkeydown) =
+        use_focus_inside(id.0.into(), runtime.sends(SelectionMessage::ClearNodes));
+    let entry = |(words, message): (&'static str, Option<Message>)| {
+        html! {
+            <button type="button" disabled={message.is_none()} onclick={message.map(|message| runtime.sends(message))}>
+                { words }
+            </button>
+        }
     };
-    let here = RequestForm { through: Some(id), ..form.clone() };
+    let request = |verb| (!form.key.is_empty()).then_some(Message::RequestThrough(verb, id));
     let entries = [
         if node.up {
-            (text!("Crash"), Some(Command::Crash(id)))
+            (text!("Crash"), Some(Command::Crash(id).into()))
         } else {
-            (text!("Restart"), Some(Command::Restart(id)))
+            (text!("Restart"), Some(Command::Restart(id).into()))
         },
-        (text!("Cut off"), Some(Command::Isolate(id))),
+        (text!("Cut off"), Some(Command::Isolate(id).into())),
         if node.paused {
-            (text!("Resume"), Some(Command::Resume(id)))
+            (text!("Resume"), Some(Command::Resume(id).into()))
         } else {
-            (text!("Pause node"), node.up.then_some(Command::Pause(id)))
+            (text!("Pause node"), node.up.then_some(Command::Pause(id).into()))
         },
-        (text!("Wipe"), Some(Command::Wipe(id))),
-        (text!("Write here"), here.command(Verb::Put)),
-        (text!("Read here"), here.command(Verb::Get)),
+        (text!("Wipe"), Some(Command::Wipe(id).into())),
+        (text!("Write here"), request(Verb::Put)),
+        (text!("Read here"), request(Verb::Get)),
     ];
     html! {
         <div ref={menu} class={classes!("menu", "node-menu", (place.y > 0.0).then_some("is-upward"))} tabindex="-1"
             style={over(*place, 0.0)} role="group" aria-label={text!("Node {node}", node = id)} {onkeydown}>
             { for entries.map(entry) }
-            <button type="button" onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Faults)))}>
+            <button type="button" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
                 { text!("Links, clock, leave \u{2026}") }
             </button>
             <small>{ name }</small>

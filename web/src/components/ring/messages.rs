@@ -1,18 +1,18 @@
 //! The messages of the main picture. They alone are rendered in every frame.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use ringside_lab::copies::ShownMessage;
 use ringside_lab::{Command, Contents};
 use ringside_language::text;
+use ringside_viewer::{SelectionMessage, Viewer, format};
 use yew::prelude::*;
 
 use super::drawing::{path, view_box};
 use crate::components::widgets::{Picture, icon, value_mark};
-use crate::engine::{Engine, use_run};
 use crate::graphics::ring::{Arrangement, over};
-use crate::state::Action;
-use ringside_viewer::format;
+use crate::runtime::{Painter, Runtime, use_runtime};
 
 /// The places of the nodes.
 #[derive(PartialEq, Properties)]
@@ -25,12 +25,13 @@ pub(super) struct Props {
 /// Each message on its way, with what it carries. A press holds it, and another one lets it go.
 #[component]
 pub(super) fn Messages(Props { ring, playing }: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let messages = use_state(Vec::<ShownMessage>::new);
-    use_effect_with((engine.clone(), messages.setter()), |(engine, setter)| {
-        engine.watch_messages(Some(setter.to_callback()));
-        let engine = engine.clone();
-        move || engine.watch_messages(None)
+    use_effect_with((runtime.clone(), messages.setter()), |(runtime, setter)| {
+        let painter: Rc<dyn Painter> =
+            Rc::new(Mover { shown: RefCell::default(), setter: setter.clone() });
+        runtime.add_painter(&painter);
+        move || drop(painter)
     });
     let placed =
         || messages.iter().filter_map(|it| Some((it, ring.way(it.flight.from, it.flight.to)?)));
@@ -38,12 +39,28 @@ pub(super) fn Messages(Props { ring, playing }: &Props) -> Html {
     html! {
         <>
             <svg class="copies-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires.collect()) }</svg>
-            <div>{ for placed().map(|(it, way)| message(&engine, it, over(way.at(it.part), 13.0), *playing)) }</div>
+            <div>{ for placed().map(|(it, way)| message(&runtime, it, over(way.at(it.part), 13.0), *playing)) }</div>
         </>
     }
 }
 
-fn message(engine: &Engine, message: &ShownMessage, style: String, playing: bool) -> Html {
+/// Renders the messages again in each frame in which one has moved.
+struct Mover {
+    shown: RefCell<Vec<ShownMessage>>,
+    setter: UseStateSetter<Vec<ShownMessage>>,
+}
+
+impl Painter for Mover {
+    fn paint(&self, viewer: &Viewer) {
+        let messages = viewer.moving_messages();
+        if *self.shown.borrow() != messages {
+            self.shown.replace(messages.clone());
+            self.setter.set(messages);
+        }
+    }
+}
+
+fn message(runtime: &Runtime, message: &ShownMessage, style: String, playing: bool) -> Html {
     let flight = message.flight;
     let (id, is_held) = (flight.id, flight.held.is_some());
     let Some(contents) = &message.contents else {
@@ -61,8 +78,8 @@ fn message(engine: &Engine, message: &ShownMessage, style: String, playing: bool
         "Hold the message from {from} to {to}: {kind}",
         kind = format::kind_name(flight.kind)
     );
-    let toggle: Callback<()> = engine.on(move |engine| {
-        engine.act(if is_held { Command::Release(id) } else { Command::Hold(id) });
+    let toggle: Callback<()> = runtime.on(move |runtime| {
+        runtime.send(if is_held { Command::Release(id) } else { Command::Hold(id) });
     });
     // By the end of a click it may have moved on, so the pointer acts at once and a click only stands for a key.
     let onclick = toggle.filter_reform(|event: MouseEvent| (event.detail() == 0).then_some(()));
@@ -72,7 +89,7 @@ fn message(engine: &Engine, message: &ShownMessage, style: String, playing: bool
                 tabindex={(playing && !is_held).then_some("-1")} onpointerdown={toggle.reform(|_| ())}
                 onclick={move |event| _ = onclick.emit(event)}>{ face }</button>
             if is_held {
-                <button type="button" class="link" onclick={engine.sends(Action::Pick(id))}>{ text!("held \u{2026}") }</button>
+                <button type="button" class="link" onclick={runtime.sends(SelectionMessage::SelectMessage(id))}>{ text!("held \u{2026}") }</button>
             }
         </div>
     }

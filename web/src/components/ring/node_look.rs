@@ -3,9 +3,9 @@
 use ringside_lab::NodeId;
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_language::text;
+use ringside_viewer::{Snapshot, View};
 
 use crate::components::ranges::{node_name, node_state, suspected_by};
-use crate::state::{Snapshot, State};
 
 /// The look of a node, apart from its copy. It changes seldom, so that the drawing does too.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,9 +19,9 @@ pub(super) struct NodeLook {
     pub(super) word: Option<String>,
 }
 
-pub(super) fn look(state: &State, node: &NodeFrame) -> NodeLook {
-    let frame = &state.snapshot.frame;
-    let behind = behind(&state.snapshot, node.id);
+pub(super) fn look(view: &View, node: &NodeFrame) -> NodeLook {
+    let frame = &view.snapshot.frame;
+    let behind = view.snapshot.overdue_keys[node.id.index()];
     let word = match (node_state(node), node.hints.first()) {
         ((Some(_), word), _) => Some(word),
         (_, Some((target, held))) => Some(text!("keeps {held} for {target}")),
@@ -31,22 +31,14 @@ pub(super) fn look(state: &State, node: &NodeFrame) -> NodeLook {
         }
         _ => frame.placement.as_ref().map(|_| text!("centre {number}", number = node.centre + 1)),
     };
-    let is_marked = state.chosen.contains(&node.id) || state.time.highlighted.contains(&node.id);
+    let is_marked =
+        view.selection.nodes.contains(&node.id) || view.selection.highlighted.contains(&node.id);
     NodeLook { id: node.id, is_silent: !node.up || node.paused, is_marked, word }
 }
 
 /// Describes all that is known of a node.
 pub(super) fn name(snapshot: &Snapshot, node: &NodeFrame) -> String {
-    node_name(&snapshot.frame, node, behind(snapshot, node.id), None)
-}
-
-/// Counts the keys that a node lacks, without those that are on their way to it.
-fn behind(snapshot: &Snapshot, node: NodeId) -> u32 {
-    snapshot
-        .lens
-        .ring()
-        .and_then(|it| Some(it.frame.nodes.get(node.index())?.overdue))
-        .unwrap_or_default()
+    node_name(&snapshot.frame, node, snapshot.overdue_keys[node.id.index()], None)
 }
 
 /// Returns the nodes that stand together: the sides of a cut, or else the data centres.

@@ -4,11 +4,12 @@ use std::rc::Rc;
 
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::sorted::sort_by;
-use ringside_lab::{Command, NodeId};
+use ringside_lab::{Command, NodeId, Person};
 use ringside_language::text;
-use ringside_viewer::format;
 use ringside_viewer::pictures::ranges::{Cuts, Point};
 use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{FormMessage, LayoutMessage, Message, SelectionMessage, View, format};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -17,37 +18,40 @@ use super::menu::NodeMenu;
 use super::messages::Messages;
 use super::node_look::{groups, look, name};
 use crate::components::ranges::clogged;
-use crate::engine::{Engine, use_run};
 use crate::graphics::ring::{Arrangement, HEIGHT, WIDTH, over, pair};
-use crate::state::layout::SidePanel;
-use crate::state::{Action, State};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The shortest line that cuts the ring, in the picture's units. A shorter one is a slip of the hand.
 const CUT_MIN: f64 = 120.0;
 
 /// Renders the picture of the selected key's copies.
-pub(crate) fn ring(engine: &Engine, state: &State) -> Html {
-    let snapshot = &state.snapshot;
+pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
     let (frame, members) = (&snapshot.frame, snapshot.dial.members());
-    let sides = state.sides();
+    let sides = &snapshot.sides;
     let holders: Vec<_> = snapshot.copies.copies.iter().map(|it| it.node).collect();
-    let ring = Arrangement::new(&groups(frame, members, &sides), &holders);
+    let ring = Arrangement::new(&groups(frame, members, sides), &holders);
     let ring = Rc::new(if sides.len() == 2 { ring.with_two_clients() } else { ring });
-    let acting = usize::from(state.node_across().is_some());
+    let acting = usize::from(sides.len() == 2 && view.form.person == Person::Other);
     let mut sides: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
     sort_by(&mut sides, Ord::cmp);
     let cut = (!sides.is_empty()).then(|| text!("It is cut: {sides}.", sides = sides.join(" | ")));
     let links: Vec<_> =
         frame.cuts.iter().filter(|_| cut.is_none()).chain(&frame.clogs).copied().collect();
     let link_words = link_words(frame, members, cut.is_some());
-    let has_others = snapshot.lens.ring().is_some_and(|it| it.frame.held > 1);
-    let key_name = frame.key.as_ref().filter(|_| has_others).map(|it| it.key.clone());
-    let nodes: Vec<_> = frame.nodes.iter().map(|node| look(state, node)).collect();
-    let is_watched = matches!(state.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
+    let key_name = if snapshot.has_several_keys {
+        frame.key.as_ref().map(|key| key.key.clone())
+    } else {
+        None
+    };
+    let nodes: Vec<_> = frame.nodes.iter().map(|node| look(view, node)).collect();
+    let is_watched = matches!(view.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
     let asked =
-        snapshot.copies.answer.as_ref().map(|it| it.request).filter(|_| state.embedding.is_none());
-    let menu =
-        state.node_menu.and_then(|id| Some((frame.nodes.get(id.index())?, ring.spot(id)?.centre)));
+        snapshot.copies.answer.as_ref().map(|it| it.request).filter(|_| view.embedding.is_none());
+    let menu = view
+        .selection
+        .node_menu
+        .and_then(|id| Some((frame.nodes.get(id.index())?, ring.spot(id)?.centre)));
     let over_seat = |seat: usize| over(ring.seats[seat].centre, ring.seats[seat].radius);
     let cross = if acting == 0 {
         text!("Ask on the other side of the cut")
@@ -62,20 +66,20 @@ pub(crate) fn ring(engine: &Engine, state: &State) -> Html {
                 if !is_watched {
                     <Ground ring={ring.clone()} />
                 }
-                <div>{ for frame.nodes.iter().filter_map(|node| handle(engine, state, &ring, node, is_watched)) }</div>
+                <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, view, &ring, node, is_watched)) }</div>
                 if let Some(request) = asked {
                     <button type="button" class="over handle" style={over_seat(acting)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
-                        onclick={engine.on(move |engine| engine.why(request))} />
+                        onclick={runtime.sends(Message::Explain(request))} />
                 }
                 if ring.seats.len() == 2 && !is_watched {
                     <button type="button" class="over handle" style={over_seat(1 - acting)} aria-label={cross} title={cross}
-                        onclick={engine.sends(Action::Cross(acting == 0))} />
+                        onclick={runtime.sends(FormMessage::CrossPartition(acting == 0))} />
                 }
-                <Messages ring={ring.clone()} playing={state.playing} />
+                <Messages ring={ring.clone()} playing={view.playing} />
             </div>
             if let Some((node, place)) = menu {
-                <NodeMenu node={node.clone()} name={name(snapshot, node)} {place} form={state.request_form()} />
+                <NodeMenu node={node.clone()} name={name(snapshot, node)} {place} form={view.form.clone()} />
             }
         </section>
     }
@@ -90,25 +94,25 @@ fn link_words(frame: &Frame, members: &[NodeId], in_pieces: bool) -> Vec<String>
 
 /// Renders the button over a node. It opens the node's menu; with Shift, or beside the panel of faults, it selects the node.
 fn handle(
-    engine: &Engine,
-    state: &State,
+    runtime: &Runtime,
+    view: &View,
     ring: &Arrangement,
     node: &NodeFrame,
     disabled: bool,
 ) -> Option<Html> {
     let (spot, id) = (ring.spot(node.id)?, node.id);
-    let (engine, selects) = (engine.clone(), state.panel == Some(SidePanel::Faults));
+    let (runtime, selects) = (runtime.clone(), view.layout.panel == Some(SidePanel::Faults));
     let onclick = move |event: MouseEvent| {
         if selects || event.shift_key() {
-            engine.dispatch(Action::ToggleNode(id));
-            engine.dispatch(Action::ShowPanel(Some(SidePanel::Faults)));
+            runtime.send(SelectionMessage::ToggleNode(id));
+            runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Faults)));
         } else {
-            engine.dispatch(Action::OpenNodeMenu(id));
+            runtime.send(SelectionMessage::OpenNodeMenu(id));
         }
     };
     Some(html! {
         <button key={id.0} type="button" class="over handle" style={over(spot.centre, spot.radius)} {disabled} {onclick}
-            aria-label={name(&state.snapshot, node)} aria-pressed={state.chosen.contains(&id).to_string()} />
+            aria-label={name(&view.snapshot, node)} aria-pressed={view.selection.nodes.contains(&id).to_string()} />
     })
 }
 
@@ -120,7 +124,7 @@ struct Props {
 /// The ground of the picture: a line that is dragged across it cuts the network, and a press closes a node's menu.
 #[component]
 fn Ground(Props { ring }: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let line = use_state(|| None::<(Point, Point)>);
     let on_pointer = {
         let (line, ring) = (line.clone(), ring.clone());
@@ -130,7 +134,7 @@ fn Ground(Props { ring }: &Props) -> Html {
             match (event.type_().as_str(), *line) {
                 ("pointerdown", _) if event.button() == 0 => {
                     let _ = ground.set_pointer_capture(event.pointer_id());
-                    engine.dispatch(Action::ClearNodes);
+                    runtime.send(SelectionMessage::ClearNodes);
                     line.set(Some((here(), here())));
                 }
                 ("pointermove", Some((from, _))) => line.set(Some((from, here()))),
@@ -138,7 +142,7 @@ fn Ground(Props { ring }: &Props) -> Html {
                     line.set(None);
                     let side = ring.beyond(from, here());
                     if end == "pointerup" && from.distance(here()) >= CUT_MIN && !side.is_empty() {
-                        engine.act(Command::Partition(side));
+                        runtime.send(Command::Partition(side));
                     }
                 }
                 (_, None) => {}

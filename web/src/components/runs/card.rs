@@ -3,15 +3,15 @@
 use ringside_lab::{BUILT_IN, BuiltIn};
 use ringside_language::{count, text, translated};
 use ringside_teaching::gallery::themes;
-use ringside_teaching::lesson::LESSONS;
+use ringside_teaching::lesson::{LESSONS, built_in};
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::features::navigation::RunMessage;
 use yew::prelude::*;
 
 use crate::browser::address::with_fragment;
-use crate::browser::media::wants_little_motion;
-use crate::engine::{Engine, find_lesson};
-use crate::parts::file_address;
-use crate::state::Action;
-use ringside_viewer::state::lesson::LessonPlace;
+use crate::lazy::file_address;
+use crate::runtime::Runtime;
 
 /// A lesson or a built-in scenario.
 pub(super) struct Card {
@@ -44,7 +44,7 @@ pub(super) fn sections() -> [(&'static str, Vec<Card>); 3] {
 
 impl Card {
     fn of_lesson(name: &'static str) -> Option<Self> {
-        let lesson = find_lesson(name)?;
+        let lesson = built_in(name)?.ok()?;
         let title = translated(lesson.text.get("title")).to_owned();
         let questions = count!(lesson.questions() as u64, "# question", "# questions");
         let words =
@@ -76,17 +76,17 @@ impl Card {
     }
 
     /// Renders the card as a link, which another tab can open as well.
-    pub(super) fn render(&self, engine: &Engine) -> Html {
-        let (engine, name, built_in) = (engine.clone(), self.name, self.built_in);
+    pub(super) fn render(&self, runtime: &Runtime) -> Html {
+        let (runtime, name, built_in) = (runtime.clone(), self.name, self.built_in);
         let onclick = move |event: MouseEvent| {
             if event.ctrl_key() || event.meta_key() || event.shift_key() {
                 return;
             }
             event.prevent_default();
-            engine.dispatch(Action::OpenRuns(false));
+            runtime.send(LayoutMessage::ShowDialog(None));
             match built_in {
-                Some(built_in) => engine.open_built_in(built_in, !wants_little_motion()),
-                None => engine.go_in_lesson(Some(LessonPlace::goal(name))),
+                Some(built_in) => runtime.send(RunMessage::OpenBuiltIn(built_in)),
+                None => runtime.send(LessonMessage::Open(name.to_owned())),
             }
         };
         let href = with_fragment(&format!(

@@ -2,21 +2,21 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Simplified, simplified};
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::features::find::FindMessage;
 use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::card::{Card, sections};
 use crate::components::lessons::{ClockCalculator, add_styles};
 use crate::components::widgets::{Picture, icon};
-use crate::engine::use_run;
-use crate::state::Action;
-use crate::state::find::{FindAction, FindState};
+use crate::runtime::use_runtime;
 
 /// The dialog. It is on the page only while it is open.
 #[component]
 pub(crate) fn RunsDialog() -> Html {
     add_styles();
-    let (engine, dialog) = (use_run(), use_node_ref());
+    let (runtime, dialog) = (use_runtime(), use_node_ref());
     let sections = use_memo((), |()| sections());
     let search = use_state(String::new);
     use_effect_with(dialog.clone(), |dialog| {
@@ -26,13 +26,13 @@ pub(crate) fn RunsDialog() -> Html {
     let oninput = search.setter().to_callback().reform(|event: InputEvent| {
         event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase()
     });
-    let on_find = engine.on(|engine| {
-        engine.dispatch(Action::OpenRuns(false));
-        engine.dispatch(Action::Find(FindAction::Open(FindState::with(None))));
+    let on_find = runtime.on(|runtime| {
+        runtime.send(LayoutMessage::ShowDialog(None));
+        runtime.send(FindMessage::Open(None));
     });
     let section = |(heading, cards): &(&'static str, Vec<Card>)| {
         let found: Vec<Html> =
-            cards.iter().filter(|it| it.has(&search)).map(|it| it.render(&engine)).collect();
+            cards.iter().filter(|it| it.has(&search)).map(|it| it.render(&runtime)).collect();
         html! {
             <section aria-label={*heading} hidden={found.is_empty()}><h3>{ heading }</h3><ul>{ found }</ul></section>
         }
@@ -40,7 +40,7 @@ pub(crate) fn RunsDialog() -> Html {
     let is_empty = !sections.iter().flat_map(|it| &it.1).any(|it| it.has(&search));
     let shown = dialog.clone();
     html! {
-        <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={engine.sends(Action::OpenRuns(false))}>
+        <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={runtime.sends(LayoutMessage::ShowDialog(None))}>
             <div class="dialog-header">
                 <h2 id="runs-heading" class="visually-hidden">{ text!("Runs") }</h2>
                 <input type="text" role="searchbox" autofocus=true aria-label={text!("Search lessons and runs")} {oninput}

@@ -1,41 +1,34 @@
 //! The bar at the top: the run's title, and the ways to other runs.
 
 use ringside_language::{text, translated};
+use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
+use ringside_viewer::state::layout::{Dialog, SidePanel};
+use ringside_viewer::state::story::Phase;
+use ringside_viewer::{LayoutMessage, View};
 use yew::prelude::*;
 
-use super::MAIN_MENU;
-use crate::components::export::copy_link;
+use super::menus::{MAIN_MENU, main_menu};
+use super::notices;
 use crate::components::widgets::{Picture, focus, icon};
-use crate::engine::Engine;
-use crate::parts::table;
-use crate::state::layout::SidePanel;
-use crate::state::story::Phase;
-use crate::state::{Action, State};
+use crate::runtime::Runtime;
 
 /// The element id of the title.
 const TITLE: &str = "run-title";
 
-table! {
-    /// Copies the link to the run.
-    COPY_LINK in controls: fn(Engine) = copy_link
-}
-
 /// Renders the bar, with the notices in its middle and the menu at its end.
-pub(crate) fn bar(engine: &Engine, state: &State, notices: Html, menu: Html) -> Html {
-    let on_share =
-        engine.on(|engine| engine.with_part(&COPY_LINK, |engine, copy| copy(engine.clone())));
+pub(crate) fn bar(runtime: &Runtime, view: &View) -> Html {
     html! {
         <header class="bar">
             <h1 aria-label="Ringside">
-                <button type="button" title={text!("Play the first run again")} onclick={engine.on(Engine::begin_again)}>
+                <button type="button" title={text!("Play the first run again")} onclick={runtime.sends(RunMessage::OpenFirstVisit)}>
                     { "Ringside" }
                 </button>
             </h1>
             <button type="button" id={TITLE} class="bar-title" title={SidePanel::Run.title()}
-                onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Run)))}>
-                { translated(&state.scenario.title) }
+                onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
+                { translated(&view.scenario.title) }
             </button>
-            if let Some(story) = state.story.as_ref().filter(|_| state.lesson.is_none()) {
+            if let Some(story) = view.story.as_ref().filter(|_| view.lesson.is_none()) {
                 <span class="bar-place">
                     if story.phase == Phase::Over {
                         { text!("The end") }
@@ -43,26 +36,26 @@ pub(crate) fn bar(engine: &Engine, state: &State, notices: Html, menu: Html) -> 
                         { text!("{part} of {cases}", part = shown + 1, cases = story.steps()) }
                     }
                     <button type="button" class="icon-button" aria-label={text!("Close the story")}
-                        title={text!("Close the story")} onclick={engine.on(close_story)}>
+                        title={text!("Close the story")} onclick={runtime.on(close_story)}>
                         { icon(Picture::Close) }
                     </button>
                 </span>
             }
-            { notices }
-            <button type="button" aria-haspopup="dialog" onclick={engine.sends(Action::OpenRuns(true))}>
+            { notices(runtime, view) }
+            <button type="button" aria-haspopup="dialog" onclick={runtime.sends(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
             </button>
-            <button type="button" class="bar-share" title={text!("Copy link")} onclick={on_share}>{ text!("Share") }</button>
-            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={state.is_staged.to_string()}
-                onclick={engine.sends(Action::ToggleStage)}>{ text!("Stage") }</button>
+            <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.sends(RunMessage::CopyLink)}>{ text!("Share") }</button>
+            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={view.layout.is_staged.to_string()}
+                onclick={runtime.sends(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
-            { menu }
+            { main_menu(runtime, view) }
         </header>
     }
 }
 
 /// Closes the story. Its button goes, and leaves the focus to the title.
-fn close_story(engine: &Engine) {
-    engine.end_story();
+fn close_story(runtime: &Runtime) {
+    runtime.send(StoryMessage::Close);
     focus(gloo::utils::document().get_element_by_id(TITLE));
 }

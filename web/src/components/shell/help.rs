@@ -1,37 +1,26 @@
 //! The help: a dialog that lists the keys, and names the version.
 
-use std::cell::Cell;
-
 use ringside_lab::formats;
 use ringside_language::text;
 use ringside_planning::sweep;
 use ringside_teaching::lesson;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlDialogElement;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::state::key_settings::KeySettings;
+use ringside_viewer::state::lens::Lens;
 use yew::prelude::*;
 
 use crate::browser::version::version;
-use crate::components::widgets::{Picture, icon};
-use crate::engine::use_run;
+use crate::components::widgets::{Picture, icon, use_modal};
 use crate::keys::{Group, Row, rows};
-use crate::parts::file_address;
-use crate::state::Action;
-use crate::state::lens::Lens;
-use ringside_viewer::state::shortcuts::Shortcuts;
+use crate::lazy::file_address;
+use crate::runtime::use_runtime;
 
 /// The shortcut preferences.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The shortcuts in force.
-    pub(crate) shortcuts: Shortcuts,
-}
-
-/// The id of the dialog.
-const HELP_ID: &str = "help";
-
-thread_local! {
-    /// Whether the help was asked for before its part of the page had arrived.
-    static IS_AWAITED: Cell<bool> = const { Cell::new(false) };
+    pub(crate) keys: KeySettings,
+    pub(crate) is_open: bool,
 }
 
 /// The file with the notices of libraries.
@@ -40,23 +29,18 @@ const LICENCES: &str = "licences.txt";
 /// The dialog: the keys in groups, and the switch that WCAG 2.1.4 requires to turn single keys off.
 #[component]
 pub(crate) fn Help(props: &Props) -> Html {
-    let engine = use_run();
-    use_effect_with((), |()| {
-        if IS_AWAITED.take() {
-            show_help();
-        }
-    });
-    let Shortcuts { on, remote } = props.shortcuts;
-    let set = |shortcuts: Shortcuts| {
-        let engine = engine.clone();
-        Callback::from(move |_: Event| engine.dispatch(Action::SetShortcuts(shortcuts)))
-    };
+    let runtime = use_runtime();
+    let dialog = use_modal(props.is_open);
+    let on_close = runtime.sends::<()>(LayoutMessage::ShowDialog(None));
+    let KeySettings { on, remote } = props.keys;
+    let set = |shortcuts: KeySettings| runtime.sends(LayoutMessage::SetKeySettings(shortcuts));
     html! {
-            <dialog id={HELP_ID} class="help" aria-labelledby="help-heading">
+            <dialog ref={dialog} id="help" class="help" oncancel={on_close.reform(|event: Event| event.prevent_default())}
+             aria-labelledby="help-heading">
                 <div class="dialog-header">
                     <h2 id="help-heading" tabindex="-1" autofocus=true>{ text!("Keys" in "keyboard") }</h2>
                     <button type="button" class="icon-button" aria-label={text!("Close the keys")}
-                        onclick={Callback::from(|_: MouseEvent| hide_help())}>
+                        onclick={on_close.reform(|_| ())}>
                         { icon(Picture::Close) }
                     </button>
                 </div>
@@ -65,7 +49,7 @@ pub(crate) fn Help(props: &Props) -> Html {
                 </div>
                 <div class="help-switches">
                     <label class="check">
-                        <input type="checkbox" checked={on} onchange={set(Shortcuts { on: !on, remote })} />
+                        <input type="checkbox" checked={on} onchange={set(KeySettings { on: !on, remote })} />
                         { text!("Use single keys as shortcuts") }
                     </label>
                     <p class="empty">
@@ -74,7 +58,7 @@ pub(crate) fn Help(props: &Props) -> Html {
                     </p>
                     <label class="check">
                         <input type="checkbox" checked={remote} disabled={!on}
-                            onchange={set(Shortcuts { on, remote: !remote })} />
+                            onchange={set(KeySettings { on, remote: !remote })} />
                         { text!("PgUp and PgDn step even where the page can scroll") }
                     </label>
                     <a class="check" target="_blank"
@@ -122,24 +106,5 @@ fn line(keys: Vec<String>, does: String, off: bool) -> Html {
                 }
             </dd>
         </div>
-    }
-}
-
-fn dialog() -> Option<HtmlDialogElement> {
-    gloo::utils::document().get_element_by_id(HELP_ID)?.dyn_into().ok()
-}
-
-/// Opens the help, at once or when it has arrived.
-pub(crate) fn show_help() {
-    IS_AWAITED.set(dialog().is_none());
-    if let Some(dialog) = dialog().filter(|dialog| !dialog.open()) {
-        // This fails only for a dialog that is open or not on the page.
-        let _ = dialog.show_modal();
-    }
-}
-
-fn hide_help() {
-    if let Some(dialog) = dialog() {
-        dialog.close();
     }
 }

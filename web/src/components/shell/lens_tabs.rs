@@ -5,15 +5,15 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use ringside_language::text;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::state::lens::Lens;
 use yew::prelude::*;
 
 use super::menus::{MORE_MENU, more};
 use crate::components::widgets::focus;
-use crate::engine::{Engine, use_run};
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
-use crate::state::Action;
-use crate::state::lens::Lens;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The id of the element that shows the open lens.
 pub(crate) const LENS_BODY: &str = "lens-body";
@@ -28,7 +28,7 @@ pub(crate) struct Props {
 /// A tab for each of the first lenses and for the open one, and the menu of all else.
 #[component]
 pub(crate) fn LensTabs(props: &Props) -> Html {
-    let (engine, shown) = (use_run(), props.lens);
+    let (runtime, shown) = (use_runtime(), props.lens);
     // A key leads the focus to a tab, which may not be there before its lens is open.
     let wanted = use_memo((), |()| Cell::new(None));
     use_effect({
@@ -43,8 +43,7 @@ pub(crate) fn LensTabs(props: &Props) -> Html {
     let has_tab = |(lens, place): &(Lens, usize)| *place < Lens::IN_ROW || *lens == shown;
     let tab = |lens: Lens| {
         let chosen = lens == shown;
-        let engine = engine.clone();
-        let on_click = Callback::from(move |_: MouseEvent| engine.dispatch(Action::Look(lens)));
+        let on_click = runtime.sends(LayoutMessage::ShowLens(lens));
         html! {
             <button key={lens.name()} type="button" role="tab" id={lens.tab_id()}
                 title={format!("{} ({})", lens.words(), lens.key())}
@@ -57,29 +56,23 @@ pub(crate) fn LensTabs(props: &Props) -> Html {
     };
     html! {
         <div class="lens-bar">
-            <div role="tablist" aria-label={text!("View")} onkeydown={switch_by_key(&engine, shown, wanted)}>
+            <div role="tablist" aria-label={text!("View")} onkeydown={switch_by_key(&runtime, shown, wanted)}>
                 { for Lens::ALL.into_iter().zip(0..).filter(has_tab).map(|(lens, _)| tab(lens)) }
             </div>
             <button type="button" popovertarget={MORE_MENU}>{ text!("More") }</button>
-            { more(&engine) }
+            { more(&runtime) }
         </div>
     }
 }
 
-/// Opens a lens, or the ring if the lens is open already, and moves the focus to the lens. The tabs do not get
-/// the focus, because there the keys that step would switch tabs.
-pub(crate) fn toggle_lens(engine: &Engine, shown: Lens, lens: Lens) {
-    open(engine, if shown == lens { Lens::Ring } else { lens });
+/// Opens the ring, and moves the focus to it.
+pub(crate) fn back_to_ring(runtime: &Runtime) {
+    runtime.send(LayoutMessage::ShowLens(Lens::Ring));
+    focus_lens();
 }
 
-/// Opens the ring.
-pub(crate) fn back_to_ring(engine: &Engine) {
-    open(engine, Lens::Ring);
-}
-
-fn open(engine: &Engine, lens: Lens) {
-    engine.dispatch(Action::Look(lens));
-    // The lens is rendered once the current task of the browser is done.
+/// Moves the focus to the lens that is about to be rendered. On the tabs, the keys that step would switch tabs.
+pub(crate) fn focus_lens() {
     Timeout::new(0, || focus_on(LENS_BODY)).forget();
 }
 
@@ -89,11 +82,11 @@ fn focus_on(id: &str) {
 
 /// Returns the handler of the arrow keys, which lead from tab to tab.
 fn switch_by_key(
-    engine: &Engine,
+    runtime: &Runtime,
     shown: Lens,
     wanted: Rc<Cell<Option<Lens>>>,
 ) -> Callback<KeyboardEvent> {
-    let engine = engine.clone();
+    let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
         let lens = match keys::within(KeyScope::Tabs, &event.key()) {
             Some(Navigation::Previous) => shown.beside(false),
@@ -104,6 +97,6 @@ fn switch_by_key(
         };
         event.prevent_default();
         wanted.set(Some(lens).filter(|it| *it != shown));
-        engine.dispatch(Action::Look(lens));
+        runtime.send(LayoutMessage::ShowLens(lens));
     })
 }

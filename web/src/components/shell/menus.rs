@@ -1,23 +1,26 @@
 //! The menu of the bar, and the one behind "More". The browser opens and closes them.
 
 use ringside_language::text;
+use ringside_viewer::features::address::AddressMessage;
+use ringside_viewer::features::second_window::WindowMessage;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::layout::{Dialog, SidePanel};
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::notice::Notice;
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::{LayoutMessage, Message, View};
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use super::show_help;
-use crate::browser::{language, preferences};
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::layout::SidePanel;
-use crate::state::lens::Lens;
-use ringside_viewer::state::language::Language;
-use ringside_viewer::state::theme::Theme;
+use crate::browser::offline;
+use crate::runtime::Runtime;
 
 /// The element ids of the menus.
-pub(crate) const MAIN_MENU: &str = "main-menu";
+pub(super) const MAIN_MENU: &str = "main-menu";
 pub(super) const MORE_MENU: &str = "more-menu";
 
 /// Renders a menu.
-pub(crate) fn menu(id: &'static str, name: &'static str, entries: Html) -> Html {
+fn menu(id: &'static str, name: &'static str, entries: Html) -> Html {
     html! { <div {id} class="menu" popover="auto" role="group" aria-label={name}>{ entries }</div> }
 }
 
@@ -27,14 +30,16 @@ fn entry(menu: &'static str, words: &'static str, onclick: Callback<MouseEvent>)
 }
 
 /// Renders the further views, and the panels that change the cluster.
-pub(super) fn more(engine: &Engine) -> Html {
+pub(super) fn more(runtime: &Runtime) -> Html {
     use SidePanel::{
         Checklist, Faults, Load, Log, Mechanisms, Network, Objectives, Operation, Promises, Run,
         Time,
     };
-    let lens = |lens: &Lens| entry(MORE_MENU, lens.title(), engine.sends(Action::Look(*lens)));
-    let panel =
-        |it: SidePanel| entry(MORE_MENU, it.title(), engine.sends(Action::ShowPanel(Some(it))));
+    let lens =
+        |lens: &Lens| entry(MORE_MENU, lens.title(), runtime.sends(LayoutMessage::ShowLens(*lens)));
+    let panel = |it: SidePanel| {
+        entry(MORE_MENU, it.title(), runtime.sends(LayoutMessage::ShowPanel(Some(it))))
+    };
     let entries = html! {
         <>
             <div>
@@ -51,37 +56,40 @@ pub(super) fn more(engine: &Engine) -> Html {
     menu(MORE_MENU, text!("More"), entries)
 }
 
-/// The colours in force.
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    pub(crate) theme: Theme,
+/// Renders the menu of the bar.
+pub(super) fn main_menu(runtime: &Runtime, view: &View) -> Html {
+    let entry = |words, message: Message| entry(MAIN_MENU, words, runtime.sends(message));
+    let theme = view.layout.theme.other();
+    let theme_words =
+        if theme == Theme::Dark { text!("Dark colours") } else { text!("Light colours") };
+    let languages = Language::ALL.into_iter().filter(|language| *language != view.language);
+    let entries = html! {
+        <div>
+            { entry(text!("Save, open, embed \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }
+            { entry(text!("Second window"), WindowMessage::Open.into()) }
+            if offline::is_possible() {
+                { self::entry(MAIN_MENU, text!("Keep for use offline"), runtime.on(keep_offline)) }
+            }
+            { entry(theme_words, LayoutMessage::SetTheme(theme).into()) }
+            { for languages.map(|language| html! {
+                <button type="button" lang={language.tag()} onclick={runtime.sends(AddressMessage::SetLanguage(language))}>
+                    { language.own_name() }
+                </button>
+            }) }
+            { entry(text!("Keys" in "keyboard"), LayoutMessage::ShowDialog(Some(Dialog::Help)).into()) }
+        </div>
+    };
+    menu(MAIN_MENU, text!("Menu"), entries)
 }
 
-/// The entries of the bar's menu.
-#[component]
-pub(crate) fn MainMenu(props: &Props) -> Html {
-    let (engine, other) = (use_run(), props.theme.other());
-    let on_theme = engine.on(move |engine| {
-        preferences::save_theme(other);
-        engine.dispatch(Action::SetTheme(other));
+/// Has the browser keep the whole site, and tells the user whether it has.
+fn keep_offline(runtime: &Runtime) {
+    let runtime = runtime.clone();
+    spawn_local(async move {
+        runtime.send(if offline::keep().await {
+            Notice::done(text!("The page is kept: it opens without a network now."))
+        } else {
+            Notice::refused(text!("The browser has not kept the page. It needs https or localhost, and no private window."))
+        });
     });
-    let on_window = engine.on(Engine::present_in_window);
-    let languages = Language::ALL.into_iter().filter(|it| *it != language::current());
-    let language = |it: Language| {
-        html! {
-            <button type="button" lang={it.tag()} onclick={engine.on(move |engine| engine.change_language(it))}>
-                { it.own_name() }
-            </button>
-        }
-    };
-    html! {
-        <div>
-            { entry(MAIN_MENU, text!("Save, open, embed \u{2026}"), engine.sends(Action::ShowPanel(Some(SidePanel::Run)))) }
-            { entry(MAIN_MENU, text!("Second window"), on_window) }
-            { entry(MAIN_MENU, text!("Keep for use offline"), engine.on(Engine::keep_offline)) }
-            { entry(MAIN_MENU, if other == Theme::Dark { text!("Dark colours") } else { text!("Light colours") }, on_theme) }
-            { for languages.map(language) }
-            { entry(MAIN_MENU, text!("Keys" in "keyboard"), Callback::from(|_| show_help())) }
-        </div>
-    }
 }

@@ -10,10 +10,9 @@ mod sentence;
 mod side_panel;
 
 pub(crate) use bar::bar;
-pub(crate) use help::{Help, show_help};
-pub(crate) use lens_tabs::{LENS_BODY, LensTabs, back_to_ring, toggle_lens};
-pub(crate) use menus::{MAIN_MENU, MainMenu, menu};
-pub(crate) use notice_bar::NoticeBar;
+pub(crate) use help::Help;
+pub(crate) use lens_tabs::{LENS_BODY, LensTabs, back_to_ring, focus_lens};
+pub(crate) use notice_bar::notices;
 pub(crate) use run_panel::RunPanel;
 pub(crate) use sentence::{CHOICES, sentence};
 pub(crate) use side_panel::PanelFrame;

@@ -4,23 +4,21 @@ use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::{text, translated};
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::notice::Notice;
 use yew::prelude::*;
 
 use crate::components::editor::{ScenarioEditor, SeedField};
 use crate::components::export::ExportDialog;
 use crate::components::story::TellButton;
 use crate::components::widgets::Panel;
-use crate::engine::use_run;
-use crate::state::lens::Lens;
-use crate::state::{Notice, Origin};
+use crate::runtime::use_runtime;
 
 /// The run, and the view of it.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) origin: Origin,
     pub(crate) scenario: Rc<Scenario>,
-    /// Whether time runs.
-    pub(crate) playing: bool,
     /// The open lens.
     pub(crate) lens: Lens,
 }
@@ -28,17 +26,17 @@ pub(crate) struct Props {
 /// The description of the scenario, and the ways to tell, change and save it.
 #[component]
 pub(crate) fn RunPanel(props: &Props) -> Html {
-    let engine = use_run();
-    let &Props { origin, ref scenario, playing, lens } = props;
+    let runtime = use_runtime();
+    let &Props { ref scenario, lens } = props;
     let on_set = {
-        let (engine, scenario) = (engine.clone(), scenario.clone());
+        let runtime = runtime.clone();
         Callback::from(move |seed: u64| {
-            engine.open(Scenario { seed, ..(*scenario).clone() }, origin, playing);
+            runtime.send(RunMessage::SetSeed(seed));
         })
     };
     let on_refuse = Callback::from(move |typed: String| {
         let most = u64::MAX;
-        engine.say(Notice::refused(text!(
+        runtime.send(Notice::refused(text!(
             "Seed: \u{201c}{typed}\u{201d} is no whole number from 0 to {most}."
         )));
     });
@@ -46,7 +44,7 @@ pub(crate) fn RunPanel(props: &Props) -> Html {
         <Panel name="this-run" title={translated(&scenario.title).to_owned()}>
             <div class="run-buttons">
                 <TellButton scenario={scenario.clone()} />
-                <ScenarioEditor scenario={scenario.clone()} {playing} />
+                <ScenarioEditor scenario={scenario.clone()} />
                 <ExportDialog scenario={scenario.clone()} {lens} />
             </div>
             <p class="description">{ translated(&scenario.description) }</p>

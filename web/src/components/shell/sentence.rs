@@ -3,52 +3,54 @@
 use ringside_lab::copies::Sentence;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_language::{text, translated};
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::slide::Slide;
+use ringside_viewer::state::story::Phase;
+use ringside_viewer::{LayoutMessage, TimeMessage, View};
 use yew::prelude::*;
 
-use crate::engine::Engine;
-use crate::state::layout::SidePanel;
-use crate::state::lens::Lens;
-use crate::state::partition::is_unnoticed;
-use crate::state::story::Phase;
-use crate::state::{Action, State};
-use ringside_viewer::state::embedding::Embedding;
-use ringside_viewer::state::slide::Slide;
+use crate::runtime::Runtime;
 
 /// The element id of the place under a question, into which a lesson renders its choices.
 pub(crate) const CHOICES: &str = "caption-choices";
 
-/// Renders the sentence, with the act that it offers. `shown` is what the picture shows, and `story_bar` the way through a
-/// story, if one is told.
-pub(crate) fn sentence(engine: &Engine, state: &State, shown: &Sentence, story_bar: Html) -> Html {
+/// Renders the sentence, with the act that it offers. `story_bar` is the way through a story, if one is told.
+pub(crate) fn sentence(runtime: &Runtime, view: &View, story_bar: Html) -> Html {
+    let snapshot = &view.snapshot;
+    let shown = snapshot.lens_sentence.as_ref().unwrap_or(&snapshot.copies.sentence);
     // A load would talk over everything else.
-    let is_busy =
-        state.playing && state.story.is_none() && state.follows() && state.snapshot.frame.load.on;
+    let is_busy = view.playing
+        && view.story.is_none()
+        && view.following == Some(true)
+        && view.snapshot.frame.load.on;
     // The longest caption keeps the room for all of them, so that the picture does not jump.
-    let steps = state.story.iter().filter_map(|it| it.told.as_ref()).flat_map(|it| &it.story.steps);
+    let steps = view.story.iter().filter_map(|it| it.told.as_ref()).flat_map(|it| &it.story.steps);
     let longest = steps.map(|it| translated(&it.caption)).max_by_key(|it| it.len());
     html! {
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
             <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if is_busy { "off" } else { "polite" }}>{ words(state, shown) }</div>
+                aria-live={if is_busy { "off" } else { "polite" }}>{ words(view, shown) }</div>
             <div class="caption-acts">
                 { story_bar }
                 <div id={CHOICES} />
-                if matches!(state.embedding, None | Some(Embedding::Acting)) && !state.is_taught() {
-                    { offer(engine, state) }
+                if matches!(view.embedding, None | Some(Embedding::Acting)) && !view.is_taught() {
+                    { offer(runtime, view) }
                 }
             </div>
         </div>
     }
 }
 
-fn words(state: &State, shown: &Sentence) -> Html {
-    if let Some(slide) = &state.slide {
-        return question(slide, state.embedding == Some(Embedding::Screen));
+fn words(view: &View, shown: &Sentence) -> Html {
+    if let Some(slide) = &view.slide {
+        return question(slide, view.embedding == Some(Embedding::Screen));
     }
-    if let Some(story) = &state.story {
+    if let Some(story) = &view.story {
         // The rules of a lesson come at its end, and not with each run.
-        let is_over = story.phase == Phase::Over && state.lesson.is_none();
+        let is_over = story.phase == Phase::Over && view.lesson.is_none();
         match (&story.told, story.step()) {
             _ if story.phase == Phase::Left => {}
             (Some(told), _) if is_over => {
@@ -69,7 +71,7 @@ fn words(state: &State, shown: &Sentence) -> Html {
                 );
                 return html! { <p><span class="visually-hidden">{ format!("{place}: ") }</span>{ translated(&step.step.caption) }</p> };
             }
-            _ => return html! { <p>{ translated(&state.scenario.title) }</p> },
+            _ => return html! { <p>{ translated(&view.scenario.title) }</p> },
         }
     }
     html! { <p><b>{ &shown.point }</b>{ " " }{ &shown.detail }</p> }
@@ -102,27 +104,27 @@ fn question(slide: &Slide, has_choices: bool) -> Html {
 }
 
 /// Renders the act that answers the sentence, if there is one.
-fn offer(engine: &Engine, state: &State) -> Html {
-    let snapshot = &state.snapshot;
+fn offer(runtime: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
     let is_stale = snapshot.copies.answer.as_ref().is_some_and(|it| it.missed.is_some());
     // The panel that has the whole summary of a jump names its place too.
-    let has_no_panel = state.embedding.is_none() && state.panel != Some(SidePanel::Time);
-    let jump = state.time.jump.as_ref().filter(|it| has_no_panel && !it.place.is_empty());
+    let has_no_panel = view.embedding.is_none() && view.layout.panel != Some(SidePanel::Time);
+    let jump = view.time.jump.as_ref().filter(|it| has_no_panel && !it.place.is_empty());
     let r = snapshot.frame.quorum.r();
     html! {
-        if state.lens == Lens::Ring && snapshot.opening == Some(OpeningStage::Answered) && is_stale {
+        if view.layout.lens == Lens::Ring && snapshot.opening == Some(OpeningStage::Answered) && is_stale {
             <span>{ text!("What if one more copy had to answer?") }</span>
-            <button type="button" class="primary" onclick={engine.on(Engine::go_on_in_opening)}>
+            <button type="button" class="primary" onclick={runtime.sends(TimeMessage::ContinueOpening)}>
                 { format!("R {r} \u{2192} {}", r + 1) }
             </button>
         } else if let Some(jump) = jump {
             <span role="status">{ &jump.place }</span>
-            <button type="button" class="link" onclick={engine.sends(Action::ShowPanel(Some(SidePanel::Time)))}>
+            <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
                 { text!("What changed?") }
             </button>
-        } else if is_unnoticed(&snapshot.frame) && state.following().is_some() {
+        } else if snapshot.is_fault_unnoticed && view.following.is_some() {
             <span>{ text!("Nothing stands in yet.") }</span>
-            <button type="button" class="link" onclick={engine.on(Engine::run_until_noticed)}>
+            <button type="button" class="link" onclick={runtime.sends(TimeMessage::RunUntilSuspected)}>
                 { text!("Run on until they notice") }
             </button>
         }

@@ -1,12 +1,12 @@
 //! The frame of the panel beside the picture.
 
 use ringside_language::text;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon, use_focus_inside};
-use crate::engine::use_run;
-use crate::state::Action;
-use crate::state::layout::SidePanel;
+use crate::runtime::use_runtime;
 
 /// The panel that is open, and its contents.
 #[derive(PartialEq, Properties)]
@@ -18,7 +18,7 @@ pub(crate) struct Props {
 /// A card that scrolls. It takes the focus when it opens, and its cross or Escape closes it.
 #[component]
 pub(crate) fn PanelFrame(Props { panel, children }: &Props) -> Html {
-    let close = use_run().sends(Action::ShowPanel(None));
+    let close = use_runtime().sends(LayoutMessage::ShowPanel(None));
     let (frame, onkeydown) = use_focus_inside(*panel as u64, close.clone());
     html! {
         <div ref={frame} class="card side-panel" role="group" aria-label={panel.title()} tabindex="-1" {onkeydown}>

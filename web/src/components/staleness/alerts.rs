@@ -9,11 +9,11 @@ use ringside_lab::words::{
     alert_end, indicator_name, indicator_value, runbook_words, severity_name,
 };
 use ringside_language::text;
+use ringside_viewer::Snapshot;
+use ringside_viewer::format::{capital, length_ms, moment_ms};
 use yew::prelude::*;
 
 use super::slo::{badge, class, of_alert};
-use crate::state::Snapshot;
-use ringside_viewer::format::{capital, length_ms, moment_ms};
 
 /// The props of `Alerts`.
 #[derive(PartialEq, Properties)]
@@ -32,7 +32,7 @@ pub(super) fn Alerts(props: &Props) -> Html {
     let status = |alert: &Alert| board.objectives.get(alert.objective);
     let (lasting, ended): (Vec<&Alert>, Vec<&Alert>) =
         board.alerts.iter().partition(|alert| alert.until_ms.is_none());
-    let measured = readings.close.as_ref().map(|close| &close.measured);
+    let measured = readings.details.as_ref().map(|details| &details.measured);
     // If a page and a warning on the same objective are in force, one runbook is enough.
     let is_worst = |alert: &Alert| {
         let same = lasting.iter().filter(|other| other.objective == alert.objective);

@@ -10,9 +10,9 @@ use web_sys::{Element, HtmlCanvasElement, IntersectionObserver, IntersectionObse
 use yew::prelude::*;
 
 use crate::browser::resize_observer::Resizing;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::label_text;
 use crate::graphics::charts::{Plot, Table, paint};
-use crate::state::glossary::Term;
 use ringside_viewer::state::theme::Theme;
 
 /// The props of `Chart`.

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
+use ringside_viewer::features::staleness::InstrumentReadings;
+use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
 use super::chart::{Chart, most_rows};
 use crate::graphics::charts::{CHARTS, OverTime, Source, Table, closed};
-use crate::state::staleness::InstrumentReadings;
-use ringside_viewer::state::theme::Theme;
 
 /// The props of `Charts`.
 #[derive(PartialEq, Properties)]
@@ -24,7 +24,7 @@ pub(super) struct Props {
 pub(super) fn Charts(props: &Props) -> Html {
     // One bit per chart: whether its table is shown.
     let tables = use_state(|| 0_u32);
-    let Some(close) = &props.readings.close else { return Html::default() };
+    let Some(close) = &props.readings.details else { return Html::default() };
     let source =
         Source { windows: closed(&close.windows), board: &close.board, measured: &close.measured };
     let rows = most_rows(props.playing);

@@ -5,19 +5,17 @@ use std::rc::Rc;
 use ringside_lab::Quorum;
 use ringside_lab::promises::Exception;
 use ringside_language::text;
+use ringside_viewer::features::staleness::{InstrumentReadings, Predictions};
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::{LayoutMessage, format};
 use yew::prelude::*;
 
 use super::caveats::Caveats;
 use super::chart::Chart;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{DetentSlider, READ_OUT};
-use crate::engine::use_run;
 use crate::graphics::charts::{Freshness, Table};
-use crate::state::Action;
-use crate::state::glossary::Term;
-use crate::state::prediction::Predictions;
-use crate::state::staleness::InstrumentReadings;
-use ringside_viewer::format;
-use ringside_viewer::state::theme::Theme;
+use crate::runtime::use_runtime;
 
 /// The props of `Curve`.
 #[derive(PartialEq, Properties)]
@@ -38,17 +36,17 @@ pub(super) struct Props {
 #[component]
 pub(super) fn Curve(props: &Props) -> Html {
     let Props { readings, predictions, read_out_ms, quorum, theme } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let table = use_state(|| false);
-    let Some(close) = &readings.close else { return Html::default() };
-    let freshness = Freshness { predicted: predictions.curve(), measured: &close.curve };
+    let Some(details) = &readings.details else { return Html::default() };
+    let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
     let plot = Rc::new(freshness.plot(*read_out_ms));
     let contents = if *table { freshness.table() } else { Table::default() };
     let on_table = {
         let table = table.clone();
         Callback::from(move |()| table.set(!*table))
     };
-    let on_set = Callback::from(move |ms: f64| engine.dispatch(Action::ReadOut(ms)));
+    let on_set = Callback::from(move |ms: f64| runtime.send(LayoutMessage::SetReadOut(ms)));
     let empty = match &predictions.curve {
         Some(Err(reason)) => {
             text!(
@@ -57,7 +55,8 @@ pub(super) fn Curve(props: &Props) -> Html {
         }
         _ => text!("PBS is predicting\u{2026}").to_owned(),
     };
-    let exceptions = close.promise(*quorum).map(|it| it.exceptions.as_slice()).unwrap_or_default();
+    let exceptions =
+        details.promise(*quorum).map(|it| it.exceptions.as_slice()).unwrap_or_default();
     html! {
         <div class="curve">
             if !exceptions.is_empty() {
@@ -78,7 +77,7 @@ pub(super) fn Curve(props: &Props) -> Html {
                 }
             </Chart>
             { facts(&freshness) }
-            <Caveats model_parameters={close.model_parameters.as_ref().ok().map(|it| Rc::new(it.clone()))}
+            <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|it| Rc::new(it.clone()))}
                 broken={!exceptions.is_empty()} />
         </div>
     }

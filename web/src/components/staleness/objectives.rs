@@ -6,15 +6,15 @@ use ringside_lab::instruments::Timescale;
 use ringside_lab::slo::{AlertRule, Lasting, Objective, ObjectiveStatus, Severity};
 use ringside_lab::words::{indicator_name, indicator_value, severity_name};
 use ringside_language::text;
+use ringside_viewer::format::{capital, moment_ms, span_ms};
+use ringside_viewer::state::speed::Speed;
+use ringside_viewer::{LayoutMessage, Snapshot};
 use yew::prelude::*;
 
 use super::alerts::Alerts;
 use super::slo::{badge, budget, budget_bar, class, value};
 use crate::components::widgets::{Panel, Switch};
-use crate::engine::use_run;
-use crate::state::{Action, Snapshot};
-use ringside_viewer::format::{capital, moment_ms, span_ms};
-use ringside_viewer::state::speed::Speed;
+use crate::runtime::use_runtime;
 
 /// The props of `ObjectivesPanel`.
 #[derive(PartialEq, Properties)]
@@ -31,12 +31,12 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn ObjectivesPanel(props: &Props) -> Html {
     let Props { snapshot, timescale, speed } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let board = &snapshot.board;
     let compressed = *timescale == Timescale::Compressed;
     let on_switch = Callback::from(move |compressed: bool| {
         let timescale = if compressed { Timescale::Compressed } else { Timescale::Full };
-        engine.dispatch(Action::SetTimescale(timescale));
+        runtime.send(LayoutMessage::SetTimescale(timescale));
     });
     let aside = html! {
         <span class="window-switch">

@@ -5,17 +5,16 @@ use std::rc::Rc;
 use ringside_lab::slo::{Board, ObjectiveStatus};
 use ringside_lab::words::indicator_name;
 use ringside_language::text;
+use ringside_viewer::features::readings::KeyVerdict;
+use ringside_viewer::format::{capital, percent};
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{LayoutMessage, format};
 use yew::prelude::*;
 
 use super::slo::{badge, budget, budget_bar, budget_part, not_met, value};
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Explained, Picture, client_text, icon};
-use crate::engine::use_run;
-use crate::state::Action;
-use crate::state::glossary::Term;
-use crate::state::layout::SidePanel;
-use crate::state::staleness::KeyVerdict;
-use ringside_viewer::format;
-use ringside_viewer::format::{capital, percent};
+use crate::runtime::use_runtime;
 
 /// The props of `StalenessStrip`.
 #[derive(PartialEq, Properties)]
@@ -83,7 +82,7 @@ struct VerdictProps {
 /// The verdict on the selected key, as a button that leads to the panel of its details.
 #[component]
 fn VerdictButton(props: &VerdictProps) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let (key, class, picture, words) = summary(&props.verdict);
     let Some(key) = key else {
         return html! {
@@ -93,7 +92,7 @@ fn VerdictButton(props: &VerdictProps) -> Html {
             </p>
         };
     };
-    let on_click = engine.sends(Action::ShowPanel(Some(SidePanel::Promises)));
+    let on_click = runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Promises)));
     let title = if class == "is-page" {
         text!("See the operations that contradict each other")
     } else {

@@ -3,15 +3,14 @@
 use ringside_lab::RequestId;
 use ringside_lab::verdict::{Breach, SessionVerdict, Verdict, WitnessFrame, WitnessOperation};
 use ringside_language::{count, text, translated};
+use ringside_viewer::features::readings::KeyVerdict;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
 use crate::components::shell::back_to_ring;
 use crate::components::widgets::{Panel, Picture, icon};
-use crate::engine::use_run;
-use crate::state::Action;
-use crate::state::layout::SidePanel;
-use crate::state::staleness::KeyVerdict;
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The props of `VerdictPanel`.
 #[derive(PartialEq, Properties)]
@@ -24,16 +23,16 @@ pub(crate) struct Props {
 /// the operations that show a violation.
 #[component]
 pub(crate) fn VerdictPanel(props: &Props) -> Html {
-    let engine = use_run();
-    let on_select = use_callback(engine.clone(), |request: RequestId, engine| {
-        engine.select(request);
+    let runtime = use_runtime();
+    let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
+        runtime.send(SelectionMessage::SelectOperation(request));
         // The steps of an operation are listed beside the ring.
-        engine.dispatch(Action::ShowPanel(Some(SidePanel::Operation)));
-        back_to_ring(engine);
+        runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Operation)));
+        back_to_ring(runtime);
     });
-    let on_breach = use_callback(engine, |breach: Breach, engine| {
-        engine.to_breach(breach);
-        back_to_ring(engine);
+    let on_breach = use_callback(runtime, |breach: Breach, runtime| {
+        runtime.send(TimeMessage::ToMark(breach.into()));
+        back_to_ring(runtime);
     });
     let empty = |words: &'static str| html! { <p class="empty">{ words }</p> };
     let (key, body) = match &props.verdict {

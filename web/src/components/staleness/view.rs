@@ -4,17 +4,16 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_language::text;
+use ringside_viewer::features::staleness::{InstrumentReadings, Predictions};
+use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
 use super::charts::Charts;
 use super::curve::Curve;
 use crate::components::shell::back_to_ring;
-use crate::engine::{use_predictions, use_run};
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
-use crate::state::prediction::Predictions;
-use crate::state::staleness::InstrumentReadings;
-use ringside_viewer::state::theme::Theme;
+use crate::runtime::use_runtime;
 
 /// The props of `StalenessLens`.
 #[derive(PartialEq, Properties)]
@@ -38,14 +37,12 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn StalenessLens(props: &Props) -> Html {
     let Props { readings, predictions, quorum, read_out_ms, theme, playing, children } = props;
-    let engine = use_run();
-    let model_parameters = readings.close.as_ref().map(|close| &close.model_parameters);
-    use_predictions(&engine, model_parameters, *quorum);
+    let runtime = use_runtime();
     let on_key = Callback::from(move |event: KeyboardEvent| {
         if keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
             // Elsewhere this key deselects the selected nodes.
             event.stop_propagation();
-            back_to_ring(&engine);
+            back_to_ring(&runtime);
         }
     });
     html! {

@@ -1,18 +1,19 @@
 //! The way through a story: arrows at both ends of the sentence, and the link that leads back to it.
 
 use ringside_language::text;
+use ringside_viewer::features::navigation::StoryMessage;
+use ringside_viewer::state::story::{Phase, Place, StoryState};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
-use crate::engine::Engine;
-use crate::state::story::{Phase, Place, StoryState};
+use crate::runtime::Runtime;
 
 /// Renders the buttons of a story. Play is the one on the line of time.
-pub(crate) fn story_bar(engine: &Engine, story: &StoryState) -> Html {
+pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
     let arrow = |forward: bool, name: &'static str, title: &'static str| {
         html! {
             <button type="button" class={classes!("story-arrow", forward.then_some("is-next"))} aria-label={name} {title}
-                disabled={story.beside(forward).is_none()} onclick={engine.on(move |engine| engine.turn_story(forward))}>
+                disabled={story.beside(forward).is_none()} onclick={runtime.sends(if forward { StoryMessage::Next } else { StoryMessage::Previous })}>
                 { icon(if forward { Picture::Later } else { Picture::Earlier }) }
             </button>
         }
@@ -23,11 +24,11 @@ pub(crate) fn story_bar(engine: &Engine, story: &StoryState) -> Html {
             { arrow(false, text!("Previous step"), text!("Previous step (PgUp)")) }
             { arrow(true, text!("Next step"), text!("Next step (PgDn)")) }
             if story.phase == Phase::Left {
-                <button type="button" class="link" onclick={engine.on(move |engine| engine.go_in_story(shown, true))}>
+                <button type="button" class="link" onclick={runtime.sends(StoryMessage::Resume(shown))}>
                     { text!("Continue the story") }
                 </button>
             } else if story.phase == Phase::Over {
-                <button type="button" class="link" onclick={engine.on(Engine::tell_story)}>{ text!("Play again") }</button>
+                <button type="button" class="link" onclick={runtime.sends(StoryMessage::Tell)}>{ text!("Play again") }</button>
             }
         </>
     }

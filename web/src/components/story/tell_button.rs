@@ -4,12 +4,13 @@ use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::text;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::features::navigation::StoryMessage;
+use ringside_viewer::state::story::story_of;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
-use crate::engine::use_run;
-use crate::state::Action;
-use crate::state::story::story_of;
+use crate::runtime::use_runtime;
 
 /// The run's scenario.
 #[derive(PartialEq, Properties)]
@@ -20,11 +21,11 @@ pub(crate) struct Props {
 /// The button "Tell the story", if the scenario has one.
 #[component]
 pub(crate) fn TellButton(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let has_story = use_memo(props.scenario.clone(), |scenario| story_of(scenario).is_some());
-    let on_tell = engine.on(|engine| {
-        engine.dispatch(Action::ShowPanel(None));
-        engine.tell_story();
+    let on_tell = runtime.on(|runtime| {
+        runtime.send(LayoutMessage::ShowPanel(None));
+        runtime.send(StoryMessage::Tell);
     });
     html! {
         if *has_story {

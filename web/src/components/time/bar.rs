@@ -4,15 +4,15 @@ use std::rc::Rc;
 
 use ringside_lab::Instant;
 use ringside_language::text;
+use ringside_viewer::state::time::{JumpSummary, Seeking};
+use ringside_viewer::state::timeline_position::TimelinePosition;
+use ringside_viewer::{Message, TimeMessage, format};
 use yew::prelude::*;
 
 use super::jump_summary::JumpSummaryCard;
 use super::scrubber::Scrubber;
 use crate::components::widgets::{Picture, icon};
-use crate::engine::use_run;
-use ringside_viewer::format;
-use ringside_viewer::state::time::{JumpSummary, Seeking, TimeAction};
-use ringside_viewer::state::timeline_position::TimelinePosition;
+use crate::runtime::use_runtime;
 
 /// The moments that the bar shows.
 #[derive(PartialEq, Properties)]
@@ -31,20 +31,15 @@ pub(crate) struct Props {
 /// summary of the last jump.
 #[component]
 pub(crate) fn TimeBar(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { position, now, seeking, jump } = props;
-    let on_start = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.to_start())
-    };
-    let on_end = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.to_end())
-    };
-    let on_dismiss = use_callback(engine.clone(), |(), engine| {
-        engine.dispatch(crate::state::Action::Time(TimeAction::Jumped(None)));
+    let on_start = runtime.sends(TimeMessage::ToStart);
+    let on_end = runtime.sends(TimeMessage::ToEnd);
+    let on_dismiss = use_callback(runtime.clone(), |(), runtime| {
+        runtime.send(TimeMessage::DismissJump);
     });
-    let on_why = use_callback(engine.clone(), |request, engine| engine.why(request));
+    let on_why =
+        use_callback(runtime.clone(), |request, runtime| runtime.send(Message::Explain(request)));
     let ahead = position.furthest > *now;
     let furthest = format::seconds(position.furthest);
     let words = ahead_words(*now, position.furthest, *seeking);

@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use ringside_lab::timeline::Column;
 use ringside_language::text;
+use ringside_viewer::{TimeMessage, format};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon, value_mark};
-use crate::engine::use_run;
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The distances from the top of the marks of writes and of reads, in pixels.
 const HIGH: u8 = 7;
@@ -27,11 +27,13 @@ pub(super) struct Props {
 /// The marks, under a slider that leads from one to the next.
 #[component]
 pub(super) fn Columns(Props { line, behind, alerts }: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let columns = line.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let place = event.target_unchecked_into::<HtmlInputElement>().value_as_number() as usize;
-        engine.go_to(place.checked_sub(1).and_then(|index| columns.get(index)).cloned());
+        runtime.send(TimeMessage::ToColumn(
+            place.checked_sub(1).and_then(|index| columns.get(index)).cloned(),
+        ));
     });
     let here = behind.checked_sub(1).and_then(|index| line.get(index));
     html! {

@@ -4,15 +4,13 @@ use std::rc::Rc;
 
 use ringside_lab::timeline::MarkKind;
 use ringside_language::text;
+use ringside_viewer::state::timeline_position::{RunName, Ticks};
+use ringside_viewer::{TimeMessage, format};
 use yew::prelude::*;
 
 use super::ticks::letter;
 use crate::components::widgets::{Choice, Picture, Select, icon};
-use crate::engine::use_run;
-use crate::state::Action;
-use ringside_viewer::format;
-use ringside_viewer::state::time::TimeAction;
-use ringside_viewer::state::timeline_position::{RunName, Ticks};
+use crate::runtime::use_runtime;
 
 /// The marks and runs to choose from.
 #[derive(PartialEq, Properties)]
@@ -34,20 +32,20 @@ const ANY: &str = "any";
 /// run.
 #[component]
 pub(crate) fn MarkJumps(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { ticks, kind, runs, shown } = props;
     let kind = *kind;
     let jump = |forward: bool| {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.to_mark(kind, forward))
+        let runtime = runtime.clone();
+        runtime.sends(if forward { TimeMessage::ToNextMark } else { TimeMessage::ToPreviousMark })
     };
-    let on_kind = use_callback(engine.clone(), |value: String, engine| {
+    let on_kind = use_callback(runtime.clone(), |value: String, runtime| {
         let kind = MarkKind::ALL.into_iter().find(|kind| kind.name() == value);
-        engine.dispatch(Action::Time(TimeAction::SetKind(kind)));
+        runtime.send(TimeMessage::SetMarkKind(kind));
     });
-    let on_run = use_callback(engine.clone(), |value: String, engine| {
+    let on_run = use_callback(runtime.clone(), |value: String, runtime| {
         if let Ok(place) = value.parse() {
-            engine.switch_run(place);
+            runtime.send(TimeMessage::SwitchBranch(place));
         }
     });
     let none = ticks.total(kind) == 0;

@@ -2,15 +2,15 @@
 
 use ringside_lab::Instant;
 use ringside_language::text;
+use ringside_viewer::state::time::Seeking;
+use ringside_viewer::state::timeline_position::{TimelinePosition, part_of};
+use ringside_viewer::{TimeMessage, format};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::ticks::TickRows;
-use crate::engine::use_run;
-use ringside_viewer::format;
-use ringside_viewer::state::time::Seeking;
-use ringside_viewer::state::timeline_position::{TimelinePosition, part_of};
+use crate::runtime::use_runtime;
 
 /// The moments that the scrubber shows.
 #[derive(PartialEq, Properties)]
@@ -26,14 +26,16 @@ pub(crate) struct Props {
 /// A slider over the whole run. Moving it seeks to that moment; releasing it shows what changed.
 #[component]
 pub(crate) fn Scrubber(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { position, now, seeking } = props;
-    let on_input = use_callback(engine.clone(), |event: InputEvent, engine| {
+    let on_input = use_callback(runtime.clone(), |event: InputEvent, runtime| {
         if let Some(us) = event.target().and_then(|it| sought(&it)) {
-            engine.scrub(us);
+            runtime.send(TimeMessage::Scrub(us));
         }
     });
-    let on_change = use_callback(engine.clone(), |_: Event, engine| engine.release_scrubber());
+    let on_change = use_callback(runtime.clone(), |_: Event, runtime| {
+        runtime.send(TimeMessage::ReleaseScrubber)
+    });
     let shown = seeking.and_then(|seeking| seeking.to).unwrap_or(*now);
     let part = part_of(shown, position.furthest);
     // In a run of length zero the thumb stands at the end.

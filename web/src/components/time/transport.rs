@@ -2,22 +2,21 @@
 
 use ringside_lab::Instant;
 use ringside_language::text;
+use ringside_viewer::TimeMessage;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::pace::{Pace, Passed};
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::time::Stride;
 use yew::prelude::*;
 
 use super::clock::Clock;
 use super::speed_control::SpeedControl;
 use crate::components::widgets::{Choice, Picture, Select, icon};
-use crate::engine::use_run;
-use crate::state::Action;
-use ringside_viewer::state::pace::{Pace, Passed};
-use ringside_viewer::state::speed::SpeedChoice;
-use ringside_viewer::state::time::{Stride, TimeAction};
+use crate::runtime::use_runtime;
 
 /// The state of time.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// Whether time runs.
-    pub(crate) playing: bool,
     /// The chosen speed.
     pub(crate) speed: SpeedChoice,
     /// Whether the run keeps up with it.
@@ -33,23 +32,23 @@ pub(crate) struct Props {
 /// The buttons back, forward and reset, the speed and the clock. None of them ever moves.
 #[component]
 pub(crate) fn Transport(props: &Props) -> Html {
-    let engine = use_run();
-    let Props { playing, speed, pace, stride, now, .. } = props;
-    let (playing, stride) = (*playing, *stride);
+    let runtime = use_runtime();
+    let Props { speed, pace, stride, now, .. } = props;
+    let stride = *stride;
     let on_step = |forward: bool| {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.stride(stride, forward))
+        runtime.sends(if forward {
+            TimeMessage::StepForward(stride)
+        } else {
+            TimeMessage::StepBack(stride)
+        })
     };
-    let on_stride = use_callback(engine.clone(), |value: String, engine| {
+    let on_stride = use_callback(runtime.clone(), |value: String, runtime| {
         let stride = Stride::ALL.into_iter().find(|stride| stride.name() == value);
-        engine.dispatch(Action::Time(TimeAction::SetStride(stride.unwrap_or_default())));
+        runtime.send(TimeMessage::SetStride(stride.unwrap_or_default()));
     });
-    let on_reset = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.reset(playing))
-    };
-    let on_speed = use_callback(engine.clone(), |speed, engine| {
-        engine.choose_speed(speed);
+    let on_reset = runtime.sends(RunMessage::Reset);
+    let on_speed = use_callback(runtime.clone(), |speed, runtime| {
+        runtime.send(TimeMessage::SetSpeed(speed));
     });
     let [back, on] = ways(stride);
     html! {

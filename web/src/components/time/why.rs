@@ -5,13 +5,12 @@ use std::rc::Rc;
 use ringside_lab::explain::{Explanation, Sentence};
 use ringside_lab::timeline::Mark;
 use ringside_language::text;
+use ringside_viewer::state::time::Why;
+use ringside_viewer::{SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
 use crate::components::widgets::Panel;
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use ringside_viewer::format;
-use ringside_viewer::state::time::{TimeAction, Why};
+use crate::runtime::{Runtime, use_runtime};
 
 /// The explanation that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -24,25 +23,21 @@ pub(crate) struct Props {
 /// pressing it goes to the moment at which it happened.
 #[component]
 pub(crate) fn WhyPanel(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let why = &props.why;
     html! {
         <Panel name="why" title={text!("Why")}>
             <div>
                 { match &why.explanation {
-                    Ok(explained) => explanation(&engine, why, explained),
-                    Err(mark) => forgotten(&engine, why, *mark),
+                    Ok(explained) => explanation(&runtime, why, explained),
+                    Err(mark) => forgotten(&runtime, why, *mark),
                 } }
             </div>
         </Panel>
     }
 }
 
-fn change(engine: &Engine, action: TimeAction) {
-    engine.dispatch(Action::Time(action));
-}
-
-fn explanation(engine: &Engine, why: &Why, explained: &Explanation) -> Html {
+fn explanation(runtime: &Runtime, why: &Why, explained: &Explanation) -> Html {
     html! {
         <>
             <p class="why-title">
@@ -50,7 +45,7 @@ fn explanation(engine: &Engine, why: &Why, explained: &Explanation) -> Html {
             </p>
             <ol class="why-sentences">
                 { for explained.sentences.iter().map(|sentence| html! {
-                    <li>{ cause(engine, sentence) }</li>
+                    <li>{ cause(runtime, sentence) }</li>
                 }) }
             </ol>
         </>
@@ -58,20 +53,17 @@ fn explanation(engine: &Engine, why: &Why, explained: &Explanation) -> Html {
 }
 
 /// Renders a sentence; one that refers to entries of the journal is a button that leads to the first of them.
-fn cause(engine: &Engine, sentence: &Sentence) -> Html {
+fn cause(runtime: &Runtime, sentence: &Sentence) -> Html {
     let text = &sentence.text;
     let Some((&number, &at)) = sentence.entries.first().zip(sentence.times.first()) else {
         return html! { <p class="why-sentence">{ text }</p> };
     };
     let highlight = |nodes: &[ringside_lab::NodeId]| {
-        let (engine, nodes) = (engine.clone(), nodes.to_vec());
-        move || change(&engine, TimeAction::Highlight(nodes.clone()))
+        let (runtime, nodes) = (runtime.clone(), nodes.to_vec());
+        move || runtime.send(SelectionMessage::Highlight(nodes.clone()))
     };
     let (on, off) = (highlight(&sentence.nodes), highlight(&[]));
-    let on_click = {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.to_entry(number, at))
-    };
+    let on_click = runtime.sends(TimeMessage::ToEntry(number, at));
     html! {
         <button type="button" class="why-sentence" title={text!("Go to {time}", time = format::moment(at))}
             onclick={on_click}
@@ -85,16 +77,13 @@ fn cause(engine: &Engine, sentence: &Sentence) -> Html {
 }
 
 /// Renders the notice that the journal no longer reaches back to the operation.
-fn forgotten(engine: &Engine, why: &Why, mark: Option<Mark>) -> Html {
+fn forgotten(runtime: &Runtime, why: &Why, mark: Option<Mark>) -> Html {
     let reach = text!(
         "The journal keeps the latest 20\u{202f}000 events, and {operation} is further back than \
          that.",
         operation = why.asked
     );
-    let on_back = |mark: Mark| {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.explain_at(mark))
-    };
+    let on_back = |mark: Mark| runtime.sends(TimeMessage::ExplainAt(mark));
     html! {
         <>
             <p class="why-title">{ reach }</p>

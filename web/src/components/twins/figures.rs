@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use ringside_language::{Label, label, text};
-use yew::prelude::*;
-
-use crate::state::twins::{Side, TwinsFrame};
+use ringside_viewer::features::twins::{Side, TwinsFrame};
 use ringside_viewer::format;
+use yew::prelude::*;
 
 /// The props of `Figures`.
 #[derive(PartialEq, Properties)]

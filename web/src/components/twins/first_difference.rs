@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use ringside_lab::twins::{Difference, Unpaired};
 use ringside_language::{count, text};
+use ringside_viewer::features::twins::TwinsFrame;
+use ringside_viewer::{TimeMessage, format};
 use yew::prelude::*;
 
-use crate::engine::{Engine, use_run};
-use crate::state::twins::TwinsFrame;
-use ringside_viewer::format;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `FirstDifference`.
 #[derive(PartialEq, Properties)]
@@ -24,7 +24,7 @@ pub(super) struct Props {
 #[component]
 pub(super) fn FirstDifference(props: &Props) -> Html {
     let Props { twins, other } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let (compared, different) = twins.compared;
     let (until, different) = (format::moment(twins.until), format::thousands(different));
     let mut summary = count!(
@@ -54,7 +54,7 @@ pub(super) fn FirstDifference(props: &Props) -> Html {
             if twins.first.is_none() {
                 <p><b>{ text!("No difference so far.") }</b></p>
             }
-            { for shown.map(|(difference, labels)| description(&engine, difference, labels, other)) }
+            { for shown.map(|(difference, labels)| description(&runtime, difference, labels, other)) }
             <p class="twins-summary">{ summary }</p>
         </div>
     }
@@ -94,15 +94,13 @@ fn still_open([here, there]: [Unpaired; 2], other: &str) -> String {
 }
 
 fn description(
-    engine: &Engine,
+    runtime: &Runtime,
     difference: &Difference,
     [head, go_there]: [&'static str; 2],
     other: &AttrValue,
 ) -> Html {
-    let on_go = {
-        let (engine, difference) = (engine.clone(), difference.clone());
-        Callback::from(move |_: MouseEvent| engine.to_difference(&difference))
-    };
+    let on_go =
+        { runtime.sends(TimeMessage::ToOperation(difference.told_both, difference.request)) };
     let [here, there] = [0, 1].map(|side| {
         text!(
             "{answer}, after {time}",

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use ringside_lab::Status;
 use ringside_lab::frame::{KeyFrame, NodeFrame, ReplicaFrame};
 use ringside_language::text;
+use ringside_viewer::features::twins::{Side, TwinsFrame};
 use ringside_viewer::format;
 use ringside_viewer::pictures::ranges::{Dial, SVG};
 use yew::prelude::*;
 
 use super::figures::stale_share;
 use crate::components::widgets::client_text;
-use crate::state::twins::{Side, TwinsFrame};
 
 /// The props of `SideColumn`.
 #[derive(PartialEq, Properties)]

@@ -1,11 +1,13 @@
 //! The twins lens as a whole.
 
+use crate::graphics::charts::twins_plot;
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::promises::{Dependent, needs};
 use ringside_lab::twins::Knob;
 use ringside_language::text;
+use ringside_viewer::features::twins::{CompareWith, Sli, TwinsFrame, TwinsMessage};
 use ringside_viewer::pictures::ranges::Dial;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::timeline_position::RunName;
@@ -17,10 +19,8 @@ use super::side::SideColumn;
 use crate::components::shell::back_to_ring;
 use crate::components::staleness::{Chart, most_rows};
 use crate::components::widgets::{Choice, Select};
-use crate::engine::{Engine, use_run};
-use crate::graphics::charts::{Sli, Table};
-use crate::state::Action;
-use crate::state::twins::{CompareWith, TwinsAction, TwinsFrame};
+use crate::graphics::charts::Table;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `TwinsLens`.
 #[derive(PartialEq, Properties)]
@@ -45,15 +45,15 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn TwinsLens(props: &Props) -> Html {
     let Props { twins, sli, dial, .. } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let names = names(twins);
     let on_key = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         Callback::from(move |event: KeyboardEvent| {
             if event.key() == "Escape" {
                 // Elsewhere this key deselects the selected nodes.
                 event.stop_propagation();
-                back_to_ring(&engine);
+                back_to_ring(&runtime);
             }
         })
     };
@@ -61,7 +61,7 @@ pub(crate) fn TwinsLens(props: &Props) -> Html {
         <section class="twins lens-view" aria-labelledby="twins-heading" onkeydown={on_key}>
             <header class="twins-head lens-head">
                 <h2 id="twins-heading">{ text!("Twins") }</h2>
-                { choosers(&engine, props) }
+                { choosers(&runtime, props) }
             </header>
             <div class="twins-body" tabindex="0" role="region" aria-label={text!("Both runs")}>
                 <p class="twins-comparison">{ comparison(twins) }</p>
@@ -152,12 +152,12 @@ fn lacks(twins: &TwinsFrame, knob: Knob) -> String {
 }
 
 /// Renders the choice of the setting or the run to compare with, and of the setting's value in the twin.
-fn choosers(engine: &Engine, props: &Props) -> Html {
+fn choosers(runtime: &Runtime, props: &Props) -> Html {
     let Props { twins, runs, shown, .. } = props;
     let compare = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         Callback::from(move |versus: CompareWith| {
-            engine.dispatch(Action::Twins(TwinsAction::Compare(Some(versus))));
+            runtime.send(TwinsMessage::Compare(versus));
         })
     };
     let chosen = match twins.versus {
@@ -227,10 +227,10 @@ struct ChartProps {
 #[component]
 fn TwinsChart(props: &ChartProps) -> Html {
     let ChartProps { twins, sli, theme, playing } = props;
-    let engine = use_run();
+    let runtime = use_runtime();
     let table = use_state(|| false);
     let Some([shown, other]) = &twins.sides else { return Html::default() };
-    let plot = Rc::new(sli.plot([&shown.windows, &other.windows]));
+    let plot = Rc::new(twins_plot(*sli, [&shown.windows, &other.windows]));
     let rows = most_rows(*playing);
     let contents = if *table { plot.table(rows) } else { Table::default() };
     let on_table = {
@@ -239,7 +239,7 @@ fn TwinsChart(props: &ChartProps) -> Html {
     };
     let on_choose = Callback::from(move |name: String| {
         if let Some(sli) = Sli::named(&name) {
-            engine.dispatch(Action::Twins(TwinsAction::Chart(sli)));
+            runtime.send(TwinsMessage::Chart(sli));
         }
     });
     let choices = Sli::ALL.map(|it| Choice::new(it.name(), it.name())).to_vec();

@@ -8,8 +8,8 @@ use yew::prelude::*;
 
 use super::compared::ComparedProps;
 use super::describe;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Explained, TableSection};
-use crate::state::glossary::Term;
 
 /// The comparison of two versions, and a table with one row per version, newest first, and one column per
 /// clock entry and per node that holds a version.

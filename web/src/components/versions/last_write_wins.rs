@@ -8,7 +8,7 @@ use ringside_lab::words::list;
 use ringside_language::{count, text};
 use yew::prelude::*;
 
-use crate::state::glossary::Term;
+use crate::components::widgets::glossary::Term;
 use ringside_viewer::format;
 
 /// The props of `LastWriteWins`.

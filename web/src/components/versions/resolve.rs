@@ -6,15 +6,14 @@ use ringside_lab::versions::Lineage;
 use ringside_lab::words::list;
 use ringside_lab::{Dot, NodeId};
 use ringside_language::text;
+use ringside_viewer::features::versions::{Resolution, Stage, VersionsMessage};
+use ringside_viewer::format;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::describe;
-use crate::engine::{Engine, use_run};
-use crate::state::Action;
-use crate::state::versions::{Resolving, Stage, VersionsAction};
-use ringside_viewer::format;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `Resolve`.
 #[derive(PartialEq, Properties)]
@@ -22,7 +21,7 @@ pub(super) struct Props {
     /// The versions.
     pub(super) lineage: Rc<Lineage>,
     /// The progress of a resolution, or `None` if none was started.
-    pub(super) resolving: Option<Rc<Resolving>>,
+    pub(super) resolution: Option<Rc<Resolution>>,
     /// The text of the field for a merged value.
     pub(super) merged: String,
     /// The node that the user sends requests to, or `None` for any replica.
@@ -35,9 +34,9 @@ pub(super) struct Props {
 /// resolution.
 #[component]
 pub(super) fn Resolve(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let siblings = props.lineage.current.len();
-    if siblings < 2 && props.resolving.is_none() {
+    if siblings < 2 && props.resolution.is_none() {
         return html! {};
     }
     html! {
@@ -45,24 +44,18 @@ pub(super) fn Resolve(props: &Props) -> Html {
             <h3 id="resolve-heading">
                 { if siblings < 2 { text!("Resolved").to_owned() } else { text!("Resolve {siblings} siblings") } }
             </h3>
-            if siblings >= 2 { { choices(&engine, props) } }
-            <p class="resolve-stage" role="status">{ stage(&engine, props) }</p>
+            if siblings >= 2 { { choices(&runtime, props) } }
+            <p class="resolve-stage" role="status">{ stage(&runtime, props) }</p>
         </section>
     }
 }
 
-fn choices(engine: &Engine, props: &Props) -> Html {
-    let Props { lineage, merged, through, .. } = props;
-    let busy = props.resolving.as_ref().is_some_and(|it| it.is_under_way());
+fn choices(runtime: &Runtime, props: &Props) -> Html {
+    let Props { lineage, merged, .. } = props;
+    let busy = props.resolution.as_ref().is_some_and(|it| it.is_under_way());
     let resolve = |value: Option<String>| {
-        let engine = engine.clone();
-        let (key, through) = (lineage.key.clone(), *through);
-        let siblings: Vec<Dot> =
-            lineage.current.iter().map(|it| lineage.versions[*it].dot).collect();
-        move || {
-            let (key, siblings, stage) = (key.clone(), siblings.clone(), Stage::Reading(None));
-            engine.resolve(&Resolving { key, through, value: value.clone(), siblings, stage });
-        }
+        let runtime = runtime.clone();
+        move || runtime.send(VersionsMessage::Resolve(value.clone()))
     };
     let sibling = |index: &usize| {
         let version = &lineage.versions[*index];
@@ -82,11 +75,11 @@ fn choices(engine: &Engine, props: &Props) -> Html {
         }
     };
     let on_input = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         Callback::from(move |event: InputEvent| {
             let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
             if let Some(input) = input {
-                engine.dispatch(Action::Versions(VersionsAction::Merge(input.value())));
+                runtime.send(VersionsMessage::SetMerged(input.value()));
             }
         })
     };
@@ -120,28 +113,28 @@ fn path(through: Option<NodeId>) -> String {
 }
 
 /// Renders what a resolution would do now, or its progress.
-fn stage(engine: &Engine, props: &Props) -> Html {
-    let Some(resolving) = &props.resolving else { return html! { <>{ plan(props) }</> } };
-    let waits = resolving.is_under_way() && !props.playing;
+fn stage(runtime: &Runtime, props: &Props) -> Html {
+    let Some(resolution) = &props.resolution else { return html! { <>{ plan(props) }</> } };
+    let waits = resolution.is_under_way() && !props.playing;
     html! {
         <>
             <span>
-                { progress(&props.lineage, resolving) }
+                { progress(&props.lineage, resolution) }
                 if waits { { " " }{ text!("Time is paused: press Play.") } }
             </span>
-            if let Stage::Short(unseen) = &resolving.stage { { missing(engine, &props.lineage, resolving, unseen) } }
-            if !matches!(resolving.stage, Stage::Short(_)) {
-                { close(engine, if resolving.is_under_way() { text!("Cancel") } else { text!("Close") }) }
+            if let Stage::Unseen(unseen) = &resolution.stage { { missing(runtime, &props.lineage, unseen) } }
+            if !matches!(resolution.stage, Stage::Unseen(_)) {
+                { close(runtime, if resolution.is_under_way() { text!("Cancel") } else { text!("Close") }) }
             }
         </>
     }
 }
 
 /// Describes the stage of a resolution.
-fn progress(lineage: &Lineage, resolving: &Resolving) -> String {
-    let path = path(resolving.through);
-    let value = resolving.value.as_ref().map(|value| format::client_text(value));
-    match (&resolving.stage, value) {
+fn progress(lineage: &Lineage, resolution: &Resolution) -> String {
+    let path = path(resolution.through);
+    let value = resolution.value.as_ref().map(|value| format::client_text(value));
+    match (&resolution.stage, value) {
         (Stage::Reading(_), _) => {
             text!("1 of 2: getting the siblings {path}, so that the put has seen them.")
         }
@@ -161,7 +154,7 @@ fn progress(lineage: &Lineage, resolving: &Resolving) -> String {
         )
         .to_owned(),
         (Stage::Failed(why), _) => text!("The resolution failed: {why}."),
-        (Stage::Short(_), _) => String::new(),
+        (Stage::Unseen(_), _) => String::new(),
     }
 }
 
@@ -173,27 +166,23 @@ fn plan(props: &Props) -> String {
         lineage.unseen.iter().map(|index| lineage.versions[*index].name()).collect();
     if names.is_empty() {
         return text!(
-            "Resolving is one put {path}. You have seen {context}, so the put replaces all siblings.",
+            "Resolution is one put {path}. You have seen {context}, so the put replaces all siblings.",
             context = lineage.seen
         );
     }
     text!(
-        "Resolving is a get {path}, then a put. You have not seen {versions} there: a put alone would become one more sibling. The put carries what the get returns as its context, and replaces exactly that.",
+        "Resolution is a get {path}, then a put. You have not seen {versions} there: a put alone would become one more sibling. The put carries what the get returns as its context, and replaces exactly that.",
         versions = list(&names)
     )
 }
 
 /// Renders which siblings the get did not return, and the choices that are left.
-fn missing(engine: &Engine, lineage: &Lineage, resolving: &Rc<Resolving>, unseen: &[Dot]) -> Html {
+fn missing(runtime: &Runtime, lineage: &Lineage, unseen: &[Dot]) -> Html {
     let name = |dot: &Dot| {
         let known = lineage.find(*dot).map(|index| lineage.versions[index].name());
         known.unwrap_or_else(|| dot.to_string())
     };
     let names: Vec<String> = unseen.iter().map(name).collect();
-    let press = |act: fn(&Engine, &Resolving)| {
-        let (engine, resolving) = (engine.clone(), resolving.clone());
-        Callback::from(move |_: MouseEvent| act(&engine, &resolving))
-    };
     html! {
         <>
             <span>
@@ -202,15 +191,14 @@ fn missing(engine: &Engine, lineage: &Lineage, resolving: &Rc<Resolving>, unseen
                     versions = list(&names)
                 ) }
             </span>
-            <button type="button" onclick={press(Engine::read_again)}>{ text!("Get again") }</button>
-            <button type="button" onclick={press(Engine::write_resolution)}>{ text!("Put anyway") }</button>
-            { close(engine, text!("Cancel")) }
+            <button type="button" onclick={runtime.sends(VersionsMessage::ReadAgain)}>{ text!("Get again") }</button>
+            <button type="button" onclick={runtime.sends(VersionsMessage::WriteAnyway)}>{ text!("Put anyway") }</button>
+            { close(runtime, text!("Cancel")) }
         </>
     }
 }
 
-fn close(engine: &Engine, name: &'static str) -> Html {
-    let engine = engine.clone();
-    let on_click = Callback::from(move |_: MouseEvent| engine.leave_resolution());
+fn close(runtime: &Runtime, name: &'static str) -> Html {
+    let on_click = runtime.sends(VersionsMessage::CloseResolution);
     html! { <button type="button" class="quiet" onclick={on_click}>{ name }</button> }
 }

@@ -6,6 +6,8 @@ use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
 use ringside_lab::{Dot, NodeId};
 use ringside_language::{count, text};
+use ringside_viewer::features::versions::{VersionsMessage, VersionsState};
+use ringside_viewer::format;
 use yew::prelude::*;
 
 use super::clocks::Clocks;
@@ -13,10 +15,7 @@ use super::compared::compared;
 use super::graph::VersionGraph;
 use super::last_write_wins::LastWriteWins;
 use super::resolve::Resolve;
-use crate::engine::use_run;
-use crate::state::Action;
-use crate::state::versions::{VersionsAction, VersionsState};
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The props of `VersionsLens`.
 #[derive(PartialEq, Properties)]
@@ -35,9 +34,9 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn VersionsLens(props: &Props) -> Html {
     let Props { lineage, state, through, playing } = props;
-    let engine = use_run();
-    let on_choose = use_callback(engine, |dot: Dot, engine| {
-        engine.dispatch(Action::Versions(VersionsAction::Choose(dot)));
+    let runtime = use_runtime();
+    let on_choose = use_callback(runtime, |dot: Dot, runtime| {
+        runtime.send(VersionsMessage::Choose(dot));
     });
     let Some(lineage) = lineage else {
         return empty(text!("Type a key to see its versions."));
@@ -49,7 +48,6 @@ pub(crate) fn VersionsLens(props: &Props) -> Html {
         ));
     }
     let compared = compared(lineage, &state.chosen);
-    let resolving = state.resolving.clone().filter(|it| it.key == lineage.key);
     html! {
         <section class="versions-lens lens-view" aria-labelledby="versions-heading">
             <header class="versions-head lens-head">
@@ -58,7 +56,7 @@ pub(crate) fn VersionsLens(props: &Props) -> Html {
             </header>
             <div class="lens-room versions-body" tabindex="-1">
                 <VersionGraph lineage={lineage.clone()} {compared} on_choose={on_choose.clone()} />
-                <Resolve lineage={lineage.clone()} {resolving} merged={state.merged.clone()} through={*through}
+                <Resolve lineage={lineage.clone()} resolution={state.resolution.clone()} merged={state.merged.clone()} through={*through}
                     playing={*playing} />
                 <Clocks lineage={lineage.clone()} {compared} {on_choose} />
                 <LastWriteWins lineage={lineage.clone()} />

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::state::glossary::Term;
+use super::glossary::Term;
 
 /// One of the values to choose from.
 #[derive(Clone, Debug, PartialEq)]

@@ -4,9 +4,9 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use super::glossary::Term;
 use super::scale::Scale;
 use super::term::label_text;
-use crate::state::glossary::Term;
 
 /// The scale of the slider, and its value.
 #[derive(PartialEq, Properties)]

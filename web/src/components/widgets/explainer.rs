@@ -10,13 +10,13 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use ringside_language::text;
+use ringside_viewer::Snapshot;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
+use super::glossary::{ATTRIBUTE, NOTE, Term};
 use crate::browser::tip::Tip;
-use crate::state::Snapshot;
-use crate::state::glossary::{ATTRIBUTE, NOTE, Term};
 
 /// The time for which the pointer rests on a term before it is explained, and the time that is left to move it onto
 /// the explanation, in milliseconds.

@@ -6,8 +6,10 @@ mod client_text;
 mod detent_slider;
 mod explainer;
 mod focus;
+pub(crate) mod glossary;
 mod icon;
 mod kind_mark;
+mod modal;
 mod panel;
 mod scale;
 mod scales;
@@ -19,7 +21,7 @@ mod table_section;
 mod term;
 mod value_text;
 
-pub(crate) use canvas_room::use_canvas_room;
+pub(crate) use canvas_room::{RoomCanvas, use_canvas_room};
 pub(crate) use choice::Choice;
 pub(crate) use client_text::client_text;
 pub(crate) use detent_slider::DetentSlider;
@@ -27,6 +29,7 @@ pub(crate) use explainer::Explainer;
 pub(crate) use focus::{focus, use_focus_inside};
 pub(crate) use icon::{Picture, icon};
 pub(crate) use kind_mark::KindMark;
+pub(crate) use modal::use_modal;
 pub(crate) use panel::Panel;
 pub(crate) use scale::{Scale, duration, whole};
 pub(crate) use scales::{

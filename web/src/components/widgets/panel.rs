@@ -2,8 +2,8 @@
 
 use yew::prelude::*;
 
+use super::glossary::Term;
 use super::term::label_text;
-use crate::state::glossary::Term;
 
 /// The heading and the contents of the panel.
 #[derive(PartialEq, Properties)]

@@ -1,9 +1,9 @@
 //! The scales of the page's sliders.
 
 use ringside_language::label;
+use ringside_viewer::features::staleness::READ_OUT_MS;
 
 use super::scale::{Scale, Unit};
-use crate::graphics::charts::READ_OUT_MS;
 
 const fn scale(values: &'static [f64], unit: Unit) -> Scale {
     Scale { values, unit, infinite: None }

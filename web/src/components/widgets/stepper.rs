@@ -5,8 +5,8 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use super::glossary::Term;
 use super::term::label_text;
-use crate::state::glossary::Term;
 
 /// The number, and its bounds.
 #[derive(PartialEq, Properties)]

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::state::glossary::Term;
+use super::glossary::Term;
 
 /// The term, and its text on the page.
 #[derive(PartialEq, Properties)]
@@ -25,7 +25,7 @@ pub(crate) fn label_text(label: &AttrValue, term: Option<Term>) -> Html {
 }
 
 /// A term within a text or a label. Other elements, such as badges, name their term by the attribute
-/// [`ATTRIBUTE`](crate::state::glossary::ATTRIBUTE) themselves.
+/// [`ATTRIBUTE`](super::glossary::ATTRIBUTE) themselves.
 #[component]
 pub(crate) fn Explained(props: &Props) -> Html {
     html! {

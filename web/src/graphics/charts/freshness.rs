@@ -1,20 +1,12 @@
 //! The staleness curve: the chance that a read is fresh, by the time from a write's commit to its start.
 
-use crate::workers::Forecast;
-use ringside_lab::instruments::CurvePoint;
-use ringside_lab::sorted::sort_by;
-use ringside_language::{count, text};
-
 use ringside_lab::axis::Axis;
+use ringside_lab::instruments::CurvePoint;
 use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
+use ringside_language::{count, text};
+use ringside_viewer::features::staleness::READ_OUT_MS;
 use ringside_viewer::format;
-
-/// The selectable times of the staleness curve, in milliseconds: zero, and 1, 2 and 5 in each decade
-/// from a hundredth of a millisecond to ten seconds.
-pub(crate) static READ_OUT_MS: [f64; 20] = [
-    0.0, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0,
-    1e3, 2e3, 5e3, 1e4,
-];
+use ringside_viewer::workers::forecast::Forecast;
 
 /// The least number of reads for which a measured point is drawn as reliable.
 const MANY: u64 = 30;
@@ -26,16 +18,6 @@ pub(crate) struct Freshness<'a> {
     pub(crate) predicted: Option<&'a Forecast>,
     /// The points that the oracle measured.
     pub(crate) measured: &'a [CurvePoint],
-}
-
-/// Returns the times of the forecast in milliseconds, ascending. They are dense enough to interpolate the
-/// chance of a fresh read between them.
-pub(crate) fn times_ms() -> Vec<f64> {
-    let fine = (-48..=96).map(|step| 10_f64.powf(f64::from(step) / 24.0));
-    let mut times: Vec<f64> = fine.chain(READ_OUT_MS).collect();
-    sort_by(&mut times, f64::total_cmp);
-    times.dedup();
-    times
 }
 
 impl Freshness<'_> {
@@ -217,6 +199,7 @@ fn cases(point: &CurvePoint) -> String {
 #[cfg(test)]
 mod tests {
     use ringside_lab::pbs::Share;
+    use ringside_viewer::features::staleness::times_ms;
 
     use super::*;
 

@@ -11,9 +11,9 @@ mod palette;
 mod phi;
 mod twins;
 
-pub(crate) use freshness::{Freshness, READ_OUT_MS, times_ms};
+pub(crate) use freshness::Freshness;
 pub(crate) use over_time::{CHARTS, OverTime, Source, closed};
 pub(crate) use paint::paint;
 pub(crate) use phi::{phi_plot, phi_summary, phi_table};
 pub(crate) use ringside_lab::plot::{Plot, Table};
-pub(crate) use twins::Sli;
+pub(crate) use twins::twins_plot;

@@ -10,13 +10,9 @@ mod flow;
 mod shapes;
 mod stamps;
 
-pub(crate) use flow::{FlowTotals, Streams};
-
-use std::rc::Rc;
-
-use ringside_lab::{InFlight, Instant, Lab, MessageId, RequestId};
-use ringside_viewer::pictures::kinds::{FamilySet, MessageStyle};
-use ringside_viewer::pictures::ranges::{Curve, Dial, Point, Zoom};
+use ringside_lab::{InFlight, Instant, Lab, MessageId};
+use ringside_viewer::pictures::kinds::MessageStyle;
+use ringside_viewer::pictures::ranges::{Curve, Point, Scene, Streams, Zoom};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
@@ -24,27 +20,6 @@ use batch::Batch;
 use colours::Colours;
 use shapes::Pen;
 use stamps::Stamps;
-
-/// The layout and the selection with which the lab's messages are painted.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Scene {
-    /// The places of the nodes.
-    pub(crate) dial: Rc<Dial>,
-    /// The families whose dots are hidden.
-    pub(crate) hidden: FamilySet,
-    /// The selected request, whose messages stand out.
-    pub(crate) selected: Option<RequestId>,
-    pub(crate) picked: Option<MessageId>,
-    /// The part of the ring that is in view.
-    pub(crate) view: Zoom,
-}
-
-impl Scene {
-    /// Whether a message's dot is shown.
-    fn shows(&self, flight: &InFlight) -> bool {
-        !self.hidden.contains(MessageStyle::of(flight.kind).family)
-    }
-}
 
 /// The ring's canvas with its context, colours and size.
 #[derive(Debug)]
@@ -154,7 +129,7 @@ impl MessageCanvas {
     /// Paints the flow on each link and, over it, the messages that are held.
     pub(crate) fn paint_flow(&self, lab: &Lab, scene: &Scene, streams: &Streams) {
         self.begin(scene.view);
-        streams.draw(&self.pen(scene.view), scene);
+        flow::draw(streams, &self.pen(scene.view), scene);
         for flight in lab.in_flight().filter(|it| it.held.is_some() && scene.shows(it)) {
             self.paint_flight(&flight, lab.now(), scene, 1.0, false);
         }

@@ -78,19 +78,38 @@ pub struct FetchFrame {
 }
 
 impl Lab {
+    /// Counts, for each node by its index, the keys that it has lacked for longer than a request may take.
+    pub fn overdue_keys(&self) -> Vec<u32> {
+        let mut overdue = vec![0; self.cluster().nodes().count()];
+        for status in self.judge.instruments.key_statuses() {
+            for (node, since_us) in status.debtors() {
+                overdue[node.index()] += u32::from(self.is_overdue(since_us));
+            }
+        }
+        overdue
+    }
+
+    fn is_overdue(&self, since_us: u64) -> bool {
+        self.now().since(Instant::from_us(since_us)) > self.run.scenario.cluster.request_timeout
+    }
+
+    /// Whether the replicas hold more than one key.
+    pub fn holds_several_keys(&self) -> bool {
+        self.judge.instruments.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
+    }
+
     /// Returns the data for a display of the ring, with at most `most` keys.
     ///
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
     pub fn ring_frame(&self, most: usize) -> RingFrame {
         let (mut held, mut disagreeing) = (0, 0);
         let mut debts: BTreeMap<NodeId, (u32, u32)> = BTreeMap::new();
-        let patience = self.run.scenario.cluster.request_timeout;
-        let (now, mut keys) = (self.now(), Vec::new());
+let mut keys = Vec::new();
         for status in self.judge.instruments.key_statuses() {
             for (node, since) in status.debtors() {
                 let debt = debts.entry(node).or_default();
                 debt.0 += 1;
-                debt.1 += u32::from(now.since(Instant::from_us(since)) > patience);
+                debt.1 += u32::from(self.is_overdue(since));
             }
             if !status.is_held() {
                 continue;

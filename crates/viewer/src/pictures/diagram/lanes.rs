@@ -57,7 +57,7 @@ impl Lanes {
 }
 
 /// Names the endpoint of a lane.
-pub fn host_name(end: Endpoint) -> String {
+pub(super) fn host_name(end: Endpoint) -> String {
     match end {
         Endpoint::Node(node) => node.to_string(),
         Endpoint::Client(client) => format::client_name(client),

@@ -5,10 +5,14 @@
 
 mod cuts;
 mod dial;
+mod flow;
+mod scene;
 mod zoom;
 
 pub use cuts::Cuts;
 pub use dial::{Curve, Dial, Point};
+pub use flow::{FlowTotals, Strands, Streams};
+pub use scene::Scene;
 pub use zoom::Zoom;
 
 /// The radius of the token band's outer edge.

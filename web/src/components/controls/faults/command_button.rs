@@ -2,10 +2,10 @@
 
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_language::text;
+use ringside_viewer::{Message, format};
 use yew::prelude::*;
 
-use crate::engine::use_run;
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The commands of a button and its texts.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ pub(super) struct Props {
 /// A button that sends commands to the cluster, at once or after a delay.
 #[component]
 pub(super) fn CommandButton(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { label, effect, requires, .. } = props;
     let disabled = props.commands.is_empty();
     let title = match props.delay {
@@ -41,7 +41,7 @@ pub(super) fn CommandButton(props: &Props) -> Html {
     let (commands, delay) = (props.commands.clone(), props.delay);
     let on_click = Callback::from(move |_: MouseEvent| {
         for command in &commands {
-            engine.act_later(command.clone(), delay);
+            runtime.send(Message::Plan(command.clone(), delay));
         }
     });
     html! {

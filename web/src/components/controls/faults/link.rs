@@ -3,18 +3,19 @@
 use ringside_lab::frame::Frame;
 use ringside_lab::{Command, DirectedLink, Duration, LinkImpairment, NodeId};
 use ringside_language::text;
+use ringside_viewer::Message;
 use yew::prelude::*;
 
 use super::command_button::CommandButton;
 use super::scope::FaultScope;
 use crate::components::widgets::{Choice, DELAY, DetentSlider, LOSS, Select, duration};
-use crate::engine::{Engine, use_run};
+use crate::runtime::{Runtime, use_runtime};
 
 /// Controls that cut, clog, slow and impair the link from one node to another, and undo it. The ends are the
 /// selected nodes if two are selected.
 #[component]
 pub(super) fn LinkFaults(props: &FaultScope) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let picked = use_state(|| (None::<NodeId>, None::<NodeId>));
     {
         let picked = picked.clone();
@@ -71,7 +72,7 @@ pub(super) fn LinkFaults(props: &FaultScope) -> Html {
                     effect={text!("Waiting messages continue")} requires={text!("the link is not clogged")} />
             </div>
             if is_link {
-                { impairment(&engine, props, way) }
+                { impairment(&runtime, props, way) }
             }
         </>
     }
@@ -79,7 +80,7 @@ pub(super) fn LinkFaults(props: &FaultScope) -> Html {
 
 /// Renders how much slower the link is and how much it loses, and the button that undoes both.
 fn impairment(
-    engine: &Engine,
+    runtime: &Runtime,
     scope: &FaultScope,
     DirectedLink { from, to }: DirectedLink,
 ) -> Html {
@@ -92,17 +93,17 @@ fn impairment(
         Command::LossyLink { from, to, share: None },
     ];
     let on_slower = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         Callback::from(move |ms| {
-            engine.act_later(Command::SlowLink { from, to, by: duration(ms) }, delay);
+            runtime.send(Message::Plan(Command::SlowLink { from, to, by: duration(ms) }, delay));
         })
     };
     let on_loss = {
-        let engine = engine.clone();
+        let runtime = runtime.clone();
         Callback::from(move |share: f64| {
             let is_default = share.to_bits() == default_loss.to_bits();
             let share = (!is_default).then_some(share);
-            engine.act_later(Command::LossyLink { from, to, share }, delay);
+            runtime.send(Message::Plan(Command::LossyLink { from, to, share }, delay));
         })
     };
     html! {

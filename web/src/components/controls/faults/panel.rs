@@ -4,6 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_language::text;
+use ringside_viewer::state::disclosures::Disclosure;
+use ringside_viewer::{LayoutMessage, SelectionMessage, Snapshot, format};
 use yew::prelude::*;
 
 use super::command_button::{CommandButton, each};
@@ -14,11 +16,7 @@ use super::more::{MoreFaults, section};
 use super::plans::Plans;
 use super::scope::FaultScope;
 use crate::components::widgets::Panel;
-use crate::engine::use_run;
-use crate::state::partition::side;
-use crate::state::{Action, Snapshot};
-use ringside_viewer::format;
-use ringside_viewer::state::disclosures::Disclosure;
+use crate::runtime::use_runtime;
 
 /// The nodes that the panel acts on, and whether all of it is shown.
 #[derive(PartialEq, Properties)]
@@ -34,22 +32,18 @@ pub(crate) struct Props {
 /// Buttons that act on the selected nodes, and on the links between them and the others.
 #[component]
 pub(crate) fn FaultsPanel(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { chosen, snapshot, more } = props;
     let delay = use_state(|| None::<Duration>);
     let scope = FaultScope { chosen: chosen.clone(), snapshot: snapshot.clone(), delay: *delay };
     let frame = &snapshot.frame;
-    let dispatch = |action: fn() -> Action| {
-        let engine = engine.clone();
-        Callback::from(move |_: MouseEvent| engine.dispatch(action()))
-    };
     let on_delay = {
         let delay = delay.clone();
         Callback::from(move |chosen| delay.set(chosen))
     };
     let aside = html! {
         if !chosen.is_empty() {
-            <button type="button" class="quiet" onclick={dispatch(|| Action::ClearNodes)}>
+            <button type="button" class="quiet" onclick={runtime.sends(SelectionMessage::ClearNodes)}>
                 { text!("Deselect all") }
             </button>
         }
@@ -58,7 +52,7 @@ pub(crate) fn FaultsPanel(props: &Props) -> Html {
         <Panel name="faults" title={text!("Faults")} {aside}>
             <p class="chosen" aria-live="polite">
                 if chosen.is_empty() {
-                    { unselected(&side(chosen, frame)) }
+                    { unselected(snapshot.partition.as_ref()) }
                 } else {
                     { text!("Selected: ") }<b>{ format::first_few(chosen, 12) }</b>
                 }
@@ -66,7 +60,7 @@ pub(crate) fn FaultsPanel(props: &Props) -> Html {
             <div class="fault-buttons">
                 { common_faults(&scope) }
                 <button type="button" aria-expanded={more.to_string()} aria-controls="more-faults"
-                    onclick={dispatch(|| Action::ToggleDisclosure(Disclosure::MoreFaults))}>
+                    onclick={runtime.sends(LayoutMessage::ToggleDisclosure(Disclosure::MoreFaults))}>
                     { text!("More faults") }
                 </button>
             </div>
@@ -84,10 +78,12 @@ pub(crate) fn FaultsPanel(props: &Props) -> Html {
 }
 
 /// Describes what the buttons do while no node is selected, given the nodes that a partition would cut off.
-fn unselected(side: &[NodeId]) -> String {
-    match side {
-        [] => text!("Select nodes on the ring first.").to_owned(),
-        side => text!("Select nodes, or cut off {nodes}.", nodes = format::first_few(side, 4)),
+fn unselected(partition: Option<&Command>) -> String {
+    match partition {
+        Some(Command::Partition(side)) => {
+            text!("Select nodes, or cut off {nodes}.", nodes = format::first_few(side, 4))
+        }
+        _ => text!("Select nodes on the ring first.").to_owned(),
     }
 }
 
@@ -96,8 +92,7 @@ fn common_faults(scope: &FaultScope) -> Html {
     let (frame, all, delay) = (&scope.snapshot.frame, scope.chosen.as_slice(), scope.delay);
     let up = scope.chosen_where(|node| node.up);
     let down = scope.chosen_where(|node| !node.up);
-    let side = side(all, frame);
-    let partition = if side.is_empty() { Vec::new() } else { vec![Command::Partition(side)] };
+    let partition: Vec<Command> = scope.snapshot.partition.iter().cloned().collect();
     let broken = !frame.cuts.is_empty() || !frame.clogs.is_empty() || !frame.impairments.is_empty();
     let heal = if scope.can(broken) { vec![Command::Heal] } else { Vec::new() };
     html! {

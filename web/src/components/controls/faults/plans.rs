@@ -3,10 +3,10 @@
 use ringside_lab::frame::PlanFrame;
 use ringside_lab::{Command, Instant};
 use ringside_language::text;
+use ringside_viewer::format;
 use yew::prelude::*;
 
-use crate::engine::use_run;
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The scheduled commands.
 #[derive(PartialEq, Properties)]
@@ -22,13 +22,12 @@ pub(super) struct Props {
 /// A list of the commands that the scenario or the user has scheduled, each with a button to cancel it.
 #[component]
 pub(super) fn Plans(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { plans, planned, now } = props;
     let more = planned.saturating_sub(plans.len());
     let row = |plan: &PlanFrame| {
         let PlanFrame { number, at, what } = plan.clone();
-        let engine = engine.clone();
-        let on_cancel = Callback::from(move |_: MouseEvent| engine.act(Command::Cancel(number)));
+        let on_cancel = runtime.sends(Command::Cancel(number));
         html! {
             <li key={number} class="plan">
                 <span class="plan-at" title={format::moment(at)}>{ format::seconds(at) }</span>

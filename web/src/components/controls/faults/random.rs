@@ -3,13 +3,13 @@
 use ringside_lab::Command;
 use ringside_lab::frame::Frame;
 use ringside_language::{count, text};
+use ringside_viewer::{Message, format};
 use yew::prelude::*;
 
 use super::command_button::CommandButton;
 use super::scope::FaultScope;
 use crate::components::widgets::{CHAOS, DetentSlider, PERIOD, duration};
-use crate::engine::use_run;
-use ringside_viewer::format;
+use crate::runtime::use_runtime;
 
 /// The initial time between two steps of a swizzle.
 const DEFAULT_STEP_MS: f64 = 500.0;
@@ -17,14 +17,15 @@ const DEFAULT_STEP_MS: f64 = 500.0;
 /// The chaos slider, and the controls of a swizzle.
 #[component]
 pub(super) fn RandomFaults(props: &FaultScope) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let step_ms = use_state(|| DEFAULT_STEP_MS);
     let on_step = {
         let step_ms = step_ms.clone();
         Callback::from(move |ms| step_ms.set(ms))
     };
     let delay = props.delay;
-    let on_chaos = Callback::from(move |level| engine.act_later(Command::Chaos(level), delay));
+    let on_chaos =
+        Callback::from(move |level| runtime.send(Message::Plan(Command::Chaos(level), delay)));
     let nodes = props.chosen_where(|_| true);
     let every = duration(*step_ms);
     let swizzle =

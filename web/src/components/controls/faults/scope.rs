@@ -4,9 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::frame::NodeFrame;
 use ringside_lab::{Duration, NodeId};
+use ringside_viewer::Snapshot;
 use yew::prelude::*;
-
-use crate::state::Snapshot;
 
 /// The selected nodes, the state of the run, and the delay with which commands are applied.
 #[derive(Clone, PartialEq, Properties)]

@@ -1,13 +1,13 @@
 //! A group of mechanisms that opens to show its controls.
 
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::state::disclosures::{Disclosure, Group};
 use yew::prelude::*;
 
 use super::catalog::spec_of;
 use super::handle::SettingsHandle;
 use super::spec::Spec;
 use crate::components::widgets::Switch;
-use crate::state::Action;
-use ringside_viewer::state::disclosures::{Disclosure, Group};
 
 /// The group, and its state.
 #[derive(PartialEq, Properties)]
@@ -29,10 +29,8 @@ pub(super) fn MechanismGroup(props: &Props) -> Html {
     let (group, open) = (*group, *open);
     let spec = spec_of(group);
     let on_toggle = {
-        let engine = handle.engine.clone();
-        Callback::from(move |_: MouseEvent| {
-            engine.dispatch(Action::ToggleDisclosure(Disclosure::Group(group)));
-        })
+        let runtime = handle.runtime.clone();
+        runtime.sends(LayoutMessage::ToggleDisclosure(Disclosure::Group(group)))
     };
     let id = |part: &str| format!("mechanism-{}-{part}", group as u8);
     let summary = (spec.summary)(&handle.in_force);

@@ -10,7 +10,7 @@ use ringside_lab::{Command, CoordinatorChoice, Quorum};
 use yew::prelude::*;
 
 use crate::components::controls::need_note::NeedNote;
-use crate::engine::Engine;
+use crate::runtime::Runtime;
 
 /// The settings in force that the groups show and change.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,10 +46,10 @@ impl InForce {
     }
 }
 
-/// The settings in force, and the engine to which changes are sent.
+/// The settings in force, and the runtime to which changes are sent.
 #[derive(Clone, PartialEq)]
 pub(super) struct SettingsHandle {
-    pub(super) engine: Engine,
+    pub(super) runtime: Runtime,
     /// The settings in force.
     pub(super) in_force: Rc<InForce>,
 }
@@ -77,7 +77,7 @@ impl SettingsHandle {
         Callback::from(move |value| {
             let mut changed = handle.settings().clone();
             set(&mut changed, value);
-            handle.engine.act(Command::Settings(Box::new(changed)));
+            handle.runtime.send(Command::Settings(Box::new(changed)));
         })
     }
 
@@ -87,6 +87,6 @@ impl SettingsHandle {
         command: impl Fn(&InForce, T) -> Command + 'static,
     ) -> Callback<T> {
         let handle = self.clone();
-        Callback::from(move |value| handle.engine.act(command(&handle.in_force, value)))
+        Callback::from(move |value| handle.runtime.send(command(&handle.in_force, value)))
     }
 }

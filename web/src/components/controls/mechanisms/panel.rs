@@ -3,15 +3,15 @@
 use std::rc::Rc;
 
 use ringside_language::text;
+use ringside_viewer::Snapshot;
+use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
 use yew::prelude::*;
 
 use super::catalog::{GROUPS, spec_of};
 use super::group::MechanismGroup;
 use super::handle::{InForce, SettingsHandle};
 use crate::components::widgets::Panel;
-use crate::engine::use_run;
-use crate::state::Snapshot;
-use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
+use crate::runtime::use_runtime;
 
 /// The state that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -25,10 +25,10 @@ pub(crate) struct Props {
 /// All groups of mechanisms, each of which opens on its own.
 #[component]
 pub(crate) fn MechanismsPanel(props: &Props) -> Html {
-    let engine = use_run();
+    let runtime = use_runtime();
     let Props { snapshot, disclosures } = props;
     let frame = &snapshot.frame;
-    let handle = SettingsHandle { engine, in_force: Rc::new(InForce::of(frame)) };
+    let handle = SettingsHandle { runtime, in_force: Rc::new(InForce::of(frame)) };
     let group = |group: Group| {
         html! {
             <MechanismGroup key={group as u8} {group} handle={handle.clone()}

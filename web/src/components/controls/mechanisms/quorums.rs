@@ -9,8 +9,8 @@ use yew::prelude::*;
 use super::controls::{DescribedChoice, described_slider, segments, slider, switch};
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{CAP, QUANTILE, whole};
-use crate::state::glossary::Term;
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Quorum rules"),

@@ -1,0 +1,77 @@
+//! Effects: what the viewer asks the browser to do.
+
+use crate::Part;
+use crate::state::history::HistoryEntry;
+use crate::state::notice::Notice;
+use crate::state::storage::StorageKey;
+use crate::workers::WorkerKind;
+
+/// Something that the browser has to do for the viewer.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Effect {
+    /// Calls [`Viewer::tick`](crate::Viewer::tick) in the next animation frame.
+    RequestFrame,
+    /// Paints what moves between two views: the messages in flight, and the canvas of the open lens.
+    Paint,
+    /// Sends [`BrowserMessage::Timer`](crate::BrowserMessage::Timer) after so many milliseconds. It replaces an earlier
+    /// timer of the same kind.
+    SetTimer(Timer, u32),
+    /// Loads the code of a part, and calls [`Viewer::install`](crate::Viewer::install) or sends
+    /// [`BrowserMessage::PartMissing`](crate::BrowserMessage::PartMissing).
+    Load(Part),
+    /// Changes the tab's history.
+    History(HistoryEffect),
+    /// Loads the app again.
+    Reload,
+    /// Stores a text.
+    Store(StorageKey, String),
+    /// Copies a text to the clipboard, and shows one of two notices.
+    Copy {
+        /// The text to copy.
+        text: String,
+        /// The notice if the text was copied.
+        done: Notice,
+        /// The notice if the browser refuses.
+        refused: Notice,
+    },
+    /// Sends an order to a worker, which starts with its first order.
+    SendToWorker(WorkerKind, Vec<u8>),
+    /// Ends a worker.
+    StopWorker(WorkerKind),
+    /// Opens the second window at this address, and the channel to it.
+    OpenSecondWindow(String),
+    /// Sends texts to the other window. The channel is opened if necessary.
+    PostToWindow(Vec<String>),
+}
+
+/// A change of the tab's history. If the browser refuses an address, the runtime sends
+/// [`BrowserMessage::AddressRefused`](crate::BrowserMessage::AddressRefused).
+#[derive(Clone, Debug, PartialEq)]
+pub enum HistoryEffect {
+    /// Marks the current entry, and leaves its address as it is.
+    Mark(HistoryEntry),
+    /// Replaces the current entry, with this fragment in its address.
+    Replace(HistoryEntry, String),
+    /// Adds an entry after the current one, with this fragment in its address.
+    Push(HistoryEntry, String),
+    /// Goes back by one entry, as the browser's own button does.
+    Back,
+}
+
+/// The purpose of a timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Timer {
+    /// Writes the run into the address.
+    SaveAddress,
+    /// Builds a view that was postponed.
+    Refresh,
+    /// Continues the background work of features while the run is paused.
+    Work,
+    /// Removes a notice that needs no attention.
+    Notice,
+}
+
+impl Timer {
+    /// The number of kinds.
+    pub const COUNT: usize = 4;
+}

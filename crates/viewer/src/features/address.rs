@@ -1,0 +1,118 @@
+//! Writing the run and its view into the address, so that a reload or a copied address opens them again.
+
+use ringside_lab::LinkError;
+use ringside_language::text;
+
+use crate::state::language::Language;
+use crate::state::notice::Notice;
+use crate::state::storage::StorageKey;
+use crate::state::view_params::ViewParams;
+use crate::{Effect, Feature, HistoryEffect, Message, Session};
+
+/// The most addresses that are written within [`WINDOW_MS`]. Safari refuses the hundredth within that time.
+const MOST_WRITES: usize = 80;
+
+/// The real time within which addresses are counted, in milliseconds.
+const WINDOW_MS: f64 = 30_000.0;
+
+/// A reason to write the address.
+#[derive(Clone, Copy, Debug)]
+pub enum AddressMessage {
+    /// The timer for the next address has run out.
+    Save,
+    /// The tab is being left or reloaded. The run is stored with the tab as it is now, and not as of its last pause.
+    LeavePage,
+    /// Loads the app again in another language. The run goes on from where it is.
+    SetLanguage(Language),
+}
+
+/// The feature that writes the address.
+#[derive(Debug, Default)]
+pub struct AddressWriter;
+
+impl Feature for AddressWriter {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let Message::Address(message) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        match message {
+            AddressMessage::Save if session.is_address_outdated() => session.save_address(),
+            AddressMessage::Save => {}
+            AddressMessage::LeavePage => session.store_run_in_tab(),
+            AddressMessage::SetLanguage(language) => session.set_language(language),
+        }
+    }
+}
+
+impl Session {
+    /// Writes the address now. If that is not possible yet, the address stays outdated and the timer tries again.
+    pub(crate) fn save_address(&mut self) {
+        if !self.can_save() || !self.count_address() {
+            return;
+        }
+        match self.fragment() {
+            Ok(fragment) => self.replace_address(fragment),
+            Err(error) => {
+                self.mark_address_saved();
+                if !self.address.is_too_long {
+                    self.address.is_too_long = true;
+                    let text = text!("The address no longer holds all of this run: {error}.");
+                    self.notify(Notice::refused(text));
+                }
+            }
+        }
+    }
+
+    /// Whether the run has reached the moment that is shown, and differs from what an empty address opens.
+    fn can_save(&self) -> bool {
+        !self.is_seeking() && !self.is_replaying() && !self.is_untouched_opening()
+    }
+
+    pub(crate) fn replace_address(&mut self, fragment: String) {
+        self.address.fragment = Some(fragment.clone());
+        self.emit(Effect::History(HistoryEffect::Replace(self.address.entry, fragment)));
+        self.mark_address_saved();
+    }
+
+    /// Packs the whole run, the position in it, and the view.
+    pub(crate) fn fragment(&self) -> Result<String, LinkError> {
+        let view = ViewParams { position: Some(self.run.position()), ..self.view_params() };
+        Ok(view.behind(&self.run.timeline.whole_link()?))
+    }
+
+    /// Counts an address that is about to be written. Returns `false` if the browser would refuse it.
+    pub(crate) fn count_address(&mut self) -> bool {
+        let now_ms = self.now_ms();
+        let written_ms = &mut self.address.written_ms;
+        written_ms.retain(|at_ms| now_ms - at_ms < WINDOW_MS);
+        let has_room = written_ms.len() < MOST_WRITES;
+        if has_room {
+            written_ms.push(now_ms);
+        }
+        has_room
+    }
+
+    fn store_run_in_tab(&mut self) {
+        if self.can_save()
+            && let Ok(fragment) = self.fragment()
+        {
+            let fragment = match self.address.next_language {
+                Some(language) => language.written_into(&fragment),
+                None => fragment,
+            };
+            self.store(StorageKey::Run, &format!("{} {fragment}", self.address.entry.run));
+        }
+    }
+
+    fn set_language(&mut self, language: Language) {
+        // A run that is on its way to a moment would not be stored.
+        self.complete_seek();
+        self.address.next_language = Some(language);
+        self.store(StorageKey::Language, language.tag());
+        // The language in an address takes precedence over the stored one.
+        if let Some(fragment) = &self.address.fragment {
+            self.replace_address(language.written_into(fragment));
+        }
+        self.emit(Effect::Reload);
+    }
+}

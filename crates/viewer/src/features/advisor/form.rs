@@ -1,0 +1,406 @@
+//! The advisor's form: the latencies, the SLO, and the advice that has come back.
+
+use std::rc::Rc;
+
+use ringside_lab::instruments::QuorumFigures;
+use ringside_lab::pbs::{Legs, Preset, ReadsTo};
+use ringside_lab::slo::Slo;
+use ringside_lab::{Duration, Lab, Quorum, Scenario};
+use ringside_language::text;
+use ringside_planning::advisor::{Advice, Deployment, Objective, Row};
+use ringside_planning::latencies::{MeasuredLevel, Models, Place, Setup};
+
+use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
+
+/// A field of the advisor's form.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Field {
+    /// The objective.
+    Objective,
+    /// The least N.
+    Least,
+    /// The greatest N.
+    Greatest,
+    /// The number of a key's replicas that may be down.
+    Down,
+    /// The mean time between two writes of a key.
+    WriteEvery,
+    /// The number of nodes; empty if it is not known.
+    Nodes,
+    /// The unit of the times in the file; empty if the file names it.
+    Unit,
+    /// The series of the file; empty for all.
+    Tag,
+    /// The time of a round trip in the network; empty if it is not known.
+    RoundTrip,
+    /// The format of the file; empty if its content decides.
+    Format,
+    /// The place of the measurement; empty if the file decides.
+    Place,
+    /// The level of the measured operations; empty if it is not known.
+    Level,
+    /// The replicas that a read asks, `all` or `quorum`; empty if the latencies decide.
+    ReadsTo,
+}
+
+/// The number of fields.
+const FIELDS: usize = 13;
+
+/// The latencies to choose from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Source {
+    /// The latencies of the PBS paper.
+    Preset(Preset),
+    /// The latencies of the run's network.
+    Network,
+    /// The latencies of a file.
+    File,
+}
+
+/// A file with latencies.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LatencyFile {
+    /// The job that has read it.
+    pub job: Rc<FileJob>,
+    /// What it holds.
+    pub content: Rc<FileContent>,
+    /// The names of all its series.
+    pub tags: Vec<String>,
+}
+
+/// A change of the form.
+#[derive(Clone, Debug)]
+pub(super) enum Edit {
+    /// Chooses the latencies of a preset or of the network.
+    Use(Source, Legs),
+    /// Chooses the latencies of the file again.
+    UseFile,
+    /// Stores the content of a file.
+    Read(Rc<FileJob>, FileContent),
+    /// Sets the text of a field.
+    Set(Field, String),
+    /// Stores the advice, or the reason why there is none.
+    Advised(Result<Advice, String>),
+    /// Selects a row.
+    Select(Quorum),
+}
+
+/// The state of the advisor.
+#[derive(Clone, Debug)]
+pub struct AdvisorState {
+    fields: [String; FIELDS],
+    /// The latest file.
+    pub file: Option<LatencyFile>,
+    /// The latencies in use.
+    pub latencies: Option<(Source, Rc<Models>)>,
+    /// The latest advice, or the reason why there is none.
+    pub advice: Option<Result<Rc<Advice>, String>>,
+    selected: Option<Quorum>,
+    /// The runs that were opened with these latencies.
+    opened: Vec<Rc<Scenario>>,
+    /// The measurements of these runs.
+    measured: Vec<QuorumFigures>,
+}
+
+impl AdvisorState {
+    /// Creates the state before any latencies are chosen, with the objective of a run.
+    pub fn new(slo: &Slo) -> Self {
+        let (objective, _) = Objective::of_slo(slo);
+        let objective = objective.unwrap_or_default().to_string();
+        let fields =
+            [&objective, "1", "5", "1", "1s", "", "", "", "", "", "", "", ""].map(str::to_owned);
+        Self {
+            fields,
+            file: None,
+            latencies: None,
+            advice: None,
+            selected: None,
+            opened: Vec::new(),
+            measured: Vec::new(),
+        }
+    }
+
+    /// Returns the text of a field.
+    pub fn text(&self, field: Field) -> &str {
+        &self.fields[field as usize]
+    }
+
+    fn objective(&self) -> Result<Objective, String> {
+        self.text(Field::Objective).parse().map_err(|error| format!("{error}"))
+    }
+
+    fn duration(&self, field: Field) -> Result<Duration, String> {
+        self.text(field).trim().parse().map_err(|error| format!("{error}"))
+    }
+
+    /// Returns the number of nodes, or `None` if it is not known.
+    ///
+    /// # Errors
+    ///
+    /// The text is no number of nodes.
+    pub fn nodes(&self) -> Result<Option<u16>, String> {
+        let text = self.text(Field::Nodes).trim();
+        let number = || text.parse().ok().filter(|it: &u16| *it > 0);
+        match text {
+            "" => Ok(None),
+            _ => number()
+                .map(Some)
+                .ok_or_else(|| text!("\u{201c}{text}\u{201d} is no number of nodes")),
+        }
+    }
+
+    fn round_trip(&self) -> Result<Option<Duration>, String> {
+        let is_empty = self.text(Field::RoundTrip).trim().is_empty();
+        if is_empty { Ok(None) } else { self.duration(Field::RoundTrip).map(Some) }
+    }
+
+    fn level(&self) -> Result<Option<MeasuredLevel>, String> {
+        Some(self.text(Field::Level).trim()).filter(|it| !it.is_empty()).map(str::parse).transpose()
+    }
+
+    fn reads_to(&self) -> Option<ReadsTo> {
+        let all = [("all", ReadsTo::All), ("quorum", ReadsTo::Quorum)];
+        all.into_iter().find(|it| it.0 == self.text(Field::ReadsTo)).map(|it| it.1)
+    }
+
+    /// Returns the circumstances of the measurement, or `None` with an impossible field.
+    pub fn setup(&self) -> Option<Setup> {
+        let (rtt, level) = (self.round_trip().ok()?, self.level().ok()?);
+        Some(Setup {
+            rtt,
+            place: Place::find(self.text(Field::Place)),
+            level,
+            reads_to: self.reads_to(),
+        })
+    }
+
+    /// Returns the reason why the text of a field can't be used, or `None` if it can.
+    pub fn problem(&self, field: Field) -> Option<String> {
+        match field {
+            Field::Objective => self.objective().err(),
+            Field::WriteEvery => self.duration(field).err(),
+            Field::Nodes => self.nodes().err(),
+            Field::RoundTrip => self.round_trip().err(),
+            Field::Level => self.level().err(),
+            Field::Least
+            | Field::Greatest
+            | Field::Down
+            | Field::Unit
+            | Field::Tag
+            | Field::Format
+            | Field::Place
+            | Field::ReadsTo => None,
+        }
+    }
+
+    /// Returns the deployment that the form describes, or `None` without latencies or with an impossible field.
+    pub fn deployment(&self) -> Option<Deployment> {
+        let (_, latencies) = self.latencies.as_ref()?;
+        Some(Deployment {
+            reads_to: self.reads_to().unwrap_or(latencies.reads_to),
+            write_every: self.duration(Field::WriteEvery).ok()?,
+            nodes: self.nodes().ok()?,
+            ..Deployment::new(Models::clone(latencies))
+        })
+    }
+
+    /// Returns the choices to predict, or `None` without latencies or with an impossible field.
+    pub fn advice_job(&self) -> Option<AdviceJob> {
+        let deployment = self.deployment()?;
+        let number = |field: Field| self.text(field).parse::<u16>().ok();
+        // A cluster of three nodes has no choice of five replicas.
+        let most = deployment.most_replicas();
+        let [one, other] = [number(Field::Least)?.min(most), number(Field::Greatest)?.min(most)];
+        let (n, down) = ([one.min(other), one.max(other)], number(Field::Down)?);
+        Some(AdviceJob { deployment, objective: self.objective().ok()?, n, down })
+    }
+
+    /// Returns the job that reads the file again with the fields as they are, or `None` if they ask for nothing new.
+    /// `reading` is the unfinished job, if there is one.
+    pub fn file_job(&self, reading: Option<&FileJob>) -> Option<FileJob> {
+        let latest = &*self.file.as_ref()?.job;
+        let job = reading.unwrap_or(latest);
+        if !Rc::ptr_eq(&job.bytes, &latest.bytes) {
+            // Another file is being read, and the unit and the series in the form belong to this one.
+            return None;
+        }
+        let [format, unit, tag] =
+            [Field::Format, Field::Unit, Field::Tag].map(|it| self.text(it).to_owned());
+        let is_same = (&job.format, &job.unit, &job.tag) == (&format, &unit, &tag);
+        let setup = self.setup().filter(|it| !is_same || *it != job.setup)?;
+        Some(FileJob { format, unit, tag, setup, ..job.clone() })
+    }
+
+    pub(super) fn apply(&mut self, edit: Edit) {
+        match edit {
+            Edit::Use(source, legs) => self.take(source, legs.into()),
+            Edit::UseFile => self.take_file(),
+            Edit::Read(job, content) => {
+                if self.file.as_ref().is_none_or(|it| !Rc::ptr_eq(&it.job.bytes, &job.bytes)) {
+                    self.fields[Field::Place as usize].clear();
+                    self.fields[Field::Level as usize].clear();
+                }
+                let before =
+                    self.file.take().filter(|it| !job.tag.is_empty() && it.job.name == job.name);
+                let tags = before.map_or_else(|| content.tags.clone(), |it| it.tags);
+                self.fields[Field::Format as usize].clone_from(&job.format);
+                self.fields[Field::Unit as usize].clone_from(&job.unit);
+                self.fields[Field::Tag as usize].clone_from(&job.tag);
+                self.file = Some(LatencyFile { job, content: Rc::new(content), tags });
+                self.take_file();
+            }
+            Edit::Set(field, text) => {
+                if matches!(field, Field::WriteEvery | Field::Nodes | Field::ReadsTo) {
+                    self.forget_runs();
+                }
+                self.fields[field as usize] = text;
+            }
+            Edit::Advised(advice) => self.advice = Some(advice.map(Rc::new)),
+            Edit::Select(quorum) => self.selected = Some(quorum),
+        }
+    }
+
+    /// Uses the latencies of the file, if it has told all that is needed. If not, those of an earlier file go, since they
+    /// would stand under its name.
+    fn take_file(&mut self) {
+        match self.file.as_ref().map(|file| file.content.models.clone()) {
+            Some(Ok(models)) => self.take(Source::File, models),
+            _ if matches!(self.latencies, Some((Source::File, _))) => {
+                self.latencies = None;
+                self.advice = None;
+            }
+            _ => {}
+        }
+    }
+
+    /// Uses other latencies. What was measured with the previous ones says nothing about them.
+    fn take(&mut self, source: Source, latencies: Models) {
+        self.latencies = Some((source, Rc::new(latencies)));
+        self.advice = None;
+        self.forget_runs();
+    }
+
+    fn forget_runs(&mut self) {
+        self.opened.clear();
+        self.measured.clear();
+    }
+
+    /// Notes a run that was opened with these latencies.
+    pub fn note_run(&mut self, scenario: Rc<Scenario>) {
+        self.opened.push(scenario);
+    }
+
+    /// Whether a scenario is one of the runs with these latencies.
+    pub fn has_opened(&self, scenario: &Scenario) -> bool {
+        self.opened.iter().any(|it| **it == *scenario)
+    }
+
+    /// Notes the measurements of a run with these latencies, if they are still in force.
+    pub(super) fn measure(&mut self, lab: &Lab) {
+        if lab.by_quorum_since().as_us() > 0 {
+            return;
+        }
+        for figures in
+            lab.by_quorum().into_iter().filter(|figures| figures.reads + figures.writes > 0)
+        {
+            self.measured.retain(|it| it.quorum != figures.quorum);
+            self.measured.push(figures);
+        }
+    }
+
+    /// Returns the measurements of a choice, or `None` if it has not run.
+    pub fn measured(&self, quorum: Quorum) -> Option<&QuorumFigures> {
+        self.measured.iter().find(|it| it.quorum == quorum)
+    }
+
+    /// Returns the selected row, or the best one.
+    pub fn selected<'a>(&self, advice: &'a Advice) -> Option<&'a Row> {
+        let is_it = |row: &&Row| self.selected.is_some() && quorum(row) == self.selected;
+        advice.rows.iter().find(is_it).or_else(|| advice.rows.first())
+    }
+}
+
+/// Returns the N, R and W of a row.
+pub fn quorum(row: &Row) -> Option<Quorum> {
+    Quorum::new(row.facts.n, row.facts.r, row.facts.w).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_planning::latencies::{Setting, Unread};
+
+    use super::*;
+
+    fn with_latencies() -> AdvisorState {
+        let mut state = AdvisorState::new(&Slo::default());
+        state.apply(Edit::Use(Source::Preset(Preset::LnkdSsd), Preset::LnkdSsd.legs()));
+        state
+    }
+
+    #[test]
+    fn an_impossible_field_is_named_and_asks_for_nothing() {
+        let mut state = with_latencies();
+        assert_eq!(state.advice_job().expect("all fields are possible").n, [1, 5]);
+        state.apply(Edit::Set(Field::Objective, "quick".to_owned()));
+        assert!(state.problem(Field::Objective).is_some_and(|it| it.contains("quick")));
+        assert_eq!(state.advice_job(), None);
+    }
+
+    #[test]
+    fn few_nodes_limit_the_replicas() {
+        let mut state = with_latencies();
+        state.apply(Edit::Set(Field::Nodes, "3".to_owned()));
+        assert_eq!(state.advice_job().expect("a job").n, [1, 3]);
+        state.apply(Edit::Set(Field::Nodes, "many".to_owned()));
+        assert!(state.problem(Field::Nodes).is_some());
+    }
+
+    fn file() -> FileJob {
+        FileJob { name: "a.hlog".to_owned(), bytes: Rc::new(vec![1]), ..FileJob::default() }
+    }
+
+    /// Returns the state after reading a file that does not name its unit.
+    fn with_file() -> AdvisorState {
+        let mut state = with_latencies();
+        let content = FileContent::asking(Unread {
+            reason: "which unit?".to_owned(),
+            setting: Some(Setting::Unit),
+            choices: Vec::new(),
+        });
+        state.apply(Edit::Read(Rc::new(file()), content));
+        state
+    }
+
+    #[test]
+    fn a_file_that_lacks_its_unit_leaves_the_latencies_as_they_are() {
+        let mut state = with_file();
+        assert!(matches!(state.latencies, Some((Source::Preset(_), _))));
+        assert_eq!(state.file_job(None), None);
+        state.apply(Edit::Set(Field::Unit, "us".to_owned()));
+        assert_eq!(state.file_job(None).expect("it can be read now").unit, "us");
+    }
+
+    #[test]
+    fn a_file_with_a_question_does_not_stand_above_the_advice_of_another() {
+        let mut state = with_file();
+        let asking = FileContent::clone(&state.file.as_ref().expect("it was read").content);
+        let whole = FileContent { models: Ok(Preset::Ymmr.legs().into()), ..asking.clone() };
+        state.apply(Edit::Read(Rc::new(file()), whole));
+        assert!(state.advice_job().is_some());
+        state.apply(Edit::Read(Rc::new(file()), asking));
+        assert_eq!(state.advice_job(), None);
+    }
+
+    #[test]
+    fn a_file_is_read_once_for_each_change_of_its_fields() {
+        let mut state = with_file();
+        state.apply(Edit::Set(Field::Unit, "us".to_owned()));
+        let reading = state.file_job(None).expect("it can be read now");
+        state.apply(Edit::Set(Field::Down, "0".to_owned()));
+        assert_eq!(state.file_job(Some(&reading)), None);
+        state.apply(Edit::Set(Field::Unit, String::new()));
+        assert_eq!(state.file_job(Some(&reading)).expect("another unit").unit, "");
+        // While another file is being read, the form belongs to this one.
+        assert_eq!(state.file_job(Some(&file())), None);
+    }
+}

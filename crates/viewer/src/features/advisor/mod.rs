@@ -1,0 +1,207 @@
+//! The advisor: which N, R and W meet an SLO with measured latencies.
+
+mod form;
+
+use std::rc::Rc;
+
+use ringside_lab::timeline::Timeline;
+use ringside_lab::twins::Knob;
+use ringside_lab::{Lab, Quorum, Scenario};
+use ringside_planning::advisor::Row;
+use ringside_planning::latencies::Setup;
+
+use form::Edit;
+pub use form::{AdvisorState, Field, LatencyFile, Source, quorum};
+
+use super::twins::{CompareWith, TwinsMessage};
+use crate::state::history::Origin;
+use crate::state::lens::Lens;
+use crate::workers::advisor::{AdviceJob, AdvisorAnswer, AdvisorOrder, FileJob};
+use crate::workers::{WorkerKind, decode, encode};
+use crate::{Effect, Feature, Message, Session, Snapshot};
+
+/// An action in the advisor.
+#[derive(Clone, Debug)]
+pub enum AdvisorMessage {
+    /// Chooses the latencies.
+    Use(Source),
+    /// Reads the latencies in a file with this name. The advisor is shown once they are read.
+    ReadFile(String, Rc<Vec<u8>>),
+    /// Sets the text of a field.
+    Set(Field, String),
+    /// Selects a row of the advice.
+    Select(Quorum),
+    /// Opens a run with the selected row and the chosen latencies.
+    RunSelected,
+    /// Compares the present run with the selected row.
+    CompareSelected,
+}
+
+/// The feature of the advisor.
+#[derive(Debug, Default)]
+pub struct Advisor {
+    /// The form. It is created when it is first needed, with the SLO of the run that is shown then.
+    state: Option<Rc<AdvisorState>>,
+    /// The number of the latest order to the worker.
+    number: u32,
+    /// The file that is being read, with the number of its order.
+    reading: Option<(u32, Rc<FileJob>)>,
+    /// The latest choices to predict, with the number of their order.
+    advising: Option<(u32, AdviceJob)>,
+}
+
+impl Advisor {
+    fn state(&mut self, session: &Session) -> &mut Rc<AdvisorState> {
+        self.state.get_or_insert_with(|| Rc::new(AdvisorState::new(&session.run.scenario.slo)))
+    }
+
+    /// Sends an order to the worker, and returns its number.
+    fn send(&mut self, session: &mut Session, order: &AdvisorOrder) -> u32 {
+        self.number += 1;
+        session.emit(Effect::SendToWorker(WorkerKind::Advisor, encode(&(self.number, order))));
+        self.number
+    }
+
+    fn read(&mut self, session: &mut Session, job: FileJob) {
+        let number = self.send(session, &AdvisorOrder::Read(Box::new(job.clone())));
+        self.reading = Some((number, Rc::new(job)));
+    }
+
+    /// Changes the form, and orders the file and the predictions that it asks for now.
+    fn edit(&mut self, session: &mut Session, edit: Edit) {
+        if matches!(edit, Edit::Use(..) | Edit::UseFile | Edit::Read(..)) {
+            // The advice for the previous latencies is gone.
+            self.advising = None;
+        }
+        Rc::make_mut(self.state(session)).apply(edit);
+        let state = self.state(session).clone();
+        if let Some(job) = state.file_job(self.reading.as_ref().map(|(_, job)| &**job)) {
+            self.read(session, job);
+        }
+        if let Some(job) = state.advice_job()
+            && self.advising.as_ref().is_none_or(|(_, ordered)| *ordered != job)
+        {
+            let number = self.send(session, &AdvisorOrder::Advise(Box::new(job.clone())));
+            self.advising = Some((number, job));
+        }
+    }
+
+    fn use_latencies(&mut self, session: &mut Session, source: Source) {
+        let edit = match source {
+            Source::File => Edit::UseFile,
+            Source::Preset(preset) => Edit::Use(source, preset.legs()),
+            Source::Network => match session.lab().model_parameters() {
+                Ok(model) => Edit::Use(source, model.wars.legs().clone()),
+                Err(reason) => return session.refuse(reason),
+            },
+        };
+        self.edit(session, edit);
+    }
+
+    fn take_answer(&mut self, session: &mut Session, (number, answer): (u32, AdvisorAnswer)) {
+        match answer {
+            AdvisorAnswer::Read(content) => {
+                let Some((_, job)) = self.reading.take_if(|(latest, _)| *latest == number) else {
+                    return;
+                };
+                match content {
+                    Ok(content) => {
+                        self.edit(session, Edit::Read(job, content));
+                        session.layout.is_advisor_open = true;
+                        session.show_lens(Lens::Compare);
+                    }
+                    Err(reason) => session.refuse_file(&job.name, &reason),
+                }
+            }
+            AdvisorAnswer::Advised(advice) => {
+                if self.advising.as_ref().is_some_and(|(latest, _)| *latest == number) {
+                    Rc::make_mut(self.state(session)).apply(Edit::Advised(advice));
+                }
+            }
+        }
+    }
+
+    /// Returns the selected row with the scenario that shows it. If there is no such scenario, the user is told why.
+    fn selected(&mut self, session: &mut Session) -> Option<(Row, Scenario)> {
+        let state = self.state(session).clone();
+        let row = state.selected(state.advice.as_ref()?.as_ref().ok()?)?;
+        match state.deployment()?.scenario(row) {
+            Ok(scenario) => Some((row.clone(), scenario)),
+            Err(error) => {
+                session.refuse(error.to_string());
+                None
+            }
+        }
+    }
+
+    fn run_selected(&mut self, session: &mut Session) {
+        if let Some((_, scenario)) = self.selected(session) {
+            Rc::make_mut(self.state(session)).note_run(Rc::new(scenario.clone()));
+            session.open_with_undo(scenario, Origin::Own, true);
+        }
+    }
+
+    /// Compares the present run with the selected row: with a twin if only R or W differs, and else with its own run.
+    fn compare_selected(&mut self, session: &mut Session) {
+        let Some((row, scenario)) = self.selected(session) else { return };
+        let Some(wanted) = quorum(&row) else {
+            unreachable!("the advisor proposes only possible quorums");
+        };
+        let has_latencies = self.state(session).has_opened(&session.run.scenario);
+        match knob(session.lab().cluster().quorum(), wanted) {
+            Some(knob) if has_latencies => session.twin = Some(CompareWith::Knob(knob)),
+            _ => match Lab::open(scenario) {
+                Ok(lab) => {
+                    session.post(TwinsMessage::CompareAdvised(wanted, Rc::new(Timeline::new(lab))))
+                }
+                Err(error) => return session.refuse(error.to_string()),
+            },
+        }
+        session.show_lens(Lens::Twins);
+    }
+}
+
+impl Feature for Advisor {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let message = match message {
+            Message::Advisor(message) => message,
+            Message::WorkerAnswer(_, answer) => return self.take_answer(session, decode(&answer)),
+            _ => unreachable!("the viewer routes each message to its feature"),
+        };
+        match message {
+            AdvisorMessage::Use(source) => self.use_latencies(session, source),
+            AdvisorMessage::ReadFile(name, bytes) => {
+                // The network and the store stay. The other circumstances belong to the previous file.
+                let before = self.state(session).setup().unwrap_or_default();
+                let setup = Setup { place: None, level: None, ..before };
+                self.read(session, FileJob { name, bytes, setup, ..FileJob::default() });
+            }
+            AdvisorMessage::Set(field, text) => self.edit(session, Edit::Set(field, text)),
+            AdvisorMessage::Select(quorum) => {
+                Rc::make_mut(self.state(session)).apply(Edit::Select(quorum))
+            }
+            AdvisorMessage::RunSelected => self.run_selected(session),
+            AdvisorMessage::CompareSelected => self.compare_selected(session),
+        }
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if session.layout.lens != Lens::Compare || !session.layout.is_advisor_open {
+            return;
+        }
+        let state = self.state(session);
+        if state.has_opened(&session.run.scenario) {
+            Rc::make_mut(state).measure(session.lab());
+        }
+        snapshot.advisor = Some(state.clone());
+    }
+}
+
+/// Returns the setting that leads from one choice to another, or `None` if they differ in more than R or W.
+fn knob(from: Quorum, to: Quorum) -> Option<Knob> {
+    match (from.n() == to.n(), from.r() == to.r(), from.w() == to.w()) {
+        (true, false, true) => Some(Knob::R(to.r())),
+        (true, true, false) => Some(Knob::W(to.w())),
+        _ => None,
+    }
+}

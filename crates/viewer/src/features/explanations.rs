@@ -1,0 +1,50 @@
+//! "Why?": the explanation of an operation's outcome.
+
+use std::rc::Rc;
+
+use ringside_lab::RequestId;
+use ringside_lab::timeline::{Mark, MarkKind, Timeline};
+use ringside_language::text;
+
+use crate::state::layout::SidePanel;
+use crate::state::time::Why;
+use crate::{Feature, Message, Session, format};
+
+/// The feature that explains operations.
+#[derive(Debug, Default)]
+pub struct Explanations;
+
+impl Feature for Explanations {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let Message::Explain(request) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        session.complete_seek();
+        session.interrupt_story();
+        session.set_playing(false);
+        let timeline = &session.run.timeline;
+        let explanation = timeline.explain(request).ok_or_else(|| end_of(timeline, request));
+        let asked = match session.run.operation(request) {
+            Some(operation) => {
+                format!("{} {}", operation.operation, format::client_text(&operation.key))
+            }
+            None => text!("that operation").to_owned(),
+        };
+        session.selection.stop_following();
+        session.select_operation(request);
+        session.close_explanation();
+        session.time.why = Some(Rc::new(Why { request, asked, explanation }));
+        session.show_panel(Some(SidePanel::Operation));
+    }
+}
+
+/// Returns the mark at the end of an operation. From there, the journal reaches back to its beginning.
+fn end_of(timeline: &Timeline, request: RequestId) -> Option<Mark> {
+    // A write is marked as lost some time after its end.
+    let is_late = |kind| matches!(kind, MarkKind::LostUpdate | MarkKind::Overwritten);
+    timeline
+        .marks()
+        .rev()
+        .find(|mark| mark.request == Some(request) && !is_late(mark.kind))
+        .copied()
+}

@@ -1,0 +1,91 @@
+//! Opening a file: a scenario, a lesson, a workload or latencies.
+
+use std::rc::Rc;
+
+use ringside_lab::{Command, Lab, Scenario};
+use ringside_language::text;
+use ringside_planning::file::{Content, decode};
+use ringside_planning::workload;
+
+use super::advisor::AdvisorMessage;
+use super::lessons::LessonMessage;
+use crate::state::history::Origin;
+use crate::state::notice::Notice;
+use crate::{Feature, Message, Session};
+
+/// The size of the largest file that can be a scenario, a lesson or a workload, in bytes.
+const LARGEST_SCENARIO: usize = 4_000_000;
+
+/// A file that the user has chosen or dropped.
+#[derive(Clone, Debug)]
+pub enum FileMessage {
+    /// Opens what a file with this name holds. If it holds nothing that the app knows, the run stays.
+    Open(String, Rc<Vec<u8>>),
+    /// Reports that the browser could not read the file with this name, for this reason.
+    Unreadable(String, String),
+}
+
+/// The feature that finds out what a file holds.
+#[derive(Debug, Default)]
+pub struct Files;
+
+impl Feature for Files {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        match message {
+            Message::File(FileMessage::Open(name, bytes)) => open(session, name, bytes),
+            Message::File(FileMessage::Unreadable(name, reason)) => {
+                session.refuse_file(&name, &reason)
+            }
+            _ => unreachable!("the viewer routes each message to its feature"),
+        }
+    }
+}
+
+impl Session {
+    /// Tells the user that a file was not opened. The reason ends the sentence.
+    pub(crate) fn refuse_file(&mut self, name: &str, reason: &str) {
+        self.refuse(text!("{name} was not opened: {reason}. The run that you see is as it was."));
+    }
+}
+
+fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
+    if bytes.len() > LARGEST_SCENARIO {
+        return session.post(AdvisorMessage::ReadFile(name, bytes));
+    }
+    let text = match decode(&bytes) {
+        Ok(text) => text,
+        Err(error) => return session.refuse_file(&name, &error.to_string()),
+    };
+    match Content::of(&text) {
+        Content::Scenario => open_scenario(session, &name, &text),
+        Content::Lesson => session.post(LessonMessage::OpenFile(name, text)),
+        Content::Workload => open_workload(session, &name, &text),
+        Content::Latencies => session.post(AdvisorMessage::ReadFile(name, bytes)),
+    }
+}
+
+fn open_scenario(session: &mut Session, name: &str, text: &str) {
+    match Scenario::parse(text).and_then(Lab::open) {
+        Ok(lab) => {
+            let was_playing = session.is_playing();
+            session.open_lab(lab, Origin::Own);
+            session.set_playing(was_playing);
+            session.notify(Notice::undoable(text!("{name} is open.")));
+        }
+        Err(error) => session.refuse_file(name, &error.to_string()),
+    }
+}
+
+/// Sets the workload, and tells the user which of its fields have another meaning here.
+fn open_workload(session: &mut Session, name: &str, text: &str) {
+    let workload = match workload::read(name, text) {
+        Ok(workload) => workload,
+        Err(error) => return session.refuse_file(name, &error.to_string()),
+    };
+    session.complete_seek();
+    let load = workload.over(session.lab().load());
+    if session.act(Command::Load(load)).is_ok() {
+        let notes = workload.notes.join(" ");
+        session.notify(Notice::done(text!("{name} is now the load. {notes}")));
+    }
+}

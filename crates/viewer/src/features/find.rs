@@ -1,0 +1,222 @@
+//! The search for a run that meets a condition.
+
+use ringside_lab::Lab;
+use ringside_lab::promises::Invariant;
+use ringside_lab::story::Moment;
+use ringside_language::text;
+use ringside_teaching::find::{Found, SEEDS, choices, written};
+
+use crate::session::{Arrival, Goal};
+use crate::state::history::Origin;
+use crate::state::layout::Dialog;
+use crate::state::notice::Notice;
+use crate::workers::finder::{FindAnswer, FindJob};
+use crate::workers::{WorkerKind, decode, encode};
+use crate::{Effect, Feature, Message, Session, Snapshot, format};
+
+/// The number of seeds that a search tries.
+pub const MOST_SEEDS: u32 = SEEDS;
+
+/// The state of the dialog.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FindState {
+    /// The conditions to choose from.
+    pub conditions: Vec<Moment>,
+    /// The index of the chosen one.
+    pub chosen: usize,
+    /// Whether only the selected key counts.
+    pub only_key: bool,
+    /// The state of the search.
+    pub phase: FindPhase,
+}
+
+/// The state of a search.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FindPhase {
+    /// There was none yet.
+    Idle,
+    /// So many seeds have been tried.
+    Searching(u32),
+    /// No run meets the condition.
+    Nothing,
+    /// The search is impossible, for this reason.
+    Impossible(String),
+}
+
+/// An action in the dialog.
+#[derive(Clone, Copy, Debug)]
+pub enum FindMessage {
+    /// Opens the dialog. With an invariant, the condition that breaks it is chosen.
+    Open(Option<Invariant>),
+    /// Chooses a condition by its index.
+    Choose(usize),
+    /// Sets whether only the selected key counts.
+    OnlyKey(bool),
+    /// Starts the search.
+    Start,
+    /// Ends the search.
+    Cancel,
+}
+
+impl FindState {
+    fn new(condition: Option<&Moment>) -> Self {
+        let conditions = choices();
+        let chosen =
+            conditions.iter().position(|other| Some(other) == condition).unwrap_or_default();
+        Self { conditions, chosen, only_key: false, phase: FindPhase::Idle }
+    }
+
+    /// Returns the condition to search for, and whether it can be limited to a key.
+    pub fn condition(&self, key: &str) -> (Moment, bool) {
+        let chosen = &self.conditions[self.chosen];
+        match chosen.of_key(key) {
+            Some(_) if key.is_empty() => (chosen.clone(), false),
+            Some(of_key) if self.only_key => (of_key, true),
+            of_key => (chosen.clone(), of_key.is_some()),
+        }
+    }
+}
+
+/// The feature of the dialog.
+#[derive(Debug)]
+pub struct Find {
+    state: FindState,
+    /// The number of the latest search. An answer to an earlier one is dropped.
+    number: u32,
+}
+
+impl Default for Find {
+    fn default() -> Self {
+        Self { state: FindState::new(None), number: 0 }
+    }
+}
+
+impl Find {
+    /// Starts to search the seeds of the run's scenario. The user's commands are a part of that scenario.
+    fn start(&mut self, session: &mut Session) {
+        session.complete_seek();
+        self.state.phase = match session.run.timeline.link() {
+            Ok(link) => {
+                let (condition, _) = self.state.condition(&session.selection.key);
+                let job = FindJob { link, condition: written(&condition), seeds: MOST_SEEDS };
+                self.number += 1;
+                session.emit(Effect::SendToWorker(WorkerKind::Finder, encode(&(self.number, job))));
+                FindPhase::Searching(0)
+            }
+            Err(error) => FindPhase::Impossible(error.to_string()),
+        };
+    }
+
+    const fn is_searching(&self) -> bool {
+        matches!(self.state.phase, FindPhase::Searching(_))
+    }
+
+    /// Ends the search and its worker, which may hold much memory.
+    fn stop(&mut self, session: &mut Session) {
+        if self.is_searching() {
+            session.emit(Effect::StopWorker(WorkerKind::Finder));
+        }
+        self.state.phase = FindPhase::Idle;
+    }
+
+    fn take_answer(&mut self, session: &mut Session, (number, answer): (u32, FindAnswer)) {
+        if number != self.number || !self.is_searching() {
+            return;
+        }
+        if !matches!(answer, FindAnswer::Searched(_)) {
+            self.stop(session);
+        }
+        match answer {
+            FindAnswer::Searched(seeds) => self.state.phase = FindPhase::Searching(seeds),
+            FindAnswer::Nothing => self.state.phase = FindPhase::Nothing,
+            FindAnswer::Impossible(reason) => self.state.phase = FindPhase::Impossible(reason),
+            FindAnswer::Shortest(question, run) => {
+                session.layout.dialog = None;
+                session.show_shortest(question, &run);
+            }
+            FindAnswer::Found(found) => {
+                session.layout.dialog = None;
+                // The operation takes the place of the guarantees.
+                session.show_panel(None);
+                open_found(session, &found);
+            }
+        }
+    }
+}
+
+impl Feature for Find {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let message = match message {
+            Message::Find(message) => message,
+            Message::WorkerAnswer(_, answer) => return self.take_answer(session, decode(&answer)),
+            _ => unreachable!("the viewer routes each message to its feature"),
+        };
+        self.stop(session);
+        match message {
+            FindMessage::Open(invariant) => {
+                self.state = FindState::new(invariant.and_then(Invariant::breach).as_ref());
+                session.layout.dialog = Some(Dialog::Find);
+            }
+            FindMessage::Choose(index) => {
+                self.state.chosen = index.min(self.state.conditions.len() - 1)
+            }
+            FindMessage::OnlyKey(only) => self.state.only_key = only,
+            FindMessage::Start => self.start(session),
+            FindMessage::Cancel => {}
+        }
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        if session.layout.dialog != Some(Dialog::Find) {
+            self.stop(session);
+        }
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if session.layout.dialog == Some(Dialog::Find) {
+            snapshot.find = Some(self.state.clone());
+        }
+    }
+}
+
+/// Opens a run that was found at its moment, with its operation selected.
+fn open_found(session: &mut Session, found: &Found) {
+    let scenario = match Lab::open_link(&found.link) {
+        Ok((lab, _)) => lab.scenario().clone(),
+        Err(error) => return session.refuse(error.to_string()),
+    };
+    let has_commands = !session.lab().commands().is_empty();
+    let origin = if has_commands { Origin::Own } else { session.run.origin };
+    if session.open_scenario(scenario, origin) {
+        let Found { seed, at, caption, .. } = found;
+        session.seek(Goal::Moment(*at), found.request.map_or(Arrival::Summary, Arrival::Operation));
+        session.notify(Notice::undoable(text!(
+            "Seed {seed}, at {at}: {caption}",
+            at = format::moment(*at)
+        )));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_condition_of_each_invariant_can_be_chosen() {
+        for breach in Invariant::ALL.into_iter().filter_map(Invariant::breach) {
+            let state = FindState { only_key: true, ..FindState::new(Some(&breach)) };
+            assert_eq!(state.condition("cart"), (breach.of_key("cart").expect("of a key"), true));
+        }
+    }
+
+    #[test]
+    fn only_conditions_on_operations_can_be_limited_to_a_key() {
+        let mut state = FindState::new(None);
+        state.only_key = true;
+        assert_eq!(state.condition("cart").0.words(), "a read of cart goes back in time");
+        assert!(!state.condition("").1);
+        let alert = state.conditions.iter().position(|condition| condition.name() == "alert");
+        state.chosen = alert.expect("it can be chosen");
+        assert!(!state.condition("cart").1);
+    }
+}

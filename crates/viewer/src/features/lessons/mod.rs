@@ -1,0 +1,336 @@
+//! Lessons: their runs, their questions, and the grading of their challenges.
+
+mod progress;
+mod quiz;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use ringside_lab::{BuiltIn, Scenario, ScenarioError};
+use ringside_language::text;
+use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_mark};
+
+use progress::Event;
+pub use progress::{Progress, Stage};
+use quiz::Quiz;
+pub use quiz::Solved;
+
+use super::navigation::RunMessage;
+use crate::state::history::Origin;
+use crate::state::lens::Lens;
+use crate::state::lesson::{LessonPlace, Section};
+use crate::state::story::{Phase, Place};
+use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
+
+/// The number of journal entries that a trial or a grader examines between two readings of the clock.
+const SLICE: u64 = 4_000;
+
+/// An action in a lesson.
+#[derive(Clone, Debug)]
+pub enum LessonMessage {
+    /// Opens the lesson of this name at its goal.
+    Open(String),
+    /// Opens the lesson in a file, given the file's name and its text.
+    OpenFile(String, String),
+    /// Ends the lesson.
+    Close,
+    /// Does what the lesson's main button says. A presenter's remote sends this too.
+    Next,
+    /// Picks a choice of the open question.
+    Pick(usize),
+    /// Sets the number of hands that are raised for a choice.
+    CountHands(usize, u32),
+    /// Ends the lesson, and opens its scenario for free play.
+    TryFreely,
+    /// Grades the run of the challenge, and then copies its link.
+    CheckAndShare,
+    /// Ends the lesson, and shows the answer of a calculator in the Versions lens.
+    ShowCalculated(Rc<Result<Scenario, ScenarioError>>),
+}
+
+/// The open lesson.
+#[derive(Debug)]
+pub struct LessonFrame {
+    /// The place in the lesson that the other fields describe.
+    pub place: LessonPlace,
+    /// The lesson, or `None` if there is no lesson of that name.
+    pub lesson: Option<Arc<Lesson>>,
+    /// At the goal of the lesson: the lessons that it builds on.
+    pub builds_on: Vec<Arc<Lesson>>,
+    /// In a run of the lesson: the progress through its questions.
+    pub progress: Option<Progress>,
+    /// The answer to the open question, once it is known.
+    pub solved: Option<Rc<Solved>>,
+    /// The grade of the challenge, or the reason why the run can't be graded.
+    pub grade: Option<Rc<Result<Grading, String>>>,
+}
+
+/// The feature of the lessons.
+#[derive(Default)]
+pub struct Lessons {
+    /// The lessons that were opened from files, and the built-in ones that have been read.
+    known: Vec<Arc<Lesson>>,
+    quiz: Option<Quiz>,
+    /// The unfinished grading, and whether the link is copied after it.
+    grader: Option<(Grader, bool)>,
+    grade: Option<Rc<Result<Grading, String>>>,
+}
+
+impl Lessons {
+    /// Finds a lesson that was opened from a file, or a built-in one.
+    fn find(&mut self, name: &str) -> Option<Arc<Lesson>> {
+        if let Some(lesson) = self.known.iter().find(|lesson| lesson.name == name) {
+            return Some(lesson.clone());
+        }
+        let lesson = Arc::new(built_in(name)?.ok()?);
+        self.known.push(lesson.clone());
+        Some(lesson)
+    }
+
+    /// Returns the open lesson with the place in it, or `None` if no lesson is open or it does not exist.
+    fn open_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPlace)> {
+        let place = session.lesson.clone()?;
+        Some((self.find(&place.name)?, place))
+    }
+
+    fn open_file(&mut self, session: &mut Session, file: &str, text: &str) {
+        match Lesson::parse(text) {
+            Ok(lesson) => {
+                let place = LessonPlace::goal(&lesson.name);
+                self.known.retain(|known| known.name != lesson.name);
+                self.known.push(Arc::new(lesson));
+                self.go_to(session, Some(place));
+            }
+            Err(error) => {
+                let line = error.line(text).filter(|_| !error.path.starts_with("line "));
+                let reason =
+                    line.map_or_else(|| error.to_string(), |line| text!("line {line}: {error}"));
+                session.refuse_file(file, &reason);
+            }
+        }
+    }
+
+    /// Goes to a place in a lesson, or ends the lesson.
+    fn go_to(&mut self, session: &mut Session, place: Option<LessonPlace>) {
+        // A lesson begins and ends without the story of the run before.
+        if place.as_ref().is_none_or(|place| place.section == Section::Goal) {
+            session.close_story();
+        }
+        session.layout.dialog = None;
+        session.show_panel(None);
+        session.set_lesson(place);
+        self.quiz = None;
+        self.forget_grade();
+    }
+
+    fn forget_grade(&mut self) {
+        self.grader = None;
+        self.grade = None;
+    }
+
+    /// Opens a scenario and goes to a place in the lesson. Returns whether the scenario could be opened.
+    fn open_run(
+        &mut self,
+        session: &mut Session,
+        scenario: Result<Scenario, ScenarioError>,
+        place: Option<LessonPlace>,
+    ) -> bool {
+        let scenario = match scenario {
+            Ok(scenario) => scenario,
+            Err(error) => {
+                session.refuse(text!("The lesson can\u{2019}t go on: {error}."));
+                return false;
+            }
+        };
+        let origin =
+            BuiltIn::of(&scenario).map_or(Origin::Own, |built_in| Origin::BuiltIn(built_in.name));
+        let is_open = session.open_scenario(scenario, origin);
+        if is_open {
+            self.go_to(session, place);
+        }
+        is_open
+    }
+
+    /// Begins the run with this index. After the last run, it goes to the rules.
+    fn begin_run(
+        &mut self,
+        session: &mut Session,
+        lesson: &Lesson,
+        place: &LessonPlace,
+        index: usize,
+    ) {
+        let Some(run) = lesson.runs.get(index) else {
+            return self.go_to(session, Some(place.at(Section::Rules)));
+        };
+        if self.open_run(session, run.scenario(&lesson.text), Some(place.at(Section::Run(index)))) {
+            session.tell_story();
+        }
+    }
+
+    fn next(&mut self, session: &mut Session) {
+        let Some((lesson, place)) = self.open_lesson(session) else { return };
+        match place.section {
+            Section::Goal => self.begin_run(session, &lesson, &place, 0),
+            Section::Run(index) => {
+                if let Some(index) = self.next_in_run(session, index) {
+                    self.begin_run(session, &lesson, &place, index);
+                }
+            }
+            Section::Rules => {
+                let challenge = Some(place.at(Section::Challenge));
+                if self.open_run(session, lesson.challenge.scenario(), challenge) {
+                    session.show_lens(Lens::Ring);
+                }
+            }
+            Section::Challenge => self.check(session, false),
+        }
+    }
+
+    /// Goes on in the run with this index. Returns the index of a run if that run has to be begun now.
+    fn next_in_run(&mut self, session: &mut Session, index: usize) -> Option<usize> {
+        // A step that is being sought may have a question, which must not be passed over.
+        session.complete_seek();
+        self.update(session);
+        let progress = &mut self.quiz.as_mut()?.progress;
+        let is_over = session.story.as_ref().is_some_and(|story| story.phase == Phase::Over);
+        let next_place = session.story.as_ref().and_then(|story| story.beside(true));
+        match progress.stage {
+            Some(Stage::Think) => progress.apply(Event::ShowChoices),
+            Some(Stage::Choose) => {
+                progress.apply(Event::Reveal);
+                session.set_playing(true);
+            }
+            Some(Stage::Await) => {
+                // Nobody has to wait for the picture.
+                progress.apply(Event::Answered);
+                session.set_playing(false);
+                session.go_in_story(next_place?, false);
+            }
+            Some(Stage::Explain) => {
+                progress.apply(Event::GoOn);
+                session.set_playing(!is_over);
+            }
+            None if session.story.is_none() => return Some(index),
+            None if is_over => return Some(index + 1),
+            None => session.go_in_story(next_place?, next_place != Some(Place::End)),
+        }
+        None
+    }
+
+    /// Begins to grade the run so far, as `ringside grade` grades its link.
+    fn check(&mut self, session: &mut Session, copies_link: bool) {
+        let Some((lesson, _)) = self.open_lesson(session) else { return };
+        session.complete_seek();
+        let grader =
+            session.run.timeline.link().map_err(|error| error.to_string()).and_then(|link| {
+                let link = format!("{link}?lesson={}", challenge_mark(&lesson.name));
+                Grader::new(lesson, &link).map_err(|refused| refused.to_string())
+            });
+        match grader {
+            Ok(grader) => self.grader = Some((grader, copies_link)),
+            Err(reason) => self.grade = Some(Rc::new(Err(reason))),
+        }
+    }
+
+    fn apply(&mut self, event: Event) {
+        if let Some(quiz) = &mut self.quiz {
+            quiz.progress.apply(event);
+        }
+    }
+}
+
+impl Feature for Lessons {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let Message::Lesson(message) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        match message {
+            LessonMessage::Open(name) => self.go_to(session, Some(LessonPlace::goal(&name))),
+            LessonMessage::OpenFile(file, text) => self.open_file(session, &file, &text),
+            LessonMessage::Close => self.go_to(session, None),
+            LessonMessage::Next => self.next(session),
+            LessonMessage::Pick(choice) => self.apply(Event::Pick(choice)),
+            LessonMessage::CountHands(choice, hands) => self.apply(Event::Count(choice, hands)),
+            LessonMessage::TryFreely => {
+                if let Some((lesson, _)) = self.open_lesson(session)
+                    && self.open_run(session, lesson.free.scenario(), None)
+                {
+                    session.show_lens(Lens::Ring);
+                }
+            }
+            LessonMessage::CheckAndShare => self.check(session, true),
+            LessonMessage::ShowCalculated(scenario) => {
+                if self.open_run(session, (*scenario).clone(), None) {
+                    session.show_lens(Lens::Versions);
+                    if session.run.scenario.story.is_some() {
+                        session.tell_story();
+                    } else {
+                        session.set_playing(true);
+                    }
+                }
+            }
+        }
+    }
+
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        if change != Change::Seek {
+            self.forget_grade();
+        }
+    }
+
+    fn work(&mut self, session: &mut Session, deadline: &Deadline) {
+        if let Some(quiz) = &mut self.quiz {
+            quiz.continue_solving(deadline);
+        }
+        let graded =
+            self.grader.take_if(|(grader, _)| deadline.repeat(&mut || grader.advance(SLICE)));
+        if let Some((grader, copies_link)) = graded {
+            self.grade = Some(Rc::new(Ok(grader.grading())));
+            if copies_link {
+                session.post(RunMessage::CopyLink);
+            }
+        }
+    }
+
+    fn is_busy(&self, _session: &Session) -> bool {
+        self.grader.is_some() || self.quiz.as_ref().is_some_and(Quiz::is_solving)
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        self.quiz.take_if(|quiz| session.lesson.as_ref() != Some(&quiz.place));
+        let Some((lesson, place)) = self.open_lesson(session) else { return };
+        match place.section {
+            Section::Challenge => session.challenge = Some(lesson),
+            // A file may have replaced the lesson by a shorter one since the run was left.
+            Section::Run(index) if index >= lesson.runs.len() => {
+                session.set_lesson(Some(place.at(Section::Goal)));
+            }
+            Section::Run(index) => {
+                let questions = &lesson.runs[index].questions;
+                let quiz = self.quiz.get_or_insert_with(|| Quiz::new(place, questions));
+                quiz.follow_story(session, questions);
+                session.slide = quiz.slide(&lesson, questions);
+            }
+            Section::Goal | Section::Rules => {}
+        }
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        let Some(place) = session.lesson.clone() else { return };
+        let lesson = self.find(&place.name);
+        let builds_on = match &lesson {
+            Some(lesson) if place.section == Section::Goal => {
+                lesson.after.iter().filter_map(|name| self.find(name)).collect()
+            }
+            _ => Vec::new(),
+        };
+        snapshot.lesson = Some(Rc::new(LessonFrame {
+            place,
+            lesson,
+            builds_on,
+            progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
+            solved: self.quiz.as_ref().and_then(|quiz| quiz.solved.clone()),
+            grade: self.grade.clone(),
+        }));
+    }
+}

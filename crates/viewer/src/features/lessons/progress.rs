@@ -1,0 +1,187 @@
+//! The progress of a student through the questions of a run.
+
+/// The stage of a question.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stage {
+    /// The student thinks, without seeing the choices.
+    Think,
+    /// The student chooses.
+    Choose,
+    /// The run goes on, and the outcome is awaited.
+    Await,
+    /// The outcome is explained.
+    Explain,
+}
+
+/// The questions of a run: which one is open, and what was answered.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Progress {
+    /// The steps of the story after which the questions are asked, in ascending order.
+    steps: Vec<usize>,
+    /// The number of questions that were asked, the open one included.
+    asked: usize,
+    /// The stage of the open question, or `None` if none is open.
+    pub stage: Option<Stage>,
+    /// The choice of the student.
+    pub picked: Option<usize>,
+    /// The show of hands for each choice, if the class votes.
+    pub hands: Vec<u32>,
+}
+
+/// A change of the progress.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Event {
+    /// The story has come to this step.
+    Reach(usize),
+    /// The story is over.
+    End,
+    /// The student wants to see the choices.
+    ShowChoices,
+    /// The student chooses.
+    Pick(usize),
+    /// So many hands are raised for a choice.
+    Count(usize, u32),
+    /// The run goes on.
+    Reveal,
+    /// The run has shown the answer.
+    Answered,
+    /// The student has read the explanation.
+    GoOn,
+}
+
+impl Progress {
+    /// Creates the progress at the beginning of a run.
+    pub(super) const fn new(steps: Vec<usize>) -> Self {
+        Self { steps, asked: 0, stage: None, picked: None, hands: Vec::new() }
+    }
+
+    /// The index of the open question, or `None` if none is open.
+    pub fn open(&self) -> Option<usize> {
+        self.stage.and(self.asked.checked_sub(1))
+    }
+
+    /// The number of questions that were asked, the open one included.
+    pub const fn asked(&self) -> usize {
+        self.asked
+    }
+
+    /// Opens the next question if the story has come to its step.
+    fn ask(&mut self, step: usize) {
+        if self.steps.get(self.asked).is_some_and(|next| *next <= step) {
+            // The student may have gone past a question.
+            self.asked = self.steps.partition_point(|asked_at| *asked_at <= step);
+            self.stage = Some(Stage::Think);
+            self.picked = None;
+            self.hands.clear();
+        }
+    }
+
+    /// Applies a change.
+    pub(super) fn apply(&mut self, event: Event) {
+        match (event, self.stage) {
+            (Event::Reach(step), None) => self.ask(step),
+            // The next question waits until this one is explained.
+            (Event::Reach(step), Some(Stage::Await))
+                if self.steps.get(self.asked).is_some_and(|next| *next <= step) =>
+            {
+                self.stage = Some(Stage::Explain);
+            }
+            // The student has let the run go on without an answer.
+            (Event::Reach(step), Some(Stage::Think | Stage::Choose))
+                if self.steps.get(self.asked - 1).is_some_and(|own| *own != step) =>
+            {
+                self.stage = None;
+                self.ask(step);
+            }
+            (Event::End | Event::Answered, Some(Stage::Await)) => self.stage = Some(Stage::Explain),
+            (Event::ShowChoices, Some(Stage::Think)) => self.stage = Some(Stage::Choose),
+            (Event::Pick(choice), Some(Stage::Choose)) => self.picked = Some(choice),
+            (Event::Count(choice, hands), Some(Stage::Choose)) => {
+                if self.hands.len() <= choice {
+                    self.hands.resize(choice + 1, 0);
+                }
+                self.hands[choice] = hands;
+            }
+            (Event::Reveal, Some(Stage::Choose)) => self.stage = Some(Stage::Await),
+            (Event::GoOn, Some(Stage::Explain)) => self.stage = None,
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_teaching::lesson::{LESSONS, Question, built_in};
+
+    use super::*;
+
+    fn after(acts: &[Event]) -> Progress {
+        let mut progress = Progress::new(vec![1, 3]);
+        acts.iter().for_each(|act| progress.apply(*act));
+        progress
+    }
+
+    #[test]
+    fn a_question_is_thought_about_answered_awaited_and_explained() {
+        let acts = [
+            (Event::Reach(0), None),
+            (Event::Reach(1), Some(Stage::Think)),
+            (Event::Reveal, Some(Stage::Think)),
+            (Event::ShowChoices, Some(Stage::Choose)),
+            (Event::Pick(2), Some(Stage::Choose)),
+            (Event::Reveal, Some(Stage::Await)),
+            (Event::Answered, Some(Stage::Explain)),
+            (Event::GoOn, None),
+        ];
+        for end in 1..=acts.len() {
+            let made: Vec<Event> = acts[..end].iter().map(|it| it.0).collect();
+            assert_eq!(after(&made).stage, acts[end - 1].1, "after {end}");
+        }
+    }
+
+    #[test]
+    fn a_question_waits_until_the_one_before_is_explained() {
+        let begun = [Event::Reach(1), Event::ShowChoices, Event::Reveal, Event::Reach(3)];
+        let mut progress = after(&begun);
+        assert_eq!((progress.open(), progress.stage), (Some(0), Some(Stage::Explain)));
+        progress.apply(Event::GoOn);
+        progress.apply(Event::Reach(3));
+        assert_eq!((progress.open(), progress.stage), (Some(1), Some(Stage::Think)));
+    }
+
+    #[test]
+    fn who_goes_on_without_an_answer_is_not_asked_again() {
+        let progress = after(&[Event::Reach(1), Event::Reach(2)]);
+        assert_eq!((progress.asked(), progress.stage), (1, None));
+        assert_eq!(after(&[Event::Reach(1), Event::Reach(3)]).open(), Some(1));
+    }
+
+    #[test]
+    fn every_question_of_every_lesson_is_asked_where_its_run_stops() {
+        for name in LESSONS {
+            let lesson = built_in(name).expect("it is built in").expect("a lesson");
+            for (index, run) in lesson.runs.iter().enumerate() {
+                let story = run.scenario(&lesson.text).expect("a scenario").story.expect("a story");
+                let mut progress =
+                    Progress::new(run.questions.iter().map(Question::index).collect());
+                let mut explained = 0;
+                for (step, told) in story.steps.iter().enumerate() {
+                    progress.apply(Event::Reach(step));
+                    let place = format!("{name}, run {}, step {}", index + 1, step + 1);
+                    // Without a stop the run would go past the question, and without a question nothing lets it go on.
+                    assert_eq!(progress.stage, told.stop.then_some(Stage::Think), "{place}");
+                    if told.stop {
+                        assert_eq!(progress.open(), Some(explained), "{place}");
+                        let acts =
+                            [Event::ShowChoices, Event::Pick(0), Event::Reveal, Event::Answered];
+                        acts.into_iter().for_each(|act| progress.apply(act));
+                        assert_eq!(progress.stage, Some(Stage::Explain), "{place}");
+                        progress.apply(Event::GoOn);
+                        explained += 1;
+                    }
+                }
+                assert_eq!(explained, run.questions.len(), "{name}, run {}", index + 1);
+            }
+        }
+    }
+}

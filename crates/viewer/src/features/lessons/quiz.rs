@@ -1,0 +1,114 @@
+//! The questions of one run of a lesson, while its story is told.
+
+use std::rc::Rc;
+
+use ringside_lab::Instant;
+use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
+
+use super::SLICE;
+use super::progress::{Event, Progress, Stage};
+use crate::state::lesson::LessonPlace;
+use crate::state::slide::Slide;
+use crate::state::story::Phase;
+use crate::{Deadline, Session};
+
+/// The answer to a question, with the moment up to which the run was continued for it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Solved {
+    /// What the run shows of each choice.
+    pub answer: Answer,
+    /// The end of the trial.
+    pub until: Instant,
+}
+
+impl Solved {
+    /// Returns the moment that decided the answer: the run shows it from then on.
+    pub fn shown_at(&self) -> Instant {
+        let right = self.answer.right().and_then(|right| self.answer.findings.get(right));
+        right.map_or(self.until, |finding| finding.at)
+    }
+}
+
+/// The questions of one run.
+pub(super) struct Quiz {
+    pub(super) place: LessonPlace,
+    pub(super) progress: Progress,
+    /// The copy of the run that goes ahead to answer the open question, while the student thinks.
+    trial: Option<Trial>,
+    pub(super) solved: Option<Rc<Solved>>,
+}
+
+impl Quiz {
+    pub(super) fn new(place: LessonPlace, questions: &[Question]) -> Self {
+        let progress = Progress::new(questions.iter().map(Question::index).collect());
+        Self { place, progress, trial: None, solved: None }
+    }
+
+    /// Follows the story: opens the question of its step, and explains the answer once the run has shown it.
+    pub(super) fn follow_story(&mut self, session: &mut Session, questions: &[Question]) {
+        let open_before = self.progress.open();
+        let stage_before = self.progress.stage;
+        if let Some(story) = &session.story {
+            if let Some(step) = story.shown {
+                self.progress.apply(Event::Reach(step));
+            }
+            if story.phase == Phase::Over {
+                self.progress.apply(Event::End);
+            }
+        }
+        let is_other_question = self.progress.open() != open_before;
+        if is_other_question {
+            self.begin_trial(session, questions);
+        }
+        if self.solved.as_ref().is_some_and(|solved| session.lab().now() >= solved.shown_at()) {
+            self.progress.apply(Event::Answered);
+        }
+        // The run stands still at a question and at its answer.
+        let has_changed = is_other_question || self.progress.stage != stage_before;
+        if has_changed && matches!(self.progress.stage, Some(Stage::Think | Stage::Explain)) {
+            session.set_playing(false);
+        }
+    }
+
+    fn begin_trial(&mut self, session: &mut Session, questions: &[Question]) {
+        self.solved = None;
+        self.trial = None;
+        let told = session.story.as_ref().and_then(|story| story.told.clone());
+        if let (Some(open), Some(told)) = (self.progress.open(), told) {
+            match questions[open].ask((*session.run.scenario).clone(), &told.telling) {
+                Ok(trial) => self.trial = Some(trial),
+                Err(error) => session.refuse(error.to_string()),
+            }
+        }
+    }
+
+    pub(super) const fn is_solving(&self) -> bool {
+        self.trial.is_some()
+    }
+
+    pub(super) fn continue_solving(&mut self, deadline: &Deadline) {
+        if let Some(trial) =
+            self.trial.take_if(|trial| deadline.repeat(&mut || trial.advance(SLICE)))
+        {
+            let answer = Answer { findings: trial.findings() };
+            self.solved = Some(Rc::new(Solved { answer, until: trial.until() }));
+        }
+    }
+
+    /// Returns the question as the caption and the second window show it. Once the run goes on, there is none.
+    pub(super) fn slide(&self, lesson: &Lesson, questions: &[Question]) -> Option<Slide> {
+        let question = &questions[self.progress.open()?];
+        let mut slide = Slide::new(lesson.text.get(&question.id).to_owned());
+        match self.progress.stage? {
+            Stage::Think => {}
+            Stage::Choose => {
+                for (index, choice) in question.choices.iter().enumerate() {
+                    let hands = self.progress.hands.get(index).copied().unwrap_or_default();
+                    slide.choices.push((lesson.text.get(&choice.id).to_owned(), hands));
+                }
+            }
+            Stage::Await | Stage::Explain => return None,
+        }
+        Some(slide)
+    }
+}

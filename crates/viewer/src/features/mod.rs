@@ -1,0 +1,20 @@
+//! The features: what the viewer can do beyond the first screen. Each is a [`Feature`](crate::Feature) with its own
+//! state, its messages and its data for the view.
+
+pub mod address;
+pub mod advisor;
+pub mod diagram;
+pub mod explanations;
+pub mod files;
+pub mod find;
+pub mod gossip;
+pub mod lessons;
+pub mod merkle;
+pub mod navigation;
+pub mod proofs;
+pub mod ranges;
+pub mod readings;
+pub mod second_window;
+pub mod staleness;
+pub mod twins;
+pub mod versions;

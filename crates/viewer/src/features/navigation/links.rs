@@ -1,0 +1,115 @@
+//! Opening the run that an address describes.
+
+use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, clean_link};
+use ringside_language::text;
+
+use crate::session::{Replay, Run};
+use crate::state::history::{HistoryEntry, Origin};
+use crate::state::language::Language;
+use crate::state::notice::Notice;
+use crate::state::view_params::ViewParams;
+use crate::{Effect, Session};
+
+/// What a fragment describes.
+struct Link {
+    /// The run at its beginning.
+    lab: Lab,
+    origin: Origin,
+    /// The moment up to which the run was played, or `None` if the fragment only names a scenario.
+    moment: Option<Instant>,
+    view: ViewParams,
+}
+
+impl Link {
+    /// Reads a fragment, which may have been passed on by mail or chat. The error is the end of a sentence for the user.
+    fn read(fragment: &str) -> Result<Self, String> {
+        let link = clean_link(fragment);
+        let view = ViewParams::read(&link);
+        if !link.starts_with('?') || view == ViewParams::default() {
+            let (lab, moment) = Lab::open_link(&link).map_err(|error| error.to_string())?;
+            return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });
+        }
+        let name = view.scenario.as_deref().unwrap_or(BUILT_IN[0].name);
+        let Some(built_in) = BuiltIn::find(name) else {
+            return Err(text!("there is no built-in scenario \u{201c}{name}\u{201d}"));
+        };
+        let lab = built_in.scenario().and_then(Lab::open).map_err(|error| error.to_string())?;
+        Ok(Self { lab, origin: Origin::BuiltIn(built_in.name), moment: None, view })
+    }
+
+    fn replay(&self) -> Option<Replay> {
+        self.moment.map(|until| Replay { until, position: self.view.position, then_play: false })
+    }
+}
+
+impl Session {
+    /// Opens the first run, in place of the run of a first visit.
+    pub(super) fn start(&mut self, fragment: &str) {
+        let link = match Link::read(fragment) {
+            Ok(link) => link,
+            Err(error) => {
+                let text = text!("Sorry, {error}. The default scenario was opened instead.");
+                return self.notify(Notice::damaged(text));
+            }
+        };
+        let origin = self.environment.entry.map_or(link.origin, |entry| entry.origin);
+        self.address.entry.origin = origin;
+        self.mark_entry();
+        let replay = link.replay();
+        self.replace_run(Run::new(link.lab, origin), replay);
+        self.show_linked_view(link.view, replay);
+        self.mark_address_saved();
+        self.report_start();
+    }
+
+    /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
+    fn show_linked_view(&mut self, view: ViewParams, replay: Option<Replay>) {
+        self.adopt(view);
+        if replay.is_none() {
+            self.begin_scenario();
+        }
+    }
+
+    /// Shows what the address says after the user has entered a link, or has gone back or forward.
+    pub(super) fn follow_address(
+        &mut self,
+        fragment: Option<String>,
+        marked: Option<HistoryEntry>,
+    ) {
+        self.address.fragment.clone_from(&fragment);
+        if let Some(entry) = marked {
+            if entry.run == self.address.entry.run {
+                return;
+            }
+            if let Some(previous) =
+                self.address.previous.take_if(|previous| previous.entry.run == entry.run)
+            {
+                return self.restore(*previous, entry);
+            }
+        } else if let Some(language) = fragment.as_deref().and_then(Language::of_address)
+            && language != self.environment.language
+        {
+            return self.emit(Effect::Reload);
+        }
+        let Some(fragment) = fragment else {
+            let entry = marked.unwrap_or_else(|| self.next_entry(Origin::Own));
+            self.switch_run(Run::of_first_visit(), None, entry);
+            self.mark_entry();
+            return self.begin_opening();
+        };
+        match Link::read(&fragment) {
+            Ok(link) => {
+                let entry = marked.unwrap_or_else(|| self.next_entry(link.origin));
+                let replay = link.replay();
+                self.switch_run(Run::new(link.lab, entry.origin), replay, entry);
+                self.mark_entry();
+                self.show_linked_view(link.view, replay);
+            }
+            Err(error) => {
+                self.mark_entry();
+                let text = text!("Sorry, {error}. The run that you see is as it was.");
+                self.notify(Notice::damaged(text));
+            }
+        }
+    }
+}

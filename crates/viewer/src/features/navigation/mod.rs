@@ -1,0 +1,253 @@
+//! Navigation: opening other runs, sharing the present one, and telling stories.
+
+mod links;
+mod sharing;
+mod stories;
+
+use std::rc::Rc;
+
+use ringside_lab::orders::{Question, Shortest};
+use ringside_lab::{BuiltIn, Lab, Scenario};
+use ringside_language::{text, translated};
+
+use crate::session::{PreviousRun, Replay, Run};
+use crate::state::embedding::Embedding;
+use crate::state::history::{HistoryEntry, Origin};
+use crate::state::lens::Lens;
+use crate::state::notice::Notice;
+use crate::state::story::Place;
+use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
+
+/// A way to another run, or to a link of the present one.
+#[derive(Clone, Debug)]
+pub enum RunMessage {
+    /// Opens the run that the address held when the app started.
+    Start(String),
+    /// Shows what the address says now, because the user has entered a link, or has gone back or forward.
+    AddressChanged {
+        /// The fragment without its `#`, or `None` if it is empty.
+        fragment: Option<String>,
+        /// The history entry, or `None` if the app has not marked it.
+        entry: Option<HistoryEntry>,
+    },
+    /// Reports that a link within the page has changed the fragment. The run goes on.
+    AnchorFollowed,
+    /// Opens a built-in scenario. At the automatic pace it tells its story.
+    OpenBuiltIn(BuiltIn),
+    /// Opens a scenario that the user has edited. Time goes on running if it runs.
+    OpenScenario(Rc<Scenario>),
+    /// Opens the same scenario with another seed.
+    SetSeed(u64),
+    /// Opens the run of a first visit again.
+    OpenFirstVisit,
+    /// Opens the shortest run that answers a question of model checking, and tells it.
+    OpenShortest(Question, Rc<Shortest>),
+    /// Opens the same scenario again at its beginning.
+    Reset,
+    /// Restores the run that was left last.
+    Undo,
+    /// Puts the link to the run into the address bar and on the clipboard.
+    CopyLink,
+    /// Copies the HTML that embeds the run in another page.
+    CopyEmbedding(Embedding),
+}
+
+/// A move through a story.
+#[derive(Clone, Copy, Debug)]
+pub enum StoryMessage {
+    /// Tells the story of the run's scenario from the beginning.
+    Tell,
+    /// Goes to the next place. Time goes on running if it runs.
+    Next,
+    /// Goes to the previous place. Time goes on running if it runs.
+    Previous,
+    /// Goes to a place, and lets time run from there.
+    Resume(Place),
+    /// Closes the story, and cancels what it had planned.
+    Close,
+}
+
+/// The feature that opens runs.
+#[derive(Debug, Default)]
+pub struct Navigation;
+
+impl Feature for Navigation {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        match message {
+            Message::Run(message) => session.handle_run(message),
+            Message::Story(message) => session.handle_story(message),
+            _ => unreachable!("the viewer routes each message to its feature"),
+        }
+    }
+
+    fn work(&mut self, session: &mut Session, deadline: &Deadline) {
+        session.continue_preparing_story(deadline);
+    }
+}
+
+impl Session {
+    fn handle_run(&mut self, message: RunMessage) {
+        let is_playing = self.is_playing();
+        let origin = self.run.origin;
+        match message {
+            RunMessage::Start(fragment) => self.start(&fragment),
+            RunMessage::AddressChanged { fragment, entry } => self.follow_address(fragment, entry),
+            RunMessage::AnchorFollowed => {
+                self.mark_entry();
+                self.address.mark_outdated();
+            }
+            RunMessage::OpenBuiltIn(built_in) => self.open_built_in(built_in),
+            RunMessage::OpenScenario(scenario) => {
+                self.open_with_undo((*scenario).clone(), Origin::Own, is_playing);
+            }
+            RunMessage::SetSeed(seed) => {
+                let scenario = Scenario { seed, ..(*self.run.scenario).clone() };
+                self.open_with_undo(scenario, origin, is_playing);
+            }
+            RunMessage::OpenFirstVisit => {
+                if self.open_with_undo(ringside_lab::story::opening::scenario(), Origin::Own, false)
+                {
+                    self.show_lens(Lens::Ring);
+                    self.begin_opening();
+                }
+            }
+            RunMessage::OpenShortest(question, run) => self.show_shortest(question, &run),
+            RunMessage::Reset => {
+                self.reset(text!("The run was reset to zero."));
+                self.set_playing(is_playing);
+            }
+            RunMessage::Undo => self.undo(),
+            RunMessage::CopyLink => self.copy_link(),
+            RunMessage::CopyEmbedding(embedding) => self.copy_embedding(embedding),
+        }
+    }
+
+    fn open_built_in(&mut self, built_in: BuiltIn) {
+        self.layout.dialog = None;
+        match built_in.scenario() {
+            Ok(scenario) => {
+                if self.open_with_undo(scenario, Origin::BuiltIn(built_in.name), false) {
+                    self.begin_scenario();
+                }
+            }
+            Err(error) => self.refuse(error.to_string()),
+        }
+    }
+
+    /// Begins a built-in scenario that was just opened: it tells its story, or else time runs.
+    fn begin_scenario(&mut self) {
+        if self.tells_stories() && self.lesson.is_none() {
+            self.tell_story();
+        } else {
+            self.set_playing(!self.environment.reduced_motion);
+        }
+    }
+
+    pub(crate) fn show_shortest(&mut self, question: Question, run: &Shortest) {
+        match run.scenario(question) {
+            Ok(scenario) => {
+                self.show_panel(None);
+                self.show_lens(Lens::Ring);
+                if self.open_with_undo(scenario, Origin::Own, false) {
+                    self.tell_story();
+                }
+            }
+            Err(error) => self.refuse(error.to_string()),
+        }
+    }
+
+    /// Opens the run's scenario again with this notice, unless the run has not begun.
+    fn reset(&mut self, notice: &str) {
+        self.complete_seek();
+        if self.run.has_begun() {
+            let Ok(lab) = Lab::open((*self.run.scenario).clone()) else {
+                unreachable!("the scenario has been opened before");
+            };
+            self.open_lab(lab, self.run.origin);
+            self.notify(Notice::undoable(notice));
+        }
+    }
+
+    /// Opens a scenario, and offers to undo that if the run that is left had begun. Returns whether it was opened.
+    pub(crate) fn open_with_undo(
+        &mut self,
+        scenario: Scenario,
+        origin: Origin,
+        plays: bool,
+    ) -> bool {
+        self.complete_seek();
+        let notice = (self.run.has_begun() && !self.is_untouched_opening()).then(|| {
+            let title = translated(&self.run.scenario.title);
+            let at = format::moment(self.run.timeline.now());
+            Notice::undoable(text!("You left \u{201c}{title}\u{201d} at {at}."))
+        });
+        if !self.open_scenario(scenario, origin) {
+            return false;
+        }
+        self.set_playing(plays);
+        if let Some(notice) = notice {
+            self.notify(notice);
+        }
+        true
+    }
+
+    /// Opens a scenario, paused. If it is impossible, the user is told why and the present run stays. Returns whether it
+    /// was opened.
+    pub(crate) fn open_scenario(&mut self, scenario: Scenario, origin: Origin) -> bool {
+        match Lab::open(scenario) {
+            Ok(lab) => {
+                self.open_lab(lab, origin);
+                true
+            }
+            Err(error) => {
+                self.refuse(error.to_string());
+                false
+            }
+        }
+    }
+
+    /// Opens a run in a history entry of its own, paused.
+    pub(crate) fn open_lab(&mut self, lab: Lab, origin: Origin) {
+        self.complete_seek();
+        // The entry that is left shows its run as it is now.
+        self.save_address();
+        let entry = self.next_entry(origin);
+        self.switch_run(Run::new(lab, origin), None, entry);
+        match self.fragment() {
+            Ok(fragment) if self.count_address() => {
+                self.address.fragment = Some(fragment.clone());
+                self.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
+            }
+            _ => self.address.note_refusal(),
+        }
+    }
+
+    /// Shows the run of another history entry, and remembers the run that is left.
+    fn switch_run(&mut self, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
+        self.complete_seek();
+        let view = self.view_params();
+        let (run, replay) = self.replace_run(run, replay);
+        let left = std::mem::replace(&mut self.address.entry, entry);
+        self.address.previous =
+            Some(Box::new(PreviousRun { entry: left, run, replay, view, is_behind: true }));
+        self.address.is_too_long = false;
+    }
+
+    fn undo(&mut self) {
+        match self.address.previous.take_if(|previous| !previous.is_behind) {
+            Some(previous) => self.restore(*previous, self.address.entry),
+            None if self.address.previous.is_some() => {
+                self.emit(Effect::History(HistoryEffect::Back))
+            }
+            None => {}
+        }
+    }
+
+    /// Shows a run that was left, as it was.
+    fn restore(&mut self, previous: PreviousRun, entry: HistoryEntry) {
+        self.switch_run(previous.run, previous.replay, entry);
+        self.adopt(previous.view);
+        // The address is that of the last pause at best, and a reload before the next pause would lose the rest.
+        self.save_address();
+    }
+}

@@ -1,0 +1,68 @@
+//! Sharing the run: as a link, or as HTML that embeds it in another page.
+
+use ringside_lab::{BuiltIn, LinkError};
+use ringside_language::{text, translated};
+
+use crate::pictures::xml::escaped;
+use crate::state::embedding::Embedding;
+use crate::state::notice::Notice;
+use crate::state::view_params::ViewParams;
+use crate::{Effect, Session};
+
+impl Session {
+    pub(super) fn copy_link(&mut self) {
+        let fragment = match self.publish() {
+            Ok(fragment) => fragment,
+            Err(error) => return self.refuse(text!("No link was copied: {error}.")),
+        };
+        self.emit(Effect::Copy {
+            text: format!("{}{}#{fragment}", self.environment.page, self.environment.parameters),
+            done: Notice::done(text!("Link copied. It is in the address bar, too.")),
+            refused: Notice::done(text!(
+                "The link is in the address bar: copy it from there. The browser denies access to the \
+                 clipboard."
+            )),
+        });
+    }
+
+    pub(super) fn copy_embedding(&mut self, embedding: Embedding) {
+        let fragment = match self.publish() {
+            Ok(fragment) => fragment,
+            Err(error) => return self.refuse(text!("No code was copied: {error}.")),
+        };
+        let address =
+            escaped(&format!("{}{}#{fragment}", self.environment.page, embedding.written()));
+        let title = escaped(&format!("Ringside: {}", translated(&self.run.scenario.title)));
+        self.emit(Effect::Copy {
+            text: format!(
+                "<iframe src=\"{address}\" width=\"640\" height=\"480\" title=\"{title}\"></iframe>"
+            ),
+            done: Notice::done(text!("The code is copied. Paste it into your page.")),
+            refused: Notice::refused(text!("The browser denies access to the clipboard.")),
+        });
+    }
+
+    /// Puts the run up to the present moment into the address bar, and returns the fragment.
+    fn publish(&mut self) -> Result<String, LinkError> {
+        self.complete_seek();
+        let view = self.view_params();
+        let fragment = match self.told_built_in() {
+            Some(built_in) => {
+                let scenario = Some(built_in.name.to_owned());
+                ViewParams { scenario, language: view.language, ..ViewParams::default() }.behind("")
+            }
+            None => view.behind(&self.run.timeline.link()?),
+        };
+        self.replace_address(fragment.clone());
+        Ok(fragment)
+    }
+
+    /// Returns the built-in scenario whose story leads the view, if the user has changed nothing.
+    fn told_built_in(&self) -> Option<BuiltIn> {
+        if self.is_run_as_told() && self.is_story_leading() && self.lesson.is_none() {
+            BuiltIn::of(&self.run.scenario)
+        } else {
+            None
+        }
+    }
+}

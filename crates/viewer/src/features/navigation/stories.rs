@@ -1,0 +1,111 @@
+//! Beginning a story, going from step to step, and closing it.
+
+use std::rc::Rc;
+
+use ringside_lab::story::Search;
+use ringside_lab::{Command, Scenario};
+use ringside_language::{count, text};
+
+use super::StoryMessage;
+use crate::session::Playback;
+use crate::state::notice::Notice;
+use crate::state::story::{Phase, Place, Told, story_of};
+use crate::{Deadline, Session};
+
+impl Session {
+    pub(super) fn handle_story(&mut self, message: StoryMessage) {
+        self.complete_seek();
+        match message {
+            StoryMessage::Tell => self.tell_story(),
+            StoryMessage::Next | StoryMessage::Previous => {
+                let forward = matches!(message, StoryMessage::Next);
+                if let Some(place) = self.story.as_ref().and_then(|story| story.beside(forward)) {
+                    self.go_in_story(place, self.is_playing());
+                }
+            }
+            StoryMessage::Resume(place) => self.go_in_story(place, true),
+            StoryMessage::Close => {
+                self.close_story();
+                self.cancel_story_plans();
+            }
+        }
+    }
+
+    /// Tells the story of the run's scenario, from the beginning of the run.
+    pub(crate) fn tell_story(&mut self) {
+        let Some(story) = story_of(&self.run.scenario) else {
+            return self.refuse(text!("This scenario has no story."));
+        };
+        let scenario = Scenario { story: Some(story.clone()), ..(*self.run.scenario).clone() };
+        match Search::begin(&scenario) {
+            Ok(Some(search)) => {
+                self.reset(text!("The run was reset."));
+                self.set_playback(Playback::PreparingStory(story, Box::new(search)));
+                self.begin_story(None);
+            }
+            Ok(None) => unreachable!("the scenario has a story"),
+            Err(error) => self.refuse(error.to_string()),
+        }
+    }
+
+    /// Continues the search for the moments of a story, and plays the story once they are known.
+    pub(super) fn continue_preparing_story(&mut self, deadline: &Deadline) {
+        let Playback::PreparingStory(_, search) = &mut self.playback else { return };
+        if !deadline.repeat(&mut || search.advance(1)) {
+            return;
+        }
+        let Playback::PreparingStory(story, search) =
+            std::mem::replace(&mut self.playback, Playback::Paused)
+        else {
+            unreachable!("the search has not changed the playback");
+        };
+        let told = Told { story, telling: search.telling() };
+        if let Some(untold) = &told.telling.untold {
+            self.notify(Notice::refused(text!("The story is not complete: {untold}.")));
+        }
+        if told.telling.steps.is_empty() {
+            return self.close_story();
+        }
+        self.begin_story(Some(Rc::new(told)));
+        if self.environment.reduced_motion {
+            self.seek_story_step(0, false);
+        } else {
+            self.set_playback(Playback::Playing);
+        }
+    }
+
+    /// Goes to a place in the story. If the user has changed the run, the run of the story takes its place.
+    pub(crate) fn go_in_story(&mut self, place: Place, plays: bool) {
+        let Some(story) = self.story.as_mut().filter(|story| story.told.is_some()) else { return };
+        let Place::Step(index) = place else {
+            story.phase = Phase::Over;
+            return self.set_playback(Playback::Paused);
+        };
+        if story.is_run_changed {
+            let told = story.told.clone();
+            let lesson = self.lesson.clone();
+            self.reset(text!("The story goes on in the run without your changes."));
+            self.set_lesson(lesson);
+            self.begin_story(told);
+        }
+        self.seek_story_step(index, plays);
+    }
+
+    /// Cancels the rest of the scenario's schedule, so that only the user acts from now on.
+    fn cancel_story_plans(&mut self) {
+        if self.run.timeline.is_in_the_past() {
+            return;
+        }
+        let mut cancelled = 0_u64;
+        for number in self.lab().events_ahead() {
+            cancelled += u64::from(self.execute(Command::Cancel(number)).is_ok());
+        }
+        if cancelled > 0 {
+            self.notify(Notice::done(count!(
+                cancelled,
+                "The story is closed. It had one more act planned, which is cancelled.",
+                "The story is closed. It had # more acts planned, which are cancelled."
+            )));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! Model checking: which anomalies the settings in force allow. A worker finds the answers.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use ringside_lab::Quorum;
+use ringside_lab::orders::{Answer, Question, Setting};
+use ringside_lab::promises::Invariant;
+
+use crate::state::compare;
+use crate::state::layout::{Presentation, SidePanel};
+use crate::state::lens::Lens;
+use crate::workers::{WorkerKind, decode, encode};
+use crate::{Effect, Feature, Message, Session, Snapshot};
+
+/// The questions that each row of Compare answers.
+pub const COMPARED: [Question; 2] = [Question::StaleRead, Question::BackwardRead];
+
+/// The most questions that are remembered.
+const REMEMBERED: usize = 100;
+
+/// The answers that have arrived for the settings in force.
+#[derive(Debug, Default, PartialEq)]
+pub struct ProofAnswers(Vec<(Quorum, Question, Rc<Answer>)>);
+
+impl ProofAnswers {
+    /// Returns the answer for an N, R and W, or `None` if it has not arrived or these settings can't be checked.
+    pub fn get(&self, quorum: Quorum, question: Question) -> Option<&Rc<Answer>> {
+        let mut answers = self.0.iter();
+        answers.find(|known| (known.0, known.1) == (quorum, question)).map(|(.., answer)| answer)
+    }
+}
+
+/// The feature that asks the worker.
+#[derive(Debug, Default)]
+pub struct Proofs {
+    /// The latest questions, oldest first.
+    asked: VecDeque<Asked>,
+    next_number: u32,
+    /// The numbers of the questions that the worker is working on.
+    ordered: Vec<u32>,
+}
+
+#[derive(Debug)]
+struct Asked {
+    number: u32,
+    setting: Setting,
+    question: Question,
+    answer: Option<Rc<Answer>>,
+}
+
+impl Proofs {
+    /// Returns the record of a question, and creates it if the question is new.
+    fn record(&mut self, setting: Setting, question: Question) -> &Asked {
+        let known = self
+            .asked
+            .iter()
+            .position(|asked| asked.question == question && asked.setting == setting);
+        let asked = known.and_then(|index| self.asked.remove(index)).unwrap_or_else(|| {
+            self.next_number += 1;
+            Asked { number: self.next_number, setting, question, answer: None }
+        });
+        if self.asked.len() == REMEMBERED {
+            self.asked.pop_front();
+        }
+        self.asked.push_back_mut(asked)
+    }
+}
+
+impl Feature for Proofs {
+    fn handle(&mut self, _session: &mut Session, message: Message) {
+        let Message::WorkerAnswer(_, answer) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        let (number, answer): (u32, Answer) = decode(&answer);
+        self.ordered.retain(|ordered| *ordered != number);
+        if let Some(asked) = self.asked.iter_mut().find(|asked| asked.number == number) {
+            asked.answer = Some(Rc::new(answer));
+        }
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        let mut answers = Vec::new();
+        let mut open = Vec::new();
+        for (quorum, question) in shown_questions(session, snapshot.frame.quorum) {
+            let Ok(setting) = Setting::of_frame(&snapshot.frame, quorum) else { continue };
+            let asked = self.record(setting, question);
+            match &asked.answer {
+                Some(answer) => answers.push((quorum, question, answer.clone())),
+                None => open.push((asked.number, asked.setting.clone(), question)),
+            }
+        }
+        let numbers: Vec<u32> = open.iter().map(|(number, ..)| *number).collect();
+        if numbers != self.ordered {
+            self.ordered = numbers;
+            session.emit(Effect::SendToWorker(WorkerKind::Prover, encode(&open)));
+        }
+        snapshot.proofs = Rc::new(ProofAnswers(answers));
+    }
+}
+
+/// Lists the questions whose answers the view shows, each once.
+fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question)> {
+    let mut questions = Vec::new();
+    let mut add = |question| {
+        if !questions.contains(&question) {
+            questions.push(question);
+        }
+    };
+    // In a lesson, the line under N, R and W would give answers away.
+    if session.presentation() == Presentation::Window && !session.is_taught() {
+        add((in_force, Question::StaleRead));
+    }
+    if session.layout.panel == Some(SidePanel::Promises) {
+        for question in Invariant::ALL.into_iter().filter_map(Question::of_invariant) {
+            add((in_force, question));
+        }
+    }
+    if session.layout.lens == Lens::Compare && !session.layout.is_advisor_open {
+        for row in compare::rows(in_force) {
+            for question in COMPARED {
+                add((row, question));
+            }
+        }
+    }
+    questions
+}

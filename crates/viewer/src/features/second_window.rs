@@ -1,0 +1,168 @@
+//! A second window for the projector, which shows the run of the first window without any controls.
+//!
+//! The run crosses the channel between the windows as a link, whenever a command has changed it. After that only the
+//! position crosses, because the same commands make the same run there. The view and the caption are sent as well.
+
+use ringside_lab::{Command, Instant, Lab};
+use ringside_language::text;
+
+use crate::session::{Arrival, Goal, Replay, Run};
+use crate::state::embedding::Embedding;
+use crate::state::history::Origin;
+use crate::state::slide::Slide;
+use crate::state::view_params::{Position, ViewParams};
+use crate::{Change, Deadline, Effect, Feature, Message, Session, Snapshot};
+
+/// An event of the two windows.
+#[derive(Clone, Debug)]
+pub enum WindowMessage {
+    /// Opens the second window.
+    Open,
+    /// Reports that the browser did not open it.
+    Blocked,
+    /// Lets this window follow the first one.
+    Follow,
+    /// Reports that this window, which follows the first one, is being closed.
+    Closing,
+    /// Delivers the texts of an [`Effect::PostToWindow`] of the other window.
+    Received(Vec<String>),
+}
+
+/// The feature that keeps two windows in step.
+#[derive(Debug, Default)]
+pub struct SecondWindow {
+    /// What the second window has been sent, or `None` if this window has no second one.
+    sent: Option<Sent>,
+}
+
+#[derive(Debug, Default)]
+struct Sent {
+    /// The number of the run's commands, and the last one.
+    commands: Option<(usize, Option<(Instant, Command)>)>,
+    position: Option<Position>,
+    view: Option<(ViewParams, Slide)>,
+}
+
+impl SecondWindow {
+    fn receive(&mut self, session: &mut Session, texts: &[String]) {
+        let Some((kind, texts)) = texts.split_first() else { return };
+        let is_second = session.embedding() == Some(Embedding::Screen);
+        match (kind.as_str(), texts) {
+            ("hello", _) if !is_second => self.sent = Some(Sent::default()),
+            ("bye", _) if !is_second => self.sent = None,
+            _ if !is_second => {}
+            ("run", [link]) => {
+                if let Ok((lab, until)) = Lab::open_link(link) {
+                    let replay = Replay { until, position: None, then_play: false };
+                    session.replace_run(Run::new(lab, Origin::Link), Some(replay));
+                }
+            }
+            ("time", [at_us, written]) => {
+                if let (Ok(at_us), Ok(written)) = (at_us.parse(), written.parse()) {
+                    go_to(session, Position { at: Instant::from_us(at_us), written });
+                }
+            }
+            ("view", [params]) => session.adopt(ViewParams::read(params)),
+            ("slide", _) => session.slide = Some(Slide::read(texts)),
+            _ => {}
+        }
+    }
+
+    /// Sends the run if a command has changed it, and the position if it has changed.
+    fn send_run(&mut self, session: &mut Session) {
+        let Some(sent) = &mut self.sent else { return };
+        let commands = session.lab().commands();
+        let commands = Some((commands.len(), commands.last().cloned()));
+        if sent.commands != commands {
+            let Ok(link) = session.run.timeline.whole_link() else { return };
+            post(session, "run", vec![link]);
+            *sent = Sent { commands, position: None, view: None };
+        }
+        let position = session.run.position();
+        if sent.position.replace(position) != Some(position) {
+            post(
+                session,
+                "time",
+                vec![position.at.as_us().to_string(), position.written.to_string()],
+            );
+        }
+    }
+}
+
+impl Feature for SecondWindow {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let Message::Window(message) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        match message {
+            WindowMessage::Open => {
+                let address =
+                    format!("{}{}", session.environment.page, Embedding::Screen.written());
+                session.emit(Effect::OpenSecondWindow(address));
+                self.sent = Some(Sent::default());
+            }
+            WindowMessage::Blocked => {
+                self.sent = None;
+                session.refuse(text!("The browser does not open a second window here."));
+            }
+            WindowMessage::Follow => post(session, "hello", Vec::new()),
+            WindowMessage::Closing => post(session, "bye", Vec::new()),
+            WindowMessage::Received(texts) => self.receive(session, &texts),
+        }
+    }
+
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        if let Some(sent) = &mut self.sent
+            && change != Change::Seek
+        {
+            sent.commands = None;
+        }
+    }
+
+    fn work(&mut self, session: &mut Session, _deadline: &Deadline) {
+        self.send_run(session);
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        self.send_run(session);
+        let Some(sent) = &mut self.sent else { return };
+        snapshot.is_presented = true;
+        let view = (session.view_params(), slide(session, snapshot));
+        if sent.view.as_ref() != Some(&view) {
+            post(session, "view", vec![view.0.behind("")]);
+            post(session, "slide", view.1.written());
+            sent.view = Some(view);
+        }
+    }
+}
+
+fn post(session: &mut Session, kind: &str, mut texts: Vec<String>) {
+    texts.insert(0, kind.to_owned());
+    session.emit(Effect::PostToWindow(texts));
+}
+
+/// Returns the caption for the second window: a question, the caption of the story, or what the ring shows.
+fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
+    if let Some(slide) = &session.slide {
+        return slide.clone();
+    }
+    let sentence = &snapshot.copies.sentence;
+    Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
+        Some(step) => step.step.caption.clone(),
+        None => format!("{} {}", sentence.point, sentence.detail),
+    })
+}
+
+/// Moves the run of the second window to a position of the first one.
+fn go_to(session: &mut Session, position: Position) {
+    if position.at < session.run.timeline.now() {
+        session.seek(Goal::Moment(position.at), Arrival::Silent);
+    }
+    session.stand_still();
+    let timeline = &mut session.run.timeline;
+    timeline.advance_to(position.at);
+    // Several steps can share one instant.
+    if timeline.lab().written() != position.written {
+        timeline.restore(position.at, position.written);
+    }
+}

@@ -1,0 +1,193 @@
+//! The detailed measurements of staleness and their predictions, for the Staleness and Compare lenses.
+
+mod predictions;
+
+use std::rc::Rc;
+
+use ringside_lab::copies::Sentence;
+use ringside_lab::frame::Frame;
+use ringside_lab::instruments::{
+    CurvePoint, Measured, ModelParameters, QuorumFigures, Timescale, Window,
+};
+use ringside_lab::promises::{Promise, Strength};
+use ringside_lab::slo::Board;
+use ringside_lab::{Instant, Lab, Quorum};
+use ringside_language::text;
+
+use predictions::Orders;
+pub use predictions::{Outcome, Predictions, READ_OUT_MS, times_ms};
+
+use crate::state::compare::rows;
+use crate::state::lens::Lens;
+use crate::state::view_params::Position;
+use crate::workers::decode;
+use crate::{Change, Feature, Message, Session, Snapshot, format};
+
+/// The least real time between two readings while time runs, in milliseconds.
+const EVERY_MS: f64 = 400.0;
+
+/// The readings of the instruments at one moment. They are compared by number, since they hold too much to be
+/// compared at every rendering.
+#[derive(Clone, Debug, Default)]
+pub struct InstrumentReadings {
+    /// A number unique to these readings.
+    pub number: u64,
+    /// The detailed readings, while a lens shows them.
+    pub details: Option<Details>,
+}
+
+impl PartialEq for InstrumentReadings {
+    fn eq(&self, other: &Self) -> bool {
+        self.number == other.number
+    }
+}
+
+/// The detailed readings that the staleness lens shows.
+#[derive(Clone, Debug)]
+pub struct Details {
+    /// The objectives, whose thresholds the charts show.
+    pub board: Board,
+    /// The measurements of the run so far.
+    pub measured: Measured,
+    /// The same by time window.
+    pub windows: Vec<Window>,
+    /// The points of the staleness curve.
+    pub curve: Vec<CurvePoint>,
+    /// The same by N, R and W, since a time.
+    pub by_quorum: Vec<QuorumFigures>,
+    /// The time since which latencies, load and settings are the present ones.
+    pub by_quorum_since: Instant,
+    /// The promise to reads under each N, R and W of Compare.
+    pub promises: Vec<(Quorum, Promise)>,
+    /// The model parameters that PBS derives from the run, or the reason why it can't.
+    pub model_parameters: Result<ModelParameters, String>,
+}
+
+impl Details {
+    /// Returns what reads are promised under an N, R and W, or `None` if Compare has no such row.
+    pub fn promise(&self, quorum: Quorum) -> Option<&Promise> {
+        self.promises.iter().find(|(other, _)| *other == quorum).map(|(_, promise)| promise)
+    }
+}
+
+/// The feature that takes the detailed readings, and has them predicted.
+#[derive(Debug, Default)]
+pub struct Staleness {
+    readings: Rc<InstrumentReadings>,
+    /// The position of the run and the timescale of those readings, or `None` if they no longer hold.
+    read_at: Option<(Position, Timescale)>,
+    /// The real time of those readings, in milliseconds.
+    read_ms: f64,
+    orders: Orders,
+    predictions: Rc<Predictions>,
+}
+
+impl Staleness {
+    /// Takes new readings if the run has changed: at once in a pause, and a few times a second while time runs.
+    fn read(&mut self, session: &Session) {
+        let position = session.run.position();
+        let timescale = session.layout.timescale;
+        let now_ms = session.now_ms();
+        let is_due = match self.read_at {
+            Some((before, same)) if same == timescale => {
+                before != position
+                    && (session.playback.is_paused() || now_ms - self.read_ms >= EVERY_MS)
+            }
+            _ => true,
+        };
+        if is_due {
+            self.read_at = Some((position, timescale));
+            self.read_ms = now_ms;
+            let details = Some(details(session.lab(), timescale));
+            self.readings =
+                Rc::new(InstrumentReadings { number: self.readings.number + 1, details });
+        }
+    }
+}
+
+impl Feature for Staleness {
+    fn handle(&mut self, _session: &mut Session, message: Message) {
+        let Message::WorkerAnswer(_, answer) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        self.orders.take_answer(decode(&answer), Rc::make_mut(&mut self.predictions));
+    }
+
+    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+        self.read_at = None;
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        if !session.shows_measurements() {
+            self.read_at = None;
+            return;
+        }
+        self.read(session);
+        let shows_advisor = session.layout.lens == Lens::Compare && session.layout.is_advisor_open;
+        if let Some(details) = &self.readings.details
+            && !shows_advisor
+        {
+            self.orders.order(session, &details.model_parameters, &mut self.predictions);
+        }
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if !session.shows_measurements() {
+            return;
+        }
+        snapshot.readings = self.readings.clone();
+        snapshot.predictions = self.predictions.clone();
+        snapshot.lens_sentence = match session.layout.lens {
+            Lens::Compare => Some(compare_sentence(&snapshot.frame)),
+            _ => curve_sentence(&snapshot.frame, &self.predictions),
+        };
+    }
+}
+
+fn details(lab: &Lab, timescale: Timescale) -> Details {
+    let in_force = lab.cluster().quorum();
+    // The consistency levels, if there are any, hold for the row in force.
+    let promises = rows(in_force).into_iter().map(|quorum| {
+        let is_in_force = quorum == in_force;
+        (quorum, if is_in_force { lab.promise() } else { lab.promise_under(quorum) })
+    });
+    Details {
+        board: lab.board(timescale),
+        measured: lab.measured(),
+        windows: lab.series(),
+        curve: lab.curve(),
+        by_quorum: lab.by_quorum(),
+        by_quorum_since: lab.by_quorum_since(),
+        promises: promises.collect(),
+        model_parameters: lab.model_parameters(),
+    }
+}
+
+fn compare_sentence(frame: &Frame) -> Sentence {
+    Sentence::new(
+        format!("R {}, W {}: {}", frame.quorum.r(), frame.quorum.w(), frame.promise.plain_words()),
+        text!("Each row shows what a choice buys, and what it costs."),
+    )
+}
+
+/// Describes the predicted curve, once it is there and unless something contradicts it.
+fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Sentence> {
+    let promise = &frame.promise;
+    if promise.strength() != Strength::Absent {
+        return Some(Sentence::new(promise.plain_words(), ""));
+    }
+    let forecast = predictions.row(frame.quorum)?;
+    let stale = 1.0 - forecast.fresh.first()?.1.value;
+    let settled = forecast.t_visibility_ms.first()?;
+    Some(Sentence::new(
+        text!(
+            "Right after a write, {share} of the reads are predicted to miss it.",
+            share = format::percent((stale * 1e3).round() / 1e3)
+        ),
+        text!(
+            "After {time}, {share} see it.",
+            time = format::length_ms(settled.value_ms),
+            share = format::percent(settled.quantile)
+        ),
+    ))
+}

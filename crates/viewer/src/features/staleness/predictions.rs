@@ -1,0 +1,171 @@
+//! The predictions of PBS: the staleness curve and the rows of Compare, which a worker computes.
+
+use std::rc::Rc;
+
+use ringside_lab::Quorum;
+use ringside_lab::instruments::ModelParameters;
+use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
+use ringside_lab::sorted::sort_by;
+
+use crate::state::compare;
+use crate::workers::forecast::{Answer, Forecast, Job, Order, Purpose};
+use crate::workers::{WorkerKind, encode};
+use crate::{Effect, Session};
+
+/// Trials of the curve: its uncertainty is then a tenth of a percentage point.
+const CURVE_TRIALS: u32 = 1_000_000;
+
+/// Trials of a row of Compare: its uncertainty is then a third of a percentage point.
+const ROW_TRIALS: u32 = 100_000;
+
+/// The seed of all predictions: two settings then share all draws that they have in common, and the
+/// difference between two curves is caused by the setting.
+const SEED: u64 = 1;
+
+/// The selectable times of the staleness curve, in milliseconds: zero, and 1, 2 and 5 in each decade
+/// from a hundredth of a millisecond to ten seconds.
+pub static READ_OUT_MS: [f64; 20] = [
+    0.0, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0,
+    1e3, 2e3, 5e3, 1e4,
+];
+
+/// Returns the times of the forecast in milliseconds, ascending. They are dense enough to interpolate the
+/// chance of a fresh read between them.
+pub fn times_ms() -> Vec<f64> {
+    let fine = (-48..=96).map(|step| libm::pow(10.0, f64::from(step) / 24.0));
+    let mut times: Vec<f64> = fine.chain(READ_OUT_MS).collect();
+    sort_by(&mut times, f64::total_cmp);
+    times.dedup();
+    times
+}
+
+/// A forecast, or the reason why there can be none.
+pub type Outcome = Result<Rc<Forecast>, String>;
+
+/// The predictions received so far.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Predictions {
+    /// The staleness curve; `None` before it is requested.
+    pub curve: Option<Outcome>,
+    /// The N, R and W of the curve, once it is there.
+    curve_of: Option<Quorum>,
+    /// The rows of Compare.
+    rows: Vec<(Quorum, Outcome)>,
+}
+
+impl Predictions {
+    /// Returns the forecast of the curve, or `None` if there is none.
+    pub fn curve(&self) -> Option<&Forecast> {
+        self.curve.as_ref()?.as_deref().ok()
+    }
+
+    /// Returns the forecast of a row, or `None` if there is none. That of the curve has more trials, and goes first.
+    pub fn row(&self, quorum: Quorum) -> Option<&Forecast> {
+        if self.curve_of == Some(quorum) {
+            return self.curve();
+        }
+        let (_, outcome) = self.rows.iter().find(|(other, _)| *other == quorum)?;
+        outcome.as_deref().ok()
+    }
+}
+
+/// The latest orders to the worker. Each has a number, so that answers to older orders can be dropped.
+#[derive(Debug, Default)]
+pub(super) struct Orders {
+    curve_number: u32,
+    curve: Option<Wars>,
+    rows_number: u32,
+    rows: Option<RowsOrder>,
+}
+
+/// What the rows of Compare depend on.
+#[derive(Debug, PartialEq)]
+struct RowsOrder {
+    quorums: Vec<Quorum>,
+    legs: Legs,
+    reads_to: ReadsTo,
+    coordinator: Coordinator,
+    /// The consistency levels, with the N, R and W of the row whose R and W they replace.
+    levels: Option<(Levels, [u16; 3])>,
+}
+
+impl Orders {
+    /// Orders the predictions for the model of the run, unless they have been ordered.
+    pub(super) fn order(
+        &mut self,
+        session: &mut Session,
+        model: &Result<ModelParameters, String>,
+        predictions: &mut Rc<Predictions>,
+    ) {
+        let wars = match model {
+            Ok(model) => &model.wars,
+            Err(reason) => {
+                self.curve = None;
+                let predictions = Rc::make_mut(predictions);
+                predictions.curve_of = None;
+                predictions.curve = Some(Err(reason.clone()));
+                return;
+            }
+        };
+        let own = [wars.n(), wars.r(), wars.w()];
+        if self.curve.as_ref() != Some(wars) {
+            self.curve_number += 1;
+            self.curve = Some(wars.clone());
+            let job = job(wars, own, times_ms(), CURVE_TRIALS);
+            send(session, &Order::Curve(self.curve_number, Box::new(job)));
+        }
+        let rows = RowsOrder {
+            quorums: compare::rows(session.lab().cluster().quorum()),
+            legs: wars.legs().clone(),
+            reads_to: wars.reads_to(),
+            coordinator: wars.coordinator(),
+            levels: (wars.levels() != Levels::default()).then_some((wars.levels(), own)),
+        };
+        if self.rows.as_ref() != Some(&rows) {
+            let job_of =
+                |row: &Quorum| job(wars, [row.n(), row.r(), row.w()], vec![0.0], ROW_TRIALS);
+            let jobs = rows.quorums.iter().map(job_of).collect();
+            self.rows_number += 1;
+            self.rows = Some(rows);
+            send(session, &Order::Rows(self.rows_number, jobs));
+        }
+    }
+
+    /// Stores an answer to one of the latest orders, and drops any other.
+    pub(super) fn take_answer(&self, answer: Answer, predictions: &mut Predictions) {
+        let outcome = answer.outcome.map(Rc::new);
+        match (answer.purpose, &self.curve, &self.rows) {
+            (Purpose::Curve, Some(wars), _) if answer.order == self.curve_number => {
+                predictions.curve_of = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
+                predictions.curve = Some(outcome);
+            }
+            (Purpose::Row(index), _, Some(rows)) if answer.order == self.rows_number => {
+                let quorum = rows.quorums[index as usize];
+                predictions.rows.retain(|(other, _)| *other != quorum);
+                predictions.rows.push((quorum, outcome));
+            }
+            _ => {}
+        }
+    }
+}
+
+fn send(session: &mut Session, order: &Order) {
+    session.emit(Effect::SendToWorker(WorkerKind::Predictor, encode(order)));
+}
+
+/// Returns the job of some N, R and W with the delays of a model. Consistency levels take the place of its own R and W only.
+fn job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
+    let is_own = (n, r, w) == (wars.n(), wars.r(), wars.w());
+    Job {
+        levels: if is_own { wars.levels() } else { Levels::default() },
+        n,
+        r,
+        w,
+        reads_to: wars.reads_to(),
+        coordinator: wars.coordinator(),
+        legs: wars.legs().clone(),
+        times_ms,
+        trials,
+        seed: SEED,
+    }
+}

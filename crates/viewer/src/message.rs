@@ -1,0 +1,369 @@
+//! Messages: everything that the user or the browser can tell the viewer.
+
+use ringside_lab::instruments::Timescale;
+use ringside_lab::promises::{Evidence, Invariant};
+use ringside_lab::timeline::{Column, Mark, MarkKind};
+use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
+
+use crate::features::address::AddressMessage;
+use crate::features::advisor::AdvisorMessage;
+use crate::features::diagram::DiagramMessage;
+use crate::features::files::FileMessage;
+use crate::features::find::FindMessage;
+use crate::features::gossip::GossipMessage;
+use crate::features::lessons::LessonMessage;
+use crate::features::merkle::MerkleMessage;
+use crate::features::navigation::{RunMessage, StoryMessage};
+use crate::features::ranges::RangesMessage;
+use crate::features::second_window::WindowMessage;
+use crate::features::twins::TwinsMessage;
+use crate::features::versions::VersionsMessage;
+use crate::pictures::kinds::Family;
+use crate::state::disclosures::Disclosure;
+use crate::state::key_settings::KeySettings;
+use crate::state::layout::{Dialog, SidePanel, Tab};
+use crate::state::lens::Lens;
+use crate::state::notice::Notice;
+use crate::state::request_form::Verb;
+use crate::state::speed::SpeedChoice;
+use crate::state::theme::Theme;
+use crate::state::time::Stride;
+use crate::workers::WorkerKind;
+use crate::{Part, Timer};
+
+/// An input of the viewer.
+#[derive(Clone, Debug)]
+pub enum Message {
+    /// Sends the request of the form. At the automatic pace, time runs from then on.
+    Request(Verb),
+    /// Sends the request of the form through this coordinator.
+    RequestThrough(Verb, NodeId),
+    /// Executes a command. In the past, it starts a branch.
+    Command(Command),
+    /// Executes a command after a delay, or at once if there is none.
+    Plan(Command, Option<Duration>),
+    /// Switches a mechanism of the store on.
+    SwitchOn(Mechanism),
+    /// Does what a key stands for.
+    Shortcut(Shortcut),
+    /// Shows a notice.
+    Notify(Notice),
+    /// Removes the notice.
+    DismissNotice,
+    /// Stops time and explains the outcome of an operation, or its state so far.
+    Explain(RequestId),
+    /// Changes the request form.
+    Form(FormMessage),
+    /// Changes what is selected.
+    Selection(SelectionMessage),
+    /// Changes what is open, or a preference.
+    Layout(LayoutMessage),
+    /// Moves time.
+    Time(TimeMessage),
+    /// Reports an event of the browser.
+    Browser(BrowserMessage),
+    /// Delivers the answer of a worker.
+    WorkerAnswer(WorkerKind, Vec<u8>),
+    /// Writes the address.
+    Address(AddressMessage),
+    /// Opens another run.
+    Run(RunMessage),
+    /// Moves through a story.
+    Story(StoryMessage),
+    /// Moves through a lesson.
+    Lesson(LessonMessage),
+    /// Opens a file.
+    File(FileMessage),
+    /// Controls the search for a run.
+    Find(FindMessage),
+    /// Controls the advisor.
+    Advisor(AdvisorMessage),
+    /// Controls the second window.
+    Window(WindowMessage),
+    /// Controls the Diagram lens.
+    Diagram(DiagramMessage),
+    /// Controls the Versions lens.
+    Versions(VersionsMessage),
+    /// Controls the Merkle lens.
+    Merkle(MerkleMessage),
+    /// Controls the Gossip lens.
+    Gossip(GossipMessage),
+    /// Controls the Twins lens.
+    Twins(TwinsMessage),
+    /// Controls the Ranges lens.
+    Ranges(RangesMessage),
+}
+
+impl Message {
+    /// Returns the part whose feature handles the message, or `None` if the session does.
+    pub(crate) const fn part(&self) -> Option<Part> {
+        Some(match self {
+            Self::Request(_)
+            | Self::RequestThrough(..)
+            | Self::Command(_)
+            | Self::Plan(..)
+            | Self::SwitchOn(_)
+            | Self::Shortcut(_)
+            | Self::Notify(_)
+            | Self::DismissNotice
+            | Self::Form(_)
+            | Self::Selection(_)
+            | Self::Layout(_)
+            | Self::Time(_)
+            | Self::Browser(_) => return None,
+            Self::Explain(_) => Part::Panel(SidePanel::Operation),
+            Self::Address(_) => Part::Address,
+            Self::Run(_) | Self::Story(_) => Part::Navigation,
+            Self::Lesson(_) => Part::Lessons,
+            Self::File(_) => Part::Files,
+            Self::Find(_) | Self::WorkerAnswer(WorkerKind::Finder, _) => Part::Dialog(Dialog::Find),
+            Self::Advisor(_) | Self::WorkerAnswer(WorkerKind::Advisor, _) => Part::Advisor,
+            Self::WorkerAnswer(WorkerKind::Predictor, _) => Part::Staleness,
+            Self::WorkerAnswer(WorkerKind::Prover, _) => Part::Proofs,
+            Self::Window(_) => Part::SecondWindow,
+            Self::Diagram(_) => Part::Lens(Lens::Diagram),
+            Self::Versions(_) => Part::Lens(Lens::Versions),
+            Self::Merkle(_) => Part::Lens(Lens::Merkle),
+            Self::Gossip(_) => Part::Lens(Lens::Gossip),
+            Self::Twins(_) => Part::Lens(Lens::Twins),
+            Self::Ranges(_) => Part::Lens(Lens::Ranges),
+        })
+    }
+}
+
+/// Lets each group of messages be sent as a [`Message`].
+macro_rules! groups {
+    ($($variant:ident($group:ty)),* $(,)?) => {$(
+        impl From<$group> for Message {
+            fn from(message: $group) -> Self {
+                Self::$variant(message)
+            }
+        }
+    )*};
+}
+
+groups!(
+    Command(Command),
+    Shortcut(Shortcut),
+    Notify(Notice),
+    Form(FormMessage),
+    Selection(SelectionMessage),
+    Layout(LayoutMessage),
+    Time(TimeMessage),
+    Browser(BrowserMessage),
+    Address(AddressMessage),
+    Run(RunMessage),
+    Story(StoryMessage),
+    Lesson(LessonMessage),
+    File(FileMessage),
+    Find(FindMessage),
+    Advisor(AdvisorMessage),
+    Window(WindowMessage),
+    Diagram(DiagramMessage),
+    Versions(VersionsMessage),
+    Merkle(MerkleMessage),
+    Gossip(GossipMessage),
+    Twins(TwinsMessage),
+    Ranges(RangesMessage),
+);
+
+/// A mechanism that a lens offers to switch on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mechanism {
+    /// Anti-entropy with Merkle trees.
+    AntiEntropy,
+    /// Gossip and failure detection.
+    Gossip,
+}
+
+/// A change of the request form.
+#[derive(Clone, Debug)]
+pub enum FormMessage {
+    /// Sets the text of the value field.
+    SetValue(String),
+    /// Chooses one of the proposed values.
+    ProposeValue(&'static str),
+    /// Sets the person who makes the next request.
+    SetPerson(Person),
+    /// Lets the person on the other side of a partition make the requests until it is healed, or the user again.
+    CrossPartition(bool),
+    /// Sets the coordinator of the next request, or lets the cluster choose it.
+    SetThrough(Option<NodeId>),
+    /// Sets the time to live of the next value.
+    SetTtl(Option<Duration>),
+}
+
+/// A change of what is selected.
+#[derive(Clone, Debug)]
+pub enum SelectionMessage {
+    /// Selects a key.
+    SetKey(String),
+    /// Selects an operation and its key.
+    SelectOperation(RequestId),
+    /// Selects the user's own last operation.
+    SelectOwnOperation,
+    /// Lets the view follow the run, or hold what it shows.
+    SetFollowing(bool),
+    /// Selects a message in flight, and shows it in the log panel.
+    SelectMessage(MessageId),
+    /// Selects or deselects a node.
+    ToggleNode(NodeId),
+    /// Selects one node and opens its menu.
+    OpenNodeMenu(NodeId),
+    /// Deselects all nodes.
+    ClearNodes,
+    /// Highlights these nodes, because a sentence names them.
+    Highlight(Vec<NodeId>),
+}
+
+/// A change of what is open, or of a preference.
+#[derive(Clone, Debug)]
+pub enum LayoutMessage {
+    /// Opens a lens.
+    ShowLens(Lens),
+    /// Opens a panel in place of the open one, or closes it.
+    ShowPanel(Option<SidePanel>),
+    /// Opens a dialog, or closes it.
+    ShowDialog(Option<Dialog>),
+    /// Shows one of the two lists of the log panel.
+    ShowTab(Tab),
+    /// Shows or hides the advisor in the Compare lens.
+    ShowAdvisor(bool),
+    /// Opens or closes a disclosure.
+    ToggleDisclosure(Disclosure),
+    /// Shows or hides a family of messages.
+    ToggleFamily(Family),
+    /// Enters or leaves Stage.
+    ToggleStage,
+    /// Sets the colours.
+    SetTheme(Theme),
+    /// Sets which keyboard shortcuts are on.
+    SetKeySettings(KeySettings),
+    /// Sets the windows on which the SLOs are evaluated.
+    SetTimescale(Timescale),
+    /// Sets the time at which the staleness curve is read out, in milliseconds.
+    SetReadOut(f64),
+}
+
+/// A movement of time, or a setting of the time controls.
+#[derive(Clone, Debug)]
+pub enum TimeMessage {
+    /// Starts or stops time.
+    Play(bool),
+    /// Sets the speed, and stores it for the next visit.
+    SetSpeed(SpeedChoice),
+    /// Steps forward by one unit.
+    StepForward(Stride),
+    /// Steps back by one unit.
+    StepBack(Stride),
+    /// Seeks to the scrubber's moment. The changes are summarised when the scrubber is released.
+    Scrub(Instant),
+    /// Summarises the changes since the scrubber was grabbed.
+    ReleaseScrubber,
+    /// Seeks to the start of the run.
+    ToStart,
+    /// Seeks to the furthest moment that the run has reached.
+    ToEnd,
+    /// Seeks to the next mark of the chosen kind.
+    ToNextMark,
+    /// Seeks to the previous mark of the chosen kind.
+    ToPreviousMark,
+    /// Seeks to a mark and selects its operation.
+    ToMark(Mark),
+    /// Seeks to just after the journal entry with this number and time.
+    ToEntry(u64, Instant),
+    /// Seeks to a column of the timeline and selects its operation, or seeks to the start.
+    ToColumn(Option<Column>),
+    /// Seeks to a moment and selects an operation there.
+    ToOperation(Instant, RequestId),
+    /// Seeks to the event that broke an invariant, and explains it.
+    ToEvidence(Invariant, Evidence),
+    /// Seeks to a mark and explains its operation there.
+    ExplainAt(Mark),
+    /// Shows the branch with this index, at the moment at which it was left.
+    SwitchBranch(usize),
+    /// Runs as fast as possible: to the end of a challenge, or else for a thousand reads.
+    Measure,
+    /// Runs until the nodes suspect the replicas of the selected key that they can't reach.
+    RunUntilSuspected,
+    /// Leads a first visit to its first answer, and from there to a read with a greater R.
+    ContinueOpening,
+    /// Chooses the kind of mark to jump to, or any kind.
+    SetMarkKind(Option<MarkKind>),
+    /// Chooses the unit of a step.
+    SetStride(Stride),
+    /// Closes the summary of the last jump.
+    DismissJump,
+}
+
+/// An event of the browser.
+#[derive(Clone, Copy, Debug)]
+pub enum BrowserMessage {
+    /// The user has moved the pointer or pressed a key for the first time.
+    FirstInput,
+    /// A timer has run out.
+    Timer(Timer),
+    /// The file of a part did not arrive.
+    PartMissing(Part),
+    /// The user asks for the missing parts again.
+    RetryParts,
+    /// The browser did not accept an address.
+    AddressRefused,
+    /// The system's setting for reduced motion has changed.
+    ReducedMotion(bool),
+}
+
+/// What a key does anywhere in the app, unless the focused element uses the key itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shortcut {
+    /// Starts or stops time.
+    PlayOrPause,
+    /// Steps to the next event, or back before the last one.
+    Step {
+        /// Whether the direction is forward.
+        forward: bool,
+    },
+    /// Steps by the chosen unit.
+    Stride {
+        /// Whether the direction is forward.
+        forward: bool,
+    },
+    /// Moves to the next mark, or to the previous one.
+    Mark {
+        /// Whether the direction is forward.
+        forward: bool,
+    },
+    /// Moves to the start of the run.
+    ToStart,
+    /// Moves to the furthest moment of the run.
+    ToEnd,
+    /// Speeds time up.
+    Faster,
+    /// Slows time down.
+    Slower,
+    /// Switches to a lens.
+    ShowLens(Lens),
+    /// Zooms the ring in or out.
+    Zoom {
+        /// Whether to zoom in.
+        nearer: bool,
+    },
+    /// Shows the whole ring.
+    Fit,
+    /// Sends the request of the form.
+    Ask(Verb),
+    /// Partitions the selected nodes from the others.
+    Partition,
+    /// Restores every link.
+    Heal,
+    /// Opens or closes the panel of all mechanisms.
+    Mechanisms,
+    /// Deselects all nodes.
+    DeselectNodes,
+    /// Enters or leaves stage mode.
+    Stage,
+    /// Tells the story of the scenario from its beginning.
+    TellStory,
+    /// Shows the help on the keys.
+    Help,
+}

@@ -1,0 +1,87 @@
+//! The parts of the app whose code is loaded when it is first needed.
+
+use crate::state::layout::{Dialog, SidePanel};
+use crate::state::lens::Lens;
+
+/// A part of the app that is loaded when it is first needed. It brings a [`Feature`](crate::Feature), components, or
+/// both.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// Writing the run into the address.
+    Address,
+    /// Opening other runs: links, scenarios, stories, and the browser's Back and Forward.
+    Navigation,
+    /// Tooltips, announcements of steps, and the target for dropped files.
+    Overlays,
+    /// The event log, the SLOs and the checkers' verdict.
+    Readings,
+    /// The results of model checking.
+    Proofs,
+    /// The detailed measurements of staleness, and their predictions.
+    Staleness,
+    /// Lessons, with their questions and challenges.
+    Lessons,
+    /// The choice of N, R and W for measured latencies.
+    Advisor,
+    /// Opening files.
+    Files,
+    /// The second window.
+    SecondWindow,
+    /// A dialog.
+    Dialog(Dialog),
+    /// A panel.
+    Panel(SidePanel),
+    /// A lens other than the ring.
+    Lens(Lens),
+}
+
+impl Part {
+    /// Returns the parts whose data this part shows.
+    pub(crate) const fn needs(self) -> &'static [Self] {
+        match self {
+            Self::Lens(Lens::Staleness) => &[Self::Staleness, Self::Readings],
+            Self::Lens(Lens::Compare) => &[Self::Staleness, Self::Proofs],
+            Self::Panel(SidePanel::Promises) => &[Self::Readings, Self::Proofs],
+            Self::Panel(_) | Self::Overlays => &[Self::Readings],
+            _ => &[],
+        }
+    }
+}
+
+/// How far the loading of a part has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Loading {
+    Requested,
+    Installed,
+    /// Its file did not arrive.
+    Missing,
+}
+
+/// The parts that were requested.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Parts(Vec<(Part, Loading)>);
+
+impl Parts {
+    /// Returns the state of a part, or `None` if it was never requested.
+    pub(crate) fn state(&self, part: Part) -> Option<Loading> {
+        self.0.iter().find(|(other, _)| *other == part).map(|(_, state)| *state)
+    }
+
+    pub(crate) fn is_installed(&self, part: Part) -> bool {
+        self.state(part) == Some(Loading::Installed)
+    }
+
+    /// Lists the parts that did not arrive.
+    pub(crate) fn missing(&self) -> Vec<Part> {
+        self.0
+            .iter()
+            .filter(|(_, state)| *state == Loading::Missing)
+            .map(|(part, _)| *part)
+            .collect()
+    }
+
+    pub(crate) fn set(&mut self, part: Part, state: Loading) {
+        self.0.retain(|(other, _)| *other != part);
+        self.0.push((part, state));
+    }
+}

@@ -1,0 +1,149 @@
+//! What the address holds, and when it has to be written again. The feature `address` does the writing.
+
+use ringside_lab::Instant;
+
+use super::{Replay, Run, Session};
+use crate::features::twins::CompareWith;
+use crate::state::embedding::Embedding;
+use crate::state::history::{HistoryEntry, Origin};
+use crate::state::language::Language;
+use crate::state::view_params::ViewParams;
+use crate::{Effect, Environment, HistoryEffect, Timer};
+
+/// The time between a change and the address that holds it, in milliseconds. Changes in quick succession share one
+/// address, because browsers refuse a page that writes too many.
+const SAVE_AFTER_MS: u32 = 700;
+
+/// The state of the address and of the tab's history.
+pub(crate) struct Address {
+    /// The history entry that shows the run.
+    pub(crate) entry: HistoryEntry,
+    /// The fragment of the address, or `None` if it is empty.
+    pub(crate) fragment: Option<String>,
+    /// The language that the app is about to be reloaded in, if any.
+    pub(crate) next_language: Option<Language>,
+    /// The view and the furthest moment that the address holds, or `None` if it lacks a command or has another run.
+    saved: Option<(ViewParams, Instant)>,
+    /// The real times of the latest addresses in milliseconds, oldest first.
+    pub(crate) written_ms: Vec<f64>,
+    /// The run that was shown before this one.
+    pub(crate) previous: Option<Box<PreviousRun>>,
+    /// Whether the user has been told that the run is too long for an address.
+    pub(crate) is_too_long: bool,
+}
+
+/// A run that was left, as it was. Undo and the browser's Back restore it with its branches.
+pub(crate) struct PreviousRun {
+    pub(crate) entry: HistoryEntry,
+    pub(crate) run: Run,
+    pub(crate) replay: Option<Replay>,
+    pub(crate) view: ViewParams,
+    /// Whether the browser's Back leads to it. It does not if the browser refused a new entry.
+    pub(crate) is_behind: bool,
+}
+
+impl Address {
+    pub(super) fn new(environment: &Environment, origin: Origin) -> Self {
+        let entry =
+            environment.entry.unwrap_or(HistoryEntry { run: environment.started_ms, origin });
+        Self {
+            entry,
+            fragment: environment.fragment.clone(),
+            next_language: None,
+            saved: None,
+            written_ms: Vec::new(),
+            previous: None,
+            is_too_long: false,
+        }
+    }
+
+    pub(crate) fn mark_outdated(&mut self) {
+        self.saved = None;
+    }
+
+    pub(crate) fn note_refusal(&mut self) {
+        self.mark_outdated();
+        if let Some(previous) = &mut self.previous {
+            previous.is_behind = false;
+        }
+    }
+}
+
+impl Session {
+    /// Returns the parameters that describe the view in an address, without the position.
+    pub(crate) fn view_params(&self) -> ViewParams {
+        let language = self.environment.language;
+        ViewParams {
+            scenario: None,
+            lens: Some(self.layout.lens),
+            key: self.selection.shown_key().map(str::to_owned),
+            operation: self.selection.operation,
+            twin: match self.twin {
+                Some(CompareWith::Knob(knob)) => Some(knob),
+                // An address holds only one run.
+                _ => None,
+            },
+            speed: Some(self.speed),
+            position: None,
+            lesson: self.lesson.clone(),
+            language: (language != Language::English).then_some(language),
+        }
+    }
+
+    /// Shows the view that the parameters of an address describe.
+    pub(crate) fn adopt(&mut self, params: ViewParams) {
+        if params.key.is_some() || params.operation.is_some() {
+            self.selection.stop_following();
+        }
+        if let Some(lens) = params.lens {
+            self.layout.lens = lens;
+        }
+        if let Some(key) = params.key {
+            self.selection.key = key;
+        }
+        self.selection.operation = params.operation.or(self.selection.operation);
+        self.twin = params.twin.map(CompareWith::Knob).or(self.twin);
+        if let Some(speed) = params.speed {
+            self.speed = self.speed.adopt(speed);
+        }
+        if self.lesson != params.lesson {
+            self.set_lesson(params.lesson);
+        }
+    }
+
+    pub(crate) fn mark_entry(&mut self) {
+        self.emit(Effect::History(HistoryEffect::Mark(self.address.entry)));
+    }
+
+    /// Returns the entry for a run that is about to be shown. Its number is the date, so it differs from the numbers
+    /// that the tab gave out before a reload.
+    pub(crate) fn next_entry(&self, origin: Origin) -> HistoryEntry {
+        let date_ms = self.environment.started_ms + self.now_ms() as u64;
+        HistoryEntry { run: date_ms.max(self.address.entry.run + 1), origin }
+    }
+
+    /// Notes that the address holds the run and the view as they are now.
+    pub(crate) fn mark_address_saved(&mut self) {
+        let view = ViewParams { position: Some(self.run.position()), ..self.view_params() };
+        self.address.saved = Some((view, self.run.timeline.furthest()));
+    }
+
+    /// Whether the address has to be written again. The passing of time counts only once time has stopped.
+    pub(crate) fn is_address_outdated(&self) -> bool {
+        if self.is_untouched_opening() || self.embedding() == Some(Embedding::Screen) {
+            return false;
+        }
+        let Some((view, furthest)) = &self.address.saved else { return true };
+        let has_moved =
+            view.position != Some(self.run.position()) || *furthest != self.run.timeline.furthest();
+        *view != ViewParams { position: view.position, ..self.view_params() }
+            || (has_moved && self.playback.is_paused())
+    }
+
+    /// Starts the timer for the next address, if the address is outdated.
+    pub(crate) fn schedule_address(&mut self) {
+        if self.is_address_outdated() {
+            self.start_timer(Timer::SaveAddress, SAVE_AFTER_MS);
+        }
+    }
+}

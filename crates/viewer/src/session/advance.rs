@@ -1,0 +1,305 @@
+//! The work of one frame: how far the run advances in each state of the playback.
+
+use ringside_lab::pace::{Course, Follower, Preview, Selection, Stretch};
+use ringside_lab::scenario::Load;
+use ringside_lab::{Command, Duration, Instant, RequestId};
+
+use super::automatic_pace::AutomaticPace;
+use super::fixed_speed::FixedSpeed;
+use super::playback::Measurement;
+use super::{Playback, Session};
+use crate::Deadline;
+use crate::state::lens::Lens;
+use crate::state::view_params::Position;
+
+/// The factor by which a frame's budget grows while nothing is animated: in a seek, a replay or a measurement.
+const UNANIMATED_BUDGET: f64 = 3.0;
+
+/// The number of journal entries between two readings of the clock.
+const SLICE_ENTRIES: u64 = 200;
+
+/// The number of reads of a measurement.
+const MEASURED_READS: u64 = 1_000;
+
+/// The least real time for which an operation stays selected at a fixed speed, in milliseconds.
+const SELECTED_MS: f64 = 3_000.0;
+
+/// The mean real time in flight below which messages are too fast to follow, in milliseconds.
+const TOO_FAST_MS: f64 = 60.0;
+
+/// The factor by which messages must be slower than that before they are shown one by one again.
+const SLOW_AGAIN: f64 = 1.3;
+
+/// The state of the conversion from real time to virtual time.
+#[derive(Debug, Default)]
+pub(super) struct Pacing {
+    pub(super) fixed: FixedSpeed,
+    pub(super) automatic: AutomaticPace,
+    follower: Follower,
+    /// The unfinished search for the next operation to follow.
+    preview: Option<Box<Preview>>,
+    /// The position of the run at the end of the last frame at the automatic pace.
+    left_at: Option<Position>,
+    /// The virtual and the real time at which an operation was last selected at a fixed speed.
+    selected_at: Option<(Instant, f64)>,
+    /// Whether messages are too fast to be shown one by one.
+    is_too_fast: bool,
+}
+
+impl Pacing {
+    /// Notes that time has stopped or started, or that the speed has changed.
+    pub(super) fn restart(&mut self) {
+        self.fixed.restart();
+        self.automatic.pause();
+    }
+
+    pub(super) fn forget_progress(&mut self) {
+        self.fixed.restart();
+        self.automatic = AutomaticPace::default();
+    }
+}
+
+impl Session {
+    /// Moves the run for the frame at `now_ms`. While `is_waiting`, no virtual time passes at the chosen speed.
+    pub(crate) fn advance(&mut self, now_ms: f64, budget_ms: f64, is_waiting: bool) {
+        let is_animated = matches!(self.playback, Playback::Playing);
+        let deadline = self.deadline(budget_ms * if is_animated { 1.0 } else { UNANIMATED_BUDGET });
+        match self.playback {
+            Playback::Paused | Playback::PreparingStory(..) => {}
+            Playback::Seeking(_) => self.continue_seek(&deadline),
+            Playback::Replaying(_) => self.continue_replay(&deadline),
+            Playback::Measuring(_) => self.continue_measuring(&deadline),
+            Playback::Playing => self.play(now_ms, is_waiting, &deadline),
+        }
+        if self.is_challenge_over()
+            && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
+        {
+            self.set_playback(Playback::Paused);
+        }
+    }
+
+    fn play(&mut self, now_ms: f64, is_waiting: bool, deadline: &Deadline) {
+        let elapsed_ms = self.pacing.automatic.frame(now_ms);
+        let elapsed_ms = if is_waiting { 0.0 } else { elapsed_ms };
+        let paced_ms = elapsed_ms * self.speed.tempo.factor();
+        if self.opening_stage().is_some() {
+            self.play_opening(paced_ms, deadline);
+        } else if self.is_story_leading() {
+            self.play_story(if self.speed.is_automatic { paced_ms } else { elapsed_ms }, deadline);
+        } else if let Some(speed) = self.speed.ratio() {
+            let before = self.run.timeline.now();
+            let due_us = self.pacing.fixed.due_us(now_ms, speed.ratio());
+            if !is_waiting {
+                self.run_until(before + Duration::from_us(due_us), deadline);
+            }
+            self.pacing.fixed.ran(self.run.timeline.now().since(before).as_us(), speed.ratio());
+            self.follow_latest(now_ms);
+        } else {
+            self.play_automatically(paced_ms, deadline);
+        }
+    }
+
+    /// Runs until a moment, or until the end of a challenge. Returns `false` if the deadline came first.
+    fn run_until(&mut self, until: Instant, deadline: &Deadline) -> bool {
+        let until = match self.challenge_end() {
+            Some(end) => until.min(end).max(self.run.timeline.now()),
+            None => until,
+        };
+        deadline.repeat(&mut || self.run.timeline.advance(until, SLICE_ENTRIES))
+    }
+
+    /// Runs along a stretch of the automatic pace, and subtracts the real time for it from `left_ms`. Returns whether
+    /// the frame has time for another stretch.
+    pub(super) fn run_along(
+        &mut self,
+        stretch: Stretch,
+        left_ms: &mut f64,
+        deadline: &Deadline,
+    ) -> bool {
+        let until = self.pacing.automatic.take(self.run.timeline.now(), stretch, left_ms);
+        self.run_until(until, deadline)
+            && *left_ms > 0.0
+            && !self.is_challenge_over()
+            && !deadline.has_passed()
+    }
+
+    /// Plays for `left_ms` at the automatic pace, which follows one operation after the other.
+    fn play_automatically(&mut self, mut left_ms: f64, deadline: &Deadline) {
+        if self.pacing.left_at != Some(self.run.position()) {
+            // The user has acted, or has gone to another moment.
+            self.pacing.follower.turn();
+            self.pacing.preview = None;
+        }
+        let mut has_time = true;
+        while has_time {
+            let selection = if self.follows() {
+                Selection::Following
+            } else {
+                Selection::Held(self.shown_operation())
+            };
+            match self.pacing.follower.course(self.run.timeline.lab(), selection) {
+                Course::Run(stretch) => {
+                    let before_ms = left_ms;
+                    has_time = self.run_along(stretch, &mut left_ms, deadline);
+                    self.pacing.follower.pass(before_ms - left_ms);
+                }
+                Course::Select(request, key) => {
+                    self.pacing.automatic.note_selection(self.run.timeline.now());
+                    self.follow(request, key);
+                }
+                Course::Search => has_time = self.search_ahead(deadline),
+            }
+        }
+        self.pacing.left_at = Some(self.run.position());
+    }
+
+    /// Searches a copy of the run for the next operation to follow. Returns `false` if the deadline came first.
+    fn search_ahead(&mut self, deadline: &Deadline) -> bool {
+        let Pacing { follower, preview, .. } = &mut self.pacing;
+        let mut search = match preview.take() {
+            Some(search) => search,
+            None => Box::new(follower.preview(self.run.timeline.copy_ahead())),
+        };
+        let is_done = deadline.repeat(&mut || search.advance(1));
+        if is_done {
+            follower.follow(*search);
+        } else {
+            *preview = Some(search);
+        }
+        is_done
+    }
+
+    /// At a fixed speed, selects the latest operation of interest once the previous one has been shown long enough.
+    fn follow_latest(&mut self, now_ms: f64) {
+        let now = self.run.timeline.now();
+        let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
+        let is_early = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < SELECTED_MS);
+        let is_under_way =
+            self.shown_operation().is_some_and(|shown| self.lab().is_under_way(shown));
+        if !self.follows() || is_early || is_under_way {
+            return;
+        }
+        let since = selected_at.map_or(Instant::ZERO, |(at, _)| at);
+        if let Some((request, key)) = self.latest_operation(since) {
+            self.follow(request, key);
+        }
+        self.pacing.selected_at = Some((now, now_ms));
+    }
+
+    /// Returns the latest operation of interest with its key, or `None` if there was none lately.
+    pub(super) fn latest_operation(&self, since: Instant) -> Option<(RequestId, String)> {
+        let request = self.run.timeline.latest_operation(since)?;
+        Some((request, self.run.key_of(request)?))
+    }
+
+    pub(super) fn continue_replay(&mut self, deadline: &Deadline) {
+        let Playback::Replaying(replay) = self.playback else {
+            unreachable!("only a replay is continued");
+        };
+        let timeline = &mut self.run.timeline;
+        if deadline.repeat(&mut || timeline.advance(replay.until, SLICE_ENTRIES)) {
+            if let Some(Position { at, written }) = replay.position {
+                timeline.restore(at, written);
+            }
+            self.set_playback(Playback::playing_if(replay.then_play));
+        }
+        // What the author of the link has done does not count for this visit.
+        self.checklist.open_run(self.run.timeline.lab().tasks_done());
+    }
+
+    /// Begins a measurement at the furthest moment of the run. It switches on a workload with reads if there is none.
+    pub(super) fn measure(&mut self) {
+        self.stand_still();
+        self.run.timeline.seek(self.run.timeline.furthest());
+        self.run.opening = None;
+        let load = self.lab().load().clone();
+        let mut load_before = None;
+        if self.challenge.is_none() && !has_reads(&load) {
+            let own = Load { on: true, ..load.clone() };
+            let with_reads =
+                if has_reads(&own) { own } else { Load { on: true, ..Load::default() } };
+            if self.execute(Command::Load(with_reads)).is_ok() {
+                load_before = Some(load);
+            }
+        }
+        let reads = self.lab().reads_ended() + MEASURED_READS;
+        self.set_playback(Playback::Measuring(Box::new(Measurement { reads, load_before })));
+    }
+
+    fn continue_measuring(&mut self, deadline: &Deadline) {
+        let Playback::Measuring(measurement) = &self.playback else {
+            unreachable!("only a measurement is continued");
+        };
+        if let Some(end) = self.challenge_end() {
+            self.run_until(end, deadline);
+            return;
+        }
+        let reads = measurement.reads;
+        let timeline = &mut self.run.timeline;
+        let is_over = deadline.repeat(&mut || {
+            let left = reads.saturating_sub(timeline.lab().reads_ended());
+            if left == 0 || !has_reads(timeline.lab().load()) {
+                return true;
+            }
+            // Each read writes at least one entry, so this never goes too far.
+            timeline.advance(timeline.now() + Duration::from_secs(1), left.min(SLICE_ENTRIES));
+            false
+        });
+        if is_over {
+            self.set_playback(Playback::Paused);
+        }
+    }
+
+    /// Whether messages are too fast for the eye. The ring then hides them, and Ranges draws flow lines.
+    pub(crate) const fn is_flowing(&self) -> bool {
+        self.pacing.is_too_fast
+            && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
+    }
+
+    /// Decides whether messages are too fast for the eye. At the automatic pace they never are.
+    pub(super) fn check_message_speed(&mut self) {
+        let shows_messages = matches!(self.layout.lens, Lens::Ring | Lens::Ranges);
+        self.pacing.is_too_fast = match self.speed.ratio() {
+            Some(speed) if shows_messages && self.run.opening.is_none() => {
+                let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed.ratio());
+                is_too_fast(self.pacing.is_too_fast, real_ms)
+            }
+            _ => false,
+        };
+    }
+
+    /// Returns the mean time in flight of the moving messages in virtual milliseconds, or `None` if there are none.
+    fn mean_flight_ms(&self) -> Option<f64> {
+        let mut count = 0_u32;
+        let mut sum_ms = 0.0;
+        for flight in self.lab().in_flight().filter(|flight| flight.held.is_none()) {
+            count += 1;
+            sum_ms += flight.arrives.since(flight.sent).as_ms();
+        }
+        (count > 0).then(|| sum_ms / f64::from(count))
+    }
+}
+
+/// Whether messages with this mean real time in flight are too fast to follow. Without messages, nothing changes.
+fn is_too_fast(was_too_fast: bool, mean_ms: Option<f64>) -> bool {
+    let limit_ms = if was_too_fast { TOO_FAST_MS * SLOW_AGAIN } else { TOO_FAST_MS };
+    mean_ms.map_or(was_too_fast, |mean_ms| mean_ms < limit_ms)
+}
+
+fn has_reads(load: &Load) -> bool {
+    load.on && load.rate > 0.0 && load.read_share > 0.0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_choice_of_flow_lines_does_not_flip_at_the_limit() {
+        assert!(!is_too_fast(false, Some(70.0)));
+        assert!(is_too_fast(false, Some(59.0)));
+        assert!(is_too_fast(true, Some(70.0)));
+        assert!(!is_too_fast(true, Some(80.0)));
+        assert!(is_too_fast(true, None) && !is_too_fast(false, None));
+    }
+}

@@ -1,0 +1,133 @@
+//! Changes of what is open, and the parts of the app that it needs.
+
+use std::rc::Rc;
+
+use super::Session;
+use crate::state::disclosures::Disclosure;
+use crate::state::embedding::Embedding;
+use crate::state::layout::{Presentation, SidePanel};
+use crate::state::lens::Lens;
+use crate::state::lesson::LessonPlace;
+use crate::state::storage::StorageKey;
+use crate::{LayoutMessage, Part};
+
+impl Session {
+    pub(super) fn handle_layout(&mut self, message: LayoutMessage) {
+        match message {
+            LayoutMessage::ShowLens(lens) => self.show_lens(lens),
+            LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
+            LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
+            LayoutMessage::ShowTab(tab) => self.layout.tab = tab,
+            LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
+            LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
+            LayoutMessage::ToggleFamily(family) => {
+                self.layout.hidden = self.layout.hidden.toggled(family);
+            }
+            LayoutMessage::ToggleStage => self.layout.is_staged = !self.layout.is_staged,
+            LayoutMessage::SetTheme(theme) => {
+                self.layout.theme = theme;
+                self.store(StorageKey::Theme, theme.name());
+            }
+            LayoutMessage::SetKeySettings(keys) => {
+                self.layout.keys = keys;
+                self.store(StorageKey::KeySettings, keys.written());
+            }
+            LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
+            LayoutMessage::SetReadOut(read_out_ms) => self.layout.read_out_ms = read_out_ms,
+        }
+    }
+
+    /// Opens a lens, and stores it for the next visit.
+    pub(crate) fn show_lens(&mut self, lens: Lens) {
+        if lens != self.layout.lens {
+            self.interrupt_story();
+        }
+        self.layout.lens = lens;
+        self.layout.chosen_lens = lens;
+        self.store(StorageKey::Lens, lens.name());
+    }
+
+    /// Opens a panel in place of the open one, or closes it.
+    pub(crate) fn show_panel(&mut self, panel: Option<SidePanel>) {
+        if panel != Some(SidePanel::Operation) && self.time.why.is_some() {
+            self.close_explanation();
+        }
+        // The panel of mechanisms is open again at the next visit.
+        let shows_mechanisms = panel == Some(SidePanel::Mechanisms);
+        if self.layout.disclosures.is_open(Disclosure::Mechanisms) != shows_mechanisms {
+            self.toggle_disclosure(Disclosure::Mechanisms);
+        }
+        self.layout.panel = panel;
+        self.selection.node_menu = None;
+    }
+
+    fn toggle_disclosure(&mut self, disclosure: Disclosure) {
+        self.layout.disclosures = self.layout.disclosures.toggled(disclosure);
+        self.store(StorageKey::Disclosures, &self.layout.disclosures.written());
+    }
+
+    pub(crate) fn close_explanation(&mut self) {
+        self.time.why = None;
+        self.selection.highlighted = Rc::default();
+    }
+
+    /// Goes to a place in a lesson, or ends the lesson.
+    pub(crate) fn set_lesson(&mut self, place: Option<LessonPlace>) {
+        self.lesson = place;
+        // The feature of the lessons sets them for the new place.
+        self.challenge = None;
+        self.slide = None;
+    }
+
+    /// Whether a lesson fills the side column. A challenge leaves it to the controls.
+    pub(crate) fn is_taught(&self) -> bool {
+        self.lesson.as_ref().is_some_and(LessonPlace::fills_page)
+    }
+
+    pub(crate) fn presentation(&self) -> Presentation {
+        match self.embedding() {
+            Some(Embedding::Acting | Embedding::ReadOnly) => Presentation::Embedded,
+            None if !self.layout.is_staged => Presentation::Window,
+            None | Some(Embedding::Screen) => Presentation::Stage,
+        }
+    }
+
+    /// Asks for the parts that the view needs. A part that did not arrive is asked for again only by the user.
+    pub(crate) fn load_required_parts(&mut self) {
+        for part in self.required_parts() {
+            for part in part.needs().iter().chain([&part]) {
+                if self.parts.state(*part).is_none() {
+                    self.load(*part);
+                }
+            }
+        }
+    }
+
+    fn required_parts(&self) -> Vec<Part> {
+        let layout = &self.layout;
+        let mut parts = Vec::new();
+        if layout.lens != Lens::Ring {
+            parts.push(Part::Lens(layout.lens));
+        }
+        if layout.lens == Lens::Compare && layout.is_advisor_open {
+            parts.push(Part::Advisor);
+        }
+        if self.embedding().is_some() {
+            return parts;
+        }
+        if self.has_input {
+            parts.extend([Part::Address, Part::Overlays, Part::Proofs]);
+        }
+        if self.lesson.is_some() {
+            parts.push(Part::Lessons);
+        }
+        parts.extend(layout.panel.map(Part::Panel));
+        parts.extend(layout.dialog.map(Part::Dialog));
+        parts
+    }
+
+    /// Whether the open lens shows the detailed measurements of staleness.
+    pub(crate) const fn shows_measurements(&self) -> bool {
+        matches!(self.layout.lens, Lens::Staleness | Lens::Compare)
+    }
+}

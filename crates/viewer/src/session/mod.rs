@@ -1,0 +1,243 @@
+//! The session: the run and the user's choices, which the first screen needs and all features share.
+//!
+//! Each file of this folder adds the methods for one subject.
+
+mod address;
+mod advance;
+mod automatic_pace;
+mod branches;
+mod commands;
+mod fixed_speed;
+mod layout;
+mod notices;
+mod opening;
+mod playback;
+mod run;
+mod seek;
+mod selection;
+mod shortcuts;
+mod sides;
+mod snapshot;
+mod story;
+mod time;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use ringside_lab::Lab;
+use ringside_lab::frame::Frame;
+use ringside_teaching::lesson::Lesson;
+
+pub(crate) use address::{Address, PreviousRun};
+pub(crate) use notices::Cause;
+pub(crate) use playback::{Playback, Replay};
+pub(crate) use run::Run;
+pub(crate) use seek::{Arrival, Goal};
+
+use crate::features::address::AddressMessage;
+use crate::features::navigation::RunMessage;
+use crate::features::second_window::WindowMessage;
+use crate::features::twins::CompareWith;
+use crate::part::{Loading, Parts};
+use crate::state::checklist::Checklist;
+use crate::state::embedding::Embedding;
+use crate::state::history::Origin;
+use crate::state::layout::Layout;
+use crate::state::lesson::LessonPlace;
+use crate::state::notice::Notice;
+use crate::state::selection::Selection;
+use crate::state::slide::Slide;
+use crate::state::speed::SpeedChoice;
+use crate::state::storage::StorageKey;
+use crate::state::story::StoryState;
+use crate::state::time::TimeState;
+use crate::{BrowserMessage, Change, Clock, Deadline, Effect, Environment, Message, Part, Timer};
+use advance::Pacing;
+use commands::Form;
+use snapshot::Shown;
+
+/// The state that the viewer shares with its features. Each fact about the app has its one place here or in a feature.
+pub struct Session {
+    clock: Clock,
+    pub(crate) environment: Environment,
+
+    pub(crate) run: Run,
+    pub(crate) playback: Playback,
+    pub(crate) speed: SpeedChoice,
+    pacing: Pacing,
+    pub(crate) time: TimeState,
+    /// The frame before a jump or a scrub, which the summary of the jump compares with.
+    jump_start: Option<Frame>,
+
+    pub(crate) selection: Selection,
+    form: Form,
+    pub(crate) layout: Layout,
+    /// The run that the Twins lens compares with, or `None` for its own proposal.
+    pub(crate) twin: Option<CompareWith>,
+    pub(crate) story: Option<StoryState>,
+    pub(crate) lesson: Option<LessonPlace>,
+    /// The lesson whose challenge limits the commands and the length of the run, if any.
+    pub(crate) challenge: Option<Arc<Lesson>>,
+    /// The question that takes the place of the caption, if any.
+    pub(crate) slide: Option<Slide>,
+    checklist: Checklist,
+    notice: Option<(Notice, Cause)>,
+    pub(crate) address: Address,
+    shown: Shown,
+
+    /// Whether the user has moved the pointer or pressed a key. An app that is only watched loads nothing more.
+    has_input: bool,
+    pub(crate) parts: Parts,
+    running_timers: [bool; Timer::COUNT],
+    /// Whether the current frame has to bring a new view.
+    pub(crate) is_view_outdated: bool,
+    pub(crate) inbox: VecDeque<Message>,
+    pub(crate) changes: VecDeque<Change>,
+    pub(crate) effects: VecDeque<Effect>,
+}
+
+impl Session {
+    pub(crate) fn new(environment: Environment, clock: Clock) -> Self {
+        let storage = &environment.storage;
+        let mut session = Self {
+            run: Run::of_first_visit(),
+            playback: Playback::Paused,
+            speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::read).unwrap_or_default(),
+            pacing: Pacing::default(),
+            time: TimeState::default(),
+            jump_start: None,
+            selection: Selection::default(),
+            form: Form::default(),
+            layout: Layout::new(storage, environment.prefers_dark),
+            twin: None,
+            story: None,
+            lesson: None,
+            challenge: None,
+            slide: None,
+            checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
+            notice: None,
+            address: Address::new(&environment, Origin::Own),
+            shown: Shown::default(),
+            has_input: false,
+            parts: Parts::default(),
+            running_timers: [false; Timer::COUNT],
+            is_view_outdated: false,
+            inbox: VecDeque::new(),
+            changes: VecDeque::new(),
+            effects: VecDeque::new(),
+            clock,
+            environment,
+        };
+        session.select_first_key();
+        session.begin_opening();
+        if let Some(fragment) = session.environment.first_fragment() {
+            session.post(RunMessage::Start(fragment.to_owned()));
+        } else {
+            session.mark_entry();
+            session.report_start();
+        }
+        if session.embedding() == Some(Embedding::Screen) {
+            session.post(WindowMessage::Follow);
+        }
+        session.observe_run();
+        session.load_required_parts();
+        session
+    }
+
+    /// Handles a message that belongs to no feature.
+    pub(crate) fn handle(&mut self, message: Message) {
+        match message {
+            Message::Request(verb) => self.request(verb, None),
+            Message::RequestThrough(verb, node) => self.request(verb, Some(node)),
+            Message::Command(command) | Message::Plan(command, None) => _ = self.act(command),
+            Message::Plan(command, Some(delay)) => self.plan(command, delay),
+            Message::SwitchOn(mechanism) => self.switch_on(mechanism),
+            Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
+            Message::Notify(notice) => self.notify(notice),
+            Message::DismissNotice => self.notice = None,
+            Message::Form(message) => self.form.handle(message),
+            Message::Selection(message) => self.handle_selection(message),
+            Message::Layout(message) => self.handle_layout(message),
+            Message::Time(message) => self.handle_time(message),
+            Message::Browser(message) => self.handle_browser(message),
+            other => unreachable!("{:?} handles this message", other.part()),
+        }
+    }
+
+    fn handle_browser(&mut self, message: BrowserMessage) {
+        match message {
+            BrowserMessage::FirstInput => self.has_input = true,
+            BrowserMessage::Timer(timer) => {
+                self.running_timers[timer as usize] = false;
+                match timer {
+                    Timer::SaveAddress => self.post(AddressMessage::Save),
+                    Timer::Notice => self.expire_notice(),
+                    Timer::Refresh | Timer::Work => {}
+                }
+            }
+            BrowserMessage::PartMissing(part) => {
+                self.parts.set(part, Loading::Missing);
+                if part == Part::Address {
+                    // The next change tries again, and not the next timer.
+                    self.mark_address_saved();
+                }
+            }
+            BrowserMessage::RetryParts => {
+                for part in self.parts.missing() {
+                    self.load(part);
+                }
+            }
+            BrowserMessage::AddressRefused => self.address.note_refusal(),
+            BrowserMessage::ReducedMotion(is_reduced) => {
+                self.environment.reduced_motion = is_reduced
+            }
+        }
+    }
+
+    /// The run at the present moment.
+    pub(crate) const fn lab(&self) -> &Lab {
+        self.run.timeline.lab()
+    }
+
+    pub(crate) fn embedding(&self) -> Option<Embedding> {
+        self.environment.embedding()
+    }
+
+    /// Reads the real time, in milliseconds.
+    pub(crate) fn now_ms(&self) -> f64 {
+        (self.clock)()
+    }
+
+    pub(crate) fn deadline(&self, budget_ms: f64) -> Deadline {
+        Deadline::after(budget_ms, &self.clock)
+    }
+
+    /// Has a message handled after the current one, and before the next view.
+    pub(crate) fn post(&mut self, message: impl Into<Message>) {
+        self.inbox.push_back(message.into());
+    }
+
+    pub(crate) fn emit(&mut self, effect: Effect) {
+        self.effects.push_back(effect);
+    }
+
+    pub(crate) fn store(&mut self, key: StorageKey, text: &str) {
+        self.emit(Effect::Store(key, text.to_owned()));
+    }
+
+    /// Starts a timer, unless one of its kind is running.
+    pub(crate) fn start_timer(&mut self, timer: Timer, after_ms: u32) {
+        if !self.running_timers[timer as usize] {
+            self.running_timers[timer as usize] = true;
+            self.emit(Effect::SetTimer(timer, after_ms));
+        }
+    }
+
+    /// Asks for the code of a part, unless it is installed or on its way.
+    pub(crate) fn load(&mut self, part: Part) {
+        if matches!(self.parts.state(part), None | Some(Loading::Missing)) {
+            self.parts.set(part, Loading::Requested);
+            self.emit(Effect::Load(part));
+        }
+    }
+}

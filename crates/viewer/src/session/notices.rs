@@ -1,0 +1,129 @@
+//! Notices, and how long each one stays.
+
+use ringside_lab::words::{moment, shortened};
+use ringside_lab::{ClientId, Instant, Refusal};
+use ringside_language::text;
+
+use super::Session;
+use crate::state::notice::{Notice, Tone};
+use crate::state::view_params::{Position, ViewParams};
+use crate::{Change, Effect, Part, Timer};
+
+/// The time after which a notice that needs no attention disappears, in milliseconds.
+const STAYS_MS: u32 = 6_000;
+
+/// The same for a notice with an Undo button.
+const UNDO_STAYS_MS: u32 = 12_000;
+
+/// The time that it takes to read a letter, in milliseconds. A long notice stays longer.
+const MS_PER_LETTER: u32 = 60;
+
+/// What a notice is about. The notice is removed when its cause has ended, and always with its run and its branch.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Cause {
+    /// Something that has happened, and stays true.
+    Event,
+    /// An action was refused. This ends with the next command or seek.
+    Refusal,
+    /// The run stands at this position.
+    Position(Position),
+    /// The schedule had a command at this moment. This ends when the run goes back before it.
+    Schedule(Instant),
+    /// This client is writing this key.
+    Write(String, ClientId),
+    /// The key field is empty.
+    NoKey,
+    /// This part is not loaded.
+    MissingPart(Part),
+}
+
+impl Session {
+    /// Shows a notice about something that has happened.
+    pub(crate) fn notify(&mut self, notice: Notice) {
+        self.notify_while(notice, Cause::Event);
+    }
+
+    /// Tells the user why an action was refused.
+    pub(crate) fn refuse(&mut self, reason: impl Into<String>) {
+        self.notify_while(Notice::refused(reason), Cause::Refusal);
+    }
+
+    /// Tells the user why an action has no effect at this moment of the run.
+    pub(crate) fn notify_of_moment(&mut self, text: impl Into<String>) {
+        // While time runs, the position changes before anybody could read the notice.
+        let cause =
+            if self.is_playing() { Cause::Refusal } else { Cause::Position(self.run.position()) };
+        self.notify_while(Notice::done(text), cause);
+    }
+
+    pub(crate) fn notify_while(&mut self, notice: Notice, cause: Cause) {
+        if notice.tone == Tone::Done {
+            let least_ms = if notice.can_undo { UNDO_STAYS_MS } else { STAYS_MS };
+            let reading_ms = notice.text.chars().count() as u32 * MS_PER_LETTER;
+            self.emit(Effect::SetTimer(Timer::Notice, least_ms.max(reading_ms)));
+        }
+        self.notice = Some((notice, cause));
+        self.is_view_outdated = true;
+    }
+
+    pub(super) fn expire_notice(&mut self) {
+        self.notice.take_if(|(notice, _)| notice.tone == Tone::Done);
+    }
+
+    pub(super) fn drop_refusal(&mut self) {
+        self.notice.take_if(|(_, cause)| matches!(cause, Cause::Refusal | Cause::Position(_)));
+    }
+
+    pub(super) fn drop_notice_after(&mut self, change: Change) {
+        match change {
+            Change::Run | Change::Branch => self.notice = None,
+            Change::Future | Change::Seek => self.drop_refusal(),
+        }
+    }
+
+    /// Removes the notice if the state that it describes has ended.
+    pub(crate) fn drop_outdated_notice(&mut self) {
+        let holds = self.notice.as_ref().is_some_and(|(_, cause)| match cause {
+            Cause::Event | Cause::Refusal => true,
+            Cause::Position(position) => *position == self.run.position(),
+            Cause::Schedule(at) => self.lab().refusals().last().is_some_and(|last| last.at >= *at),
+            Cause::Write(key, client) => self.lab().is_writing(key, *client),
+            Cause::NoKey => self.selection.key.is_empty(),
+            Cause::MissingPart(part) => !self.parts.is_installed(*part),
+        });
+        if !holds {
+            self.notice = None;
+        }
+    }
+
+    /// Tells the user that the cluster has refused a command of the schedule.
+    pub(super) fn report_schedule_refusal(&mut self, Refusal { at, command, reason }: &Refusal) {
+        let text = text!(
+            "The schedule was to {command} at {at}, and that was refused: {reason}. The run went on \
+             without it.",
+            at = moment(*at)
+        );
+        self.notify_while(Notice::refused(text), Cause::Schedule(*at));
+    }
+
+    /// Tells the user what could not be used at the start: a parameter of the address, or a language.
+    pub(crate) fn report_start(&mut self) {
+        let environment = &self.environment;
+        let fragment = environment.fragment.as_deref();
+        let has_misplaced_parameters = fragment.is_none()
+            && ViewParams::read(&environment.parameters) != ViewParams::default();
+        let text = if has_misplaced_parameters {
+            text!("The address lacks a # before its ?, so its parameters have no effect.")
+                .to_owned()
+        } else if let Some(name) = fragment.and_then(ViewParams::unknown) {
+            let name = shortened(name, 40);
+            text!("The page knows no parameter \u{201c}{name}\u{201d}, and has left it out.")
+        } else if let Some(language) = environment.missing_language {
+            let name = language.own_name();
+            format!("The texts in {name} did not arrive. Reload the page to try again.")
+        } else {
+            return;
+        };
+        self.notify(Notice::refused(text));
+    }
+}

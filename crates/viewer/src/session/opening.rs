@@ -1,0 +1,93 @@
+//! The opening: the scripted write and read of a first visit.
+
+use ringside_lab::Command;
+use ringside_lab::story::opening::{Opening, OpeningCue, OpeningStage, SHOWN_FROM, VALUES};
+
+use super::{Playback, Session};
+use crate::Deadline;
+
+impl Session {
+    /// Begins the opening in the run of a first visit. With reduced motion, the run stands at the first answer.
+    pub(crate) fn begin_opening(&mut self) {
+        self.run.timeline.advance_to(SHOWN_FROM);
+        self.run.opening = Some(Opening::default());
+        // The opening is about to write this value.
+        self.form.value.reset(Some(VALUES[1]));
+        if self.environment.reduced_motion {
+            self.skip_to_first_answer();
+        } else {
+            self.set_playback(Playback::Playing);
+        }
+    }
+
+    /// Returns the stage of the opening, or `None` once the user has taken over.
+    pub(super) fn opening_stage(&self) -> Option<OpeningStage> {
+        if self.run.timeline.is_in_the_past() {
+            return None;
+        }
+        self.run.opening.map(|opening| opening.stage())
+    }
+
+    pub(super) fn is_at_first_answer(&self) -> bool {
+        self.opening_stage() == Some(OpeningStage::Answered)
+    }
+
+    /// Whether this is the run that an empty address opens, with no command of the user.
+    pub(crate) fn is_untouched_opening(&self) -> bool {
+        let is_scripted = |command: &Command| matches!(command, Command::Plan(planned) if planned.command.request().is_some());
+        self.run.opening.is_some()
+            && self.lab().commands().iter().all(|(_, command)| is_scripted(command))
+    }
+
+    /// Leads to the first answer, and from there to a read that waits for one more replica.
+    pub(super) fn continue_opening(&mut self) {
+        if self.is_at_first_answer() {
+            let quorum = self.lab().cluster().quorum();
+            let n = quorum.n();
+            _ = self.act(Command::Quorum { n, r: n.min(quorum.r() + 1), w: quorum.w() });
+        } else {
+            self.skip_to_first_answer();
+        }
+    }
+
+    fn skip_to_first_answer(&mut self) {
+        let deadline = self.deadline(f64::INFINITY);
+        while matches!(self.opening_stage(), Some(OpeningStage::AtRest | OpeningStage::FirstRound))
+        {
+            self.play_opening(1_000.0, &deadline);
+        }
+        self.set_playing(false);
+    }
+
+    /// Plays the opening for `left_ms` of real time.
+    pub(super) fn play_opening(&mut self, mut left_ms: f64, deadline: &Deadline) {
+        let Some(mut opening) = self.run.opening else {
+            unreachable!("only a run with an opening plays it");
+        };
+        // The view shows the latest operation of the script.
+        self.selection.operation = None;
+        loop {
+            match opening.cue(self.lab()) {
+                OpeningCue::Run(stretch) => {
+                    let before_ms = left_ms;
+                    let has_time = self.run_along(stretch, &mut left_ms, deadline);
+                    opening.pass(before_ms - left_ms);
+                    if !has_time {
+                        break;
+                    }
+                }
+                // Only a full schedule refuses a plan. The opening then goes on without it.
+                OpeningCue::Act(command) => _ = self.run.timeline.command(command),
+                OpeningCue::Stop => {
+                    self.set_playback(Playback::Paused);
+                    break;
+                }
+                OpeningCue::End => {
+                    self.run.opening = None;
+                    return self.set_playback(Playback::Paused);
+                }
+            }
+        }
+        self.run.opening = Some(opening);
+    }
+}

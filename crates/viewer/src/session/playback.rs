@@ -1,0 +1,129 @@
+//! Playback: what moves the run in each frame.
+
+use std::sync::Arc;
+
+use ringside_lab::scenario::Load;
+use ringside_lab::story::{Search, Story};
+use ringside_lab::{Command, Instant};
+
+use super::Session;
+use super::seek::Seek;
+use crate::state::view_params::Position;
+
+/// What moves the run. Every state but `Paused` needs animation frames.
+pub(crate) enum Playback {
+    Paused,
+    /// Time runs: at the pace of a first visit or a story, at the automatic pace, or at a fixed speed.
+    Playing,
+    /// Time runs as fast as possible.
+    Measuring(Box<Measurement>),
+    /// The run is on its way to another moment.
+    Seeking(Box<Seek>),
+    /// The run of a link is on its way to the link's moment.
+    Replaying(Replay),
+    /// A copy of the run is searched for the moments of a story.
+    PreparingStory(Arc<Story>, Box<Search>),
+}
+
+/// A run at full speed, for a number of reads or to the end of a challenge.
+pub(crate) struct Measurement {
+    /// The number of ended reads at which the measurement is over.
+    pub(super) reads: u64,
+    /// The workload to return to, if the measurement has changed it.
+    pub(super) load_before: Option<Load>,
+}
+
+/// The way to the moment of a link.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Replay {
+    /// The furthest moment of the link's run.
+    pub(crate) until: Instant,
+    /// The position to go back to from there, if the link names one.
+    pub(crate) position: Option<Position>,
+    /// Whether time runs afterwards.
+    pub(crate) then_play: bool,
+}
+
+impl Playback {
+    pub(crate) const fn is_paused(&self) -> bool {
+        matches!(self, Self::Paused)
+    }
+
+    pub(super) const fn playing_if(plays: bool) -> Self {
+        if plays { Self::Playing } else { Self::Paused }
+    }
+}
+
+impl Session {
+    /// Whether time runs, or will run as soon as a seek or a replay has arrived.
+    pub(crate) fn is_playing(&self) -> bool {
+        match &self.playback {
+            Playback::Playing | Playback::Measuring(_) => true,
+            Playback::Seeking(seek) => seek.then_play(),
+            Playback::Replaying(replay) => replay.then_play,
+            Playback::Paused | Playback::PreparingStory(..) => false,
+        }
+    }
+
+    pub(crate) const fn is_seeking(&self) -> bool {
+        matches!(self.playback, Playback::Seeking(_))
+    }
+
+    pub(crate) const fn is_replaying(&self) -> bool {
+        matches!(self.playback, Playback::Replaying(_))
+    }
+
+    /// Changes the playback, and undoes what the previous state had begun.
+    pub(crate) fn set_playback(&mut self, playback: Playback) {
+        match std::mem::replace(&mut self.playback, playback) {
+            Playback::Measuring(measurement) => {
+                if let Some(load) = measurement.load_before {
+                    let restored = self.execute(Command::Load(load));
+                    assert!(restored.is_ok(), "the workload was in force before");
+                }
+            }
+            Playback::Seeking(seek) => seek.abandon(&mut self.run.timeline),
+            Playback::PreparingStory(..) => self.end_story(),
+            Playback::Paused | Playback::Playing | Playback::Replaying(_) => {}
+        }
+        self.pacing.restart();
+        self.is_view_outdated = true;
+    }
+
+    /// Starts or stops time.
+    pub(crate) fn set_playing(&mut self, plays: bool) {
+        if plays == self.is_playing() {
+            return;
+        }
+        self.complete_seek();
+        match &mut self.playback {
+            Playback::Replaying(replay) => replay.then_play = plays,
+            // The story plays by itself as soon as it is ready.
+            Playback::PreparingStory(..) => {}
+            _ => self.set_playback(Playback::playing_if(plays)),
+        }
+        if plays {
+            // The selected message moves on or arrives.
+            self.selection.message = None;
+            self.time.jump = None;
+            if let Some(story) = &mut self.story {
+                story.narrator.go_on();
+            }
+        }
+    }
+
+    /// Stops time for a step of the user's own. A seek is completed, a replay ends where it is, and a story waits.
+    pub(crate) fn stand_still(&mut self) {
+        self.complete_seek();
+        self.leave_story();
+        self.set_playback(Playback::Paused);
+        self.time.jump = None;
+    }
+
+    /// Ends the replay of a link where it is, because the user acts on the run.
+    pub(super) fn end_replay(&mut self) {
+        if let Playback::Replaying(replay) = self.playback {
+            self.set_playback(Playback::playing_if(replay.then_play));
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! The run that is shown, and its replacement by another one.
+
+use std::rc::Rc;
+
+use ringside_lab::frame::OperationFrame;
+use ringside_lab::story::opening::{self, Opening};
+use ringside_lab::timeline::Timeline;
+use ringside_lab::{ClientId, Focus, Instant, Lab, RequestId, Scenario};
+
+use super::advance::Pacing;
+use super::branches::Branches;
+use super::{Playback, Replay, Session};
+use crate::Change;
+use crate::state::history::Origin;
+use crate::state::selection::FIRST_KEY;
+use crate::state::view_params::Position;
+
+/// The budget for replaying a link before its run is first shown, in milliseconds. It is enough for most links.
+const FIRST_REPLAY_MS: f64 = 250.0;
+
+/// A run with its branches.
+pub(crate) struct Run {
+    /// The branch that is shown.
+    pub(crate) timeline: Timeline,
+    pub(crate) branches: Branches,
+    pub(crate) scenario: Rc<Scenario>,
+    pub(crate) origin: Origin,
+    /// The script of a first visit, until the user takes over.
+    pub(super) opening: Option<Opening>,
+}
+
+impl Run {
+    pub(crate) fn new(lab: Lab, origin: Origin) -> Self {
+        Self {
+            scenario: Rc::new(lab.scenario().clone()),
+            timeline: Timeline::new(lab),
+            branches: Branches::new(),
+            origin,
+            opening: None,
+        }
+    }
+
+    pub(crate) fn of_first_visit() -> Self {
+        let Ok(lab) = Lab::open(opening::scenario()) else {
+            unreachable!("the scenario of a first visit is valid");
+        };
+        Self::new(lab, Origin::Own)
+    }
+
+    /// Whether the run has anything that a reset would lose.
+    pub(crate) fn has_begun(&self) -> bool {
+        self.timeline.furthest() > Instant::ZERO || !self.timeline.lab().commands().is_empty()
+    }
+
+    pub(crate) fn position(&self) -> Position {
+        Position { at: self.timeline.now(), written: self.timeline.lab().written() }
+    }
+
+    /// Returns an operation, or `None` if its steps are no longer kept or lie in the future.
+    pub(crate) fn operation(&self, request: RequestId) -> Option<OperationFrame> {
+        let focus = Focus { key: None, operation: Some(request) };
+        let operation = self.timeline.lab().frame(&focus).operation;
+        operation.filter(|operation| operation.request == request)
+    }
+
+    /// Returns the key of a client's operation, or `None` if its steps are not known.
+    pub(crate) fn key_of(&self, request: RequestId) -> Option<String> {
+        if ClientId::of(request).is_background() {
+            return None;
+        }
+        Some(self.operation(request)?.key)
+    }
+}
+
+impl Session {
+    /// Shows another run, paused. A `replay` leads it to the moment of a link. Returns the previous run, with the rest
+    /// of its replay if it had one.
+    pub(crate) fn replace_run(
+        &mut self,
+        run: Run,
+        replay: Option<Replay>,
+    ) -> (Run, Option<Replay>) {
+        self.complete_seek();
+        let unfinished = match self.playback {
+            Playback::Replaying(replay) => Some(Replay { then_play: false, ..replay }),
+            _ => None,
+        };
+        if self.story.is_some() {
+            self.layout.lens = self.layout.chosen_lens;
+        }
+        self.end_story();
+        self.set_playback(Playback::Paused);
+        let mut previous = std::mem::replace(&mut self.run, run);
+        previous.opening = None;
+        if let Some(replay) = replay {
+            self.set_playback(Playback::Replaying(replay));
+            self.continue_replay(&self.deadline(FIRST_REPLAY_MS));
+        }
+        self.pacing = Pacing::default();
+        self.note_change(Change::Run);
+        self.reset_choices(&previous);
+        (previous, unfinished)
+    }
+
+    /// Adapts the user's choices to a run that has replaced `previous`.
+    fn reset_choices(&mut self, previous: &Run) {
+        // A challenge outlives a reset of its run. Any other run ends the lesson.
+        let is_same_scenario = previous.scenario == self.run.scenario;
+        if self.is_taught() || !is_same_scenario {
+            self.set_lesson(None);
+        }
+        let node_count = self.lab().cluster().nodes().count();
+        self.selection.reset(node_count);
+        self.form.through.take_if(|node| node.index() >= node_count);
+        self.twin.take_if(|twin| !twin.exists_in_every_run());
+        self.checklist.open_run(self.run.timeline.lab().tasks_done());
+        self.shown.forget_run(self.run.timeline.lab());
+
+        if previous.origin != self.run.origin {
+            FIRST_KEY.clone_into(&mut self.selection.key);
+        }
+        // A reset of a built-in scenario keeps the key that the user has typed.
+        if previous.origin != self.run.origin || !matches!(self.run.origin, Origin::BuiltIn(_)) {
+            self.selection.is_following = true;
+            self.select_first_key();
+        }
+        let last_written = self.own_last_operation().and_then(|operation| operation.value);
+        self.form.value.reset(last_written.as_deref());
+    }
+
+    /// Selects the key of the last operation in a link, or else the first key of the scenario's schedule.
+    pub(super) fn select_first_key(&mut self) {
+        let linked = if self.run.origin == Origin::Link { self.own_last_operation() } else { None };
+        let scheduled = || {
+            let request = self.run.scenario.events.iter().find_map(|event| event.command.request());
+            request.map(|request| request.key.to_owned())
+        };
+        if let Some(key) = linked.map(|operation| operation.key).or_else(scheduled) {
+            self.selection.key = key;
+        }
+    }
+
+    fn own_last_operation(&self) -> Option<OperationFrame> {
+        self.lab().frame(&Focus::default()).operation
+    }
+
+    /// Forgets what a change of the run makes untrue, and tells the features.
+    pub(super) fn note_change(&mut self, change: Change) {
+        if change != Change::Seek {
+            self.jump_start = None;
+            self.time.jump = None;
+            self.close_explanation();
+            self.pacing.forget_progress();
+            self.address.mark_outdated();
+        }
+        self.drop_notice_after(change);
+        self.changes.push_back(change);
+    }
+}

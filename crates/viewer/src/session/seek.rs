@@ -1,0 +1,263 @@
+//! Seeks: the way to another moment of the run, a few milliseconds of work at a time.
+
+use std::rc::Rc;
+
+use ringside_lab::timeline::{FrameDiff, Landmark, Mark, SearchBack, SearchForward, Timeline};
+use ringside_lab::{Instant, RequestId};
+use ringside_language::text;
+
+use super::{Playback, Session};
+use crate::state::time::{JumpSummary, Seeking};
+use crate::{Change, Deadline, Message, format};
+
+/// The budget of a seek before the first frame, in milliseconds. Most seeks end within it.
+const FIRST_BUDGET_MS: f64 = 24.0;
+
+/// The real time after which the progress of a seek is shown, in milliseconds.
+const PATIENCE_MS: f64 = 150.0;
+
+/// The number of events of a search ahead between two readings of the clock.
+const AHEAD_STEPS: u32 = 200;
+
+/// The goal of a seek.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Goal {
+    Moment(Instant),
+    /// Just after the journal entry with this number, which was written at this time.
+    Entry(u64, Instant),
+    /// The last landmark before the entry with this number.
+    Behind(Landmark, u64),
+    /// The next landmark up to this moment.
+    Ahead(Landmark, Instant),
+}
+
+/// What happens when a seek has arrived.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Arrival {
+    Silent,
+    /// Nothing yet, because the user may still hold the scrubber.
+    Scrubbing,
+    /// The changes between the two moments are summarised.
+    Summary,
+    /// The changes are summarised with this mark, and its operation is selected.
+    Mark(Mark),
+    /// The changes are summarised, and this operation is selected.
+    Operation(RequestId),
+    /// This operation is selected.
+    Select(RequestId),
+    /// The operation of this mark is explained.
+    Explain(Mark),
+    /// The story shows the step with this index, and time runs or not.
+    StoryStep {
+        index: usize,
+        plays: bool,
+    },
+}
+
+/// A seek that is under way.
+pub(crate) struct Seek {
+    goal: Goal,
+    arrival: Arrival,
+    began_ms: f64,
+    /// The moment after the first step, from which the progress is counted.
+    started: Option<Instant>,
+    /// The operation that the seek leads to.
+    request: Option<RequestId>,
+    /// The run before a search ahead. It is restored if nothing is found, so that the search leaves no future behind.
+    before: Option<Timeline>,
+    /// The landmark that was not found.
+    missed: Option<Landmark>,
+}
+
+impl Seek {
+    pub(super) const fn then_play(&self) -> bool {
+        matches!(self.arrival, Arrival::StoryStep { plays: true, .. })
+    }
+
+    /// Ends an unfinished seek. A search ahead returns to where it began.
+    pub(super) fn abandon(self, timeline: &mut Timeline) {
+        if let Some(before) = self.before {
+            *timeline = before;
+        }
+    }
+
+    /// Does one step. Returns whether the seek has ended.
+    fn step(&mut self, timeline: &mut Timeline) -> bool {
+        let has_ended = match self.goal {
+            Goal::Moment(to) => timeline.seek_some(to),
+            Goal::Entry(number, at) => timeline.seek_entry_some(number, at),
+            Goal::Behind(landmark, before) => {
+                match timeline.search_back(landmark, before) {
+                    SearchBack::Found { at, number, request } => {
+                        self.goal = Goal::Entry(number, at);
+                        self.request = request;
+                    }
+                    SearchBack::Before(number) => self.goal = Goal::Behind(landmark, number),
+                    SearchBack::Nothing => self.missed = Some(landmark),
+                }
+                self.missed.is_some()
+            }
+            Goal::Ahead(landmark, until) => match timeline.search_forward(landmark, AHEAD_STEPS) {
+                SearchForward::Found { request, .. } => {
+                    self.request = request;
+                    self.before = None;
+                    true
+                }
+                SearchForward::NotYet if timeline.now() <= until => false,
+                SearchForward::NotYet | SearchForward::Nothing => {
+                    self.missed = Some(landmark);
+                    true
+                }
+            },
+        };
+        self.started.get_or_insert(timeline.now());
+        has_ended
+    }
+}
+
+impl Session {
+    /// Starts a seek that the user has asked for. A story waits from then on.
+    pub(crate) fn seek_for_user(&mut self, goal: Goal, arrival: Arrival) {
+        self.leave_story();
+        self.seek(goal, arrival);
+    }
+
+    /// Starts a seek, in place of whatever moves the run.
+    pub(crate) fn seek(&mut self, goal: Goal, arrival: Arrival) {
+        self.set_playback(Playback::Paused);
+        self.run.opening = None;
+        let (request, is_summarised) = match arrival {
+            Arrival::Silent | Arrival::StoryStep { .. } => (None, false),
+            Arrival::Scrubbing | Arrival::Summary => (None, true),
+            Arrival::Mark(mark) => (mark.request, true),
+            Arrival::Operation(request) => (Some(request), true),
+            Arrival::Select(request) => (Some(request), false),
+            Arrival::Explain(mark) => (mark.request, false),
+        };
+        if !is_summarised {
+            self.jump_start = None;
+        } else if self.jump_start.is_none() {
+            self.jump_start = Some(self.lab().frame(&self.selection.focus()));
+        }
+        self.set_playback(Playback::Seeking(Box::new(Seek {
+            goal,
+            arrival,
+            began_ms: self.now_ms(),
+            started: None,
+            request,
+            before: matches!(goal, Goal::Ahead(..)).then(|| self.run.timeline.clone()),
+            missed: None,
+        })));
+        self.continue_seek(&self.deadline(FIRST_BUDGET_MS));
+    }
+
+    /// Completes the seek at once, if there is one. Whatever reads or changes the run calls this first.
+    pub(crate) fn complete_seek(&mut self) {
+        self.continue_seek(&self.deadline(f64::INFINITY));
+    }
+
+    pub(super) fn continue_seek(&mut self, deadline: &Deadline) {
+        let Playback::Seeking(seek) = &mut self.playback else { return };
+        if !deadline.repeat(&mut || seek.step(&mut self.run.timeline)) {
+            return;
+        }
+        let Seek { arrival, request, missed, .. } = **seek;
+        self.set_playback(Playback::Paused);
+        self.note_change(Change::Seek);
+        self.arrive(arrival, request);
+        if let Some(landmark) = missed {
+            self.notify_of_moment(missed_words(landmark));
+        }
+    }
+
+    fn arrive(&mut self, arrival: Arrival, request: Option<RequestId>) {
+        let mut jump = match arrival {
+            Arrival::Summary | Arrival::Operation(_) => self.summarise_jump(None),
+            Arrival::Mark(mark) => self.summarise_jump(Some(mark)),
+            _ => None,
+        };
+        match (arrival, request) {
+            (Arrival::StoryStep { index, plays }, _) => {
+                self.show_story_step(index);
+                self.set_playing(plays);
+            }
+            (Arrival::Explain(_), Some(request)) => self.post(Message::Explain(request)),
+            (_, Some(request)) => {
+                let before = self.selection.shown_key().map(str::to_owned);
+                let after = self.select_operation(request);
+                if let (Some(jump), Some(before), Some(after)) = (&mut jump, before, after)
+                    && before != after
+                {
+                    jump.keys = Some([before, after]);
+                }
+            }
+            (_, None) => {}
+        }
+        self.time.jump = jump.map(Rc::new);
+    }
+
+    /// Summarises the changes since the scrubber was grabbed: now, or when the seek has arrived.
+    pub(super) fn release_scrubber(&mut self) {
+        if let Playback::Seeking(seek) = &mut self.playback {
+            if seek.arrival == Arrival::Scrubbing {
+                seek.arrival = Arrival::Summary;
+            }
+        } else if let Some(jump) = self.summarise_jump(None) {
+            self.time.jump = Some(Rc::new(jump));
+        }
+    }
+
+    /// Returns what has changed since the jump began, or `None` if it has led neither to a mark nor to another moment.
+    fn summarise_jump(&mut self, mark: Option<Mark>) -> Option<JumpSummary> {
+        let from = self.jump_start.take()?;
+        let to = self.lab().frame(&self.selection.focus());
+        if mark.is_none() && from.now == to.now {
+            return None;
+        }
+        let FrameDiff { back, apart, parts } = to.diff_since(&from);
+        let place = mark.map(|mark| {
+            let what = format::capital(mark.kind.name());
+            text!("{what} at {at}", at = format::moment(mark.at))
+        });
+        let apart = format::length(apart);
+        Some(JumpSummary {
+            place: place.unwrap_or_default(),
+            apart: if back { text!("{apart} earlier") } else { text!("{apart} later") },
+            parts,
+            request: mark.and_then(|mark| mark.request),
+            keys: None,
+        })
+    }
+
+    /// Returns the progress of the seek, or `None` if there is no seek.
+    pub(super) fn seek_progress(&self) -> Option<Seeking> {
+        let Playback::Seeking(seek) = &self.playback else { return None };
+        let to = match seek.goal {
+            Goal::Moment(at) | Goal::Entry(_, at) => Some(at),
+            Goal::Behind(..) | Goal::Ahead(..) => None,
+        };
+        let share = match (to, seek.started) {
+            (Some(to), Some(started)) if to > started => {
+                let done = self.run.timeline.now().since(started);
+                done.as_us() as f64 / to.since(started).as_us() as f64
+            }
+            _ => 0.0,
+        };
+        let takes_long = self.now_ms() - seek.began_ms >= PATIENCE_MS;
+        Some(Seeking { to, part: takes_long.then_some(share) })
+    }
+}
+
+/// Says that a landmark was not found. The run is where it was.
+fn missed_words(landmark: Landmark) -> &'static str {
+    match landmark {
+        Landmark::Message(_) => {
+            text!("The selected operation has no further message in this direction.")
+        }
+        Landmark::End(_) => text!("The selected operation does not end within 10 s."),
+        Landmark::AnyEnd => text!("No operation ends in this direction, as far as 10 s ahead."),
+        Landmark::Exchange | Landmark::ExchangeStep(_) => {
+            text!("There is none in this run so far. You are back where you were.")
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! Changes of the selection, by the user or by a view that follows the run.
+
+use std::rc::Rc;
+
+use ringside_lab::frame::OperationFrame;
+use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::{Instant, RequestId};
+use ringside_language::text;
+
+use super::Session;
+use crate::SelectionMessage;
+use crate::state::layout::{SidePanel, Tab};
+
+impl Session {
+    pub(super) fn handle_selection(&mut self, message: SelectionMessage) {
+        match message {
+            SelectionMessage::SetKey(key) => {
+                if key != self.selection.key {
+                    self.interrupt_story();
+                }
+                self.selection.stop_following();
+                self.selection.set_key(key);
+            }
+            SelectionMessage::SelectOperation(request) => {
+                if self.select_operation(request).is_none() {
+                    self.notify_of_moment(text!(
+                        "That operation is too old: its steps are no longer kept."
+                    ));
+                }
+            }
+            SelectionMessage::SelectOwnOperation => self.select_own_operation(),
+            SelectionMessage::SetFollowing(follows) => self.set_following(follows),
+            SelectionMessage::SelectMessage(message) => {
+                self.selection.message = Some(message);
+                self.layout.tab = Tab::Flights;
+                self.show_panel(Some(SidePanel::Log));
+            }
+            SelectionMessage::ToggleNode(node) => self.selection.toggle_node(node),
+            SelectionMessage::OpenNodeMenu(node) => {
+                self.selection.nodes = Rc::new(vec![node]);
+                self.selection.node_menu = Some(node);
+            }
+            SelectionMessage::ClearNodes => self.selection.clear_nodes(),
+            SelectionMessage::Highlight(nodes) => self.selection.highlighted = Rc::new(nodes),
+        }
+    }
+
+    /// Selects an operation and its key. Returns the key, or `None` if the operation's steps are not known.
+    pub(crate) fn select_operation(&mut self, request: RequestId) -> Option<String> {
+        let key = self.run.operation(request)?.key;
+        self.interrupt_story();
+        self.selection.stop_following();
+        self.selection.operation = Some(request);
+        self.selection.take_key(key.clone());
+        Some(key)
+    }
+
+    /// Returns the selected operation as it is now. At the start of a first visit there is none, because the first
+    /// value was written before anybody looked.
+    pub(crate) fn selected_operation(&self) -> Option<OperationFrame> {
+        if self.opening_stage() == Some(OpeningStage::AtRest) {
+            return None;
+        }
+        self.lab().frame(&self.selection.focus()).operation
+    }
+
+    pub(super) fn select_own_operation(&mut self) {
+        self.selection.stop_following();
+        self.selection.operation = None;
+        self.time.why = None;
+    }
+
+    /// Whether the view follows the run, or `None` while a story leads the view.
+    pub(super) fn following(&self) -> Option<bool> {
+        (!self.is_story_leading()).then_some(self.selection.is_following)
+    }
+
+    pub(super) fn follows(&self) -> bool {
+        self.following() == Some(true)
+    }
+
+    fn set_following(&mut self, follows: bool) {
+        self.leave_story();
+        if !follows {
+            return self.selection.hold();
+        }
+        self.selection.is_following = true;
+        if let Some((request, key)) = self.latest_operation(Instant::ZERO) {
+            self.follow(request, key);
+        }
+    }
+
+    /// Shows the operation that the run has come to, if the view follows the run.
+    pub(super) fn follow(&mut self, request: RequestId, key: String) {
+        if self.follows() {
+            self.selection.operation = Some(request);
+            self.selection.followed_key = Some(key);
+            self.is_view_outdated = true;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! What each keyboard shortcut does.
+
+use ringside_lab::Command;
+use ringside_lab::story::opening::OpeningStage;
+use ringside_language::text;
+
+use super::{Cause, Session};
+use crate::features::lessons::LessonMessage;
+use crate::features::navigation::{RunMessage, StoryMessage};
+use crate::features::ranges::RangesMessage;
+use crate::state::layout::{Dialog, SidePanel};
+use crate::state::lens::Lens;
+use crate::state::notice::Notice;
+use crate::state::time::Stride;
+use crate::{Guide, LayoutMessage, Shortcut, TimeMessage};
+
+impl Session {
+    /// Returns what the keys of a presenter's remote lead through, if anything.
+    pub(super) fn guide(&self) -> Option<Guide> {
+        if self.is_taught() {
+            Some(Guide::Lesson)
+        } else if self.story.is_some() {
+            Some(Guide::Story)
+        } else if self.opening_stage().is_some_and(|stage| stage != OpeningStage::GoingOn) {
+            Some(Guide::Opening)
+        } else {
+            None
+        }
+    }
+
+    pub(super) fn handle_shortcut(&mut self, shortcut: Shortcut) {
+        let lens = self.layout.lens;
+        match shortcut {
+            Shortcut::PlayOrPause => self.set_playing(!self.is_playing()),
+            Shortcut::Step { forward } => self.step(Stride::Event, forward),
+            Shortcut::Stride { forward } => match self.guide() {
+                Some(Guide::Lesson) if forward => self.post(LessonMessage::Next),
+                Some(Guide::Opening) if forward => self.continue_opening(),
+                Some(_) if forward => self.post(StoryMessage::Next),
+                Some(_) => self.post(StoryMessage::Previous),
+                None => self.step(self.time.stride, forward),
+            },
+            Shortcut::Mark { forward } => self.seek_next_mark(forward),
+            Shortcut::ToStart => self.post(TimeMessage::ToStart),
+            Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
+            Shortcut::Faster => self.set_speed(self.speed.beside(true)),
+            Shortcut::Slower => self.set_speed(self.speed.beside(false)),
+            Shortcut::ShowLens(other) => {
+                self.show_lens(if other == lens { Lens::Ring } else { other })
+            }
+            Shortcut::Zoom { nearer: true } => {
+                if lens == Lens::Ring {
+                    self.show_lens(Lens::Ranges);
+                }
+                self.post(RangesMessage::ZoomIn);
+            }
+            Shortcut::Zoom { nearer: false } => self.post(RangesMessage::ZoomOut),
+            Shortcut::Fit => self.post(RangesMessage::Fit),
+            Shortcut::Ask(verb) => self.request(verb, None),
+            Shortcut::Partition => self.partition_by_key(),
+            Shortcut::Heal => self.heal_by_key(),
+            Shortcut::Mechanisms => {
+                let is_open = self.layout.panel == Some(SidePanel::Mechanisms);
+                self.show_panel((!is_open).then_some(SidePanel::Mechanisms));
+            }
+            Shortcut::DeselectNodes => {
+                self.selection.clear_nodes();
+                self.show_panel(None);
+            }
+            Shortcut::Help => self.layout.dialog = Some(Dialog::Help),
+            Shortcut::Stage => self.post(LayoutMessage::ToggleStage),
+            Shortcut::TellStory if self.guide() == Some(Guide::Opening) => {
+                self.post(RunMessage::OpenFirstVisit);
+            }
+            Shortcut::TellStory => self.post(StoryMessage::Tell),
+        }
+    }
+
+    fn partition_by_key(&mut self) {
+        self.complete_seek();
+        if let Some(command) = self.partition(&self.lab().frame(&self.selection.focus())) {
+            _ = self.act(command);
+        } else {
+            let text = text!("Select some nodes on the ring, but not all, to cut them off.");
+            self.notify_while(Notice::done(text), Cause::Refusal);
+        }
+    }
+
+    fn heal_by_key(&mut self) {
+        self.complete_seek();
+        let frame = self.lab().frame(&self.selection.focus());
+        if frame.cuts.is_empty() && frame.clogs.is_empty() && frame.impairments.is_empty() {
+            self.notify_of_moment(text!("No link is cut, clogged, slow or lossy."));
+        } else {
+            _ = self.act(Command::Heal);
+        }
+    }
+}

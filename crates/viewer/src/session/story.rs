@@ -1,0 +1,194 @@
+//! A story while it is told: its pace, its steps, and the user leaving it.
+
+use std::rc::Rc;
+
+use ringside_lab::story::{Cue, Moment, Narrator, ToldStep, View};
+use ringside_lab::{ClientId, RequestId};
+
+use super::{Arrival, Goal, Playback, Session};
+use crate::Deadline;
+use crate::features::merkle::{MerkleMessage, Watched};
+use crate::state::lens::Lens;
+use crate::state::story::{Phase, StoryState, Told};
+
+impl Session {
+    pub(crate) fn is_story_leading(&self) -> bool {
+        self.story.as_ref().is_some_and(StoryState::leads)
+    }
+
+    /// Whether a story is told, and the user has not changed its run.
+    pub(crate) fn is_run_as_told(&self) -> bool {
+        self.story.as_ref().is_some_and(|story| story.told.is_some() && !story.is_run_changed)
+    }
+
+    /// Whether a built-in scenario tells its story when it is opened. It does if the user has chosen the automatic pace.
+    pub(crate) fn tells_stories(&self) -> bool {
+        let before = self.story.as_ref().and_then(|story| story.speed_before);
+        before.unwrap_or(self.speed).is_automatic
+    }
+
+    /// Begins a story at the automatic pace. `told` is `None` until its moments are known.
+    pub(crate) fn begin_story(&mut self, told: Option<Rc<Told>>) {
+        let speed_before = if let Some(story) = &self.story {
+            story.speed_before
+        } else {
+            let chosen = self.speed;
+            self.speed = chosen.automatic(true);
+            (!chosen.is_automatic).then_some(chosen)
+        };
+        self.story = Some(StoryState {
+            told,
+            shown: None,
+            phase: Phase::Followed,
+            speed_before,
+            narrator: Narrator::default(),
+            is_run_changed: false,
+        });
+        self.selection.followed_key = None;
+    }
+
+    /// Ends the story if there is one, and returns to the speed that was chosen before it.
+    pub(super) fn end_story(&mut self) {
+        if let Some(speed) = self.story.take().and_then(|story| story.speed_before) {
+            self.speed = speed;
+        }
+    }
+
+    /// Closes the story and stops time. The run stays at its moment, and the view follows it.
+    pub(crate) fn close_story(&mut self) {
+        self.complete_seek();
+        self.end_story();
+        self.set_playback(Playback::Paused);
+        self.selection.is_following = true;
+        self.selection.highlighted = Rc::default();
+    }
+
+    /// Lets the story wait, because the user acts on the run or goes to another moment.
+    pub(super) fn leave_story(&mut self) {
+        let Some(story) = &mut self.story else { return };
+        if story.told.is_none() {
+            // The moments that are being searched for would belong to another run.
+            self.close_story();
+        } else if story.phase == Phase::Followed || self.lesson.is_none() {
+            // A lesson goes on from the end of its story, so it keeps that phase.
+            story.phase = Phase::Left;
+        }
+    }
+
+    /// Stops time and lets the story wait, because the user looks at something else.
+    pub(crate) fn interrupt_story(&mut self) {
+        if !self.is_story_leading() {
+            return;
+        }
+        // A step that is being sought would take the view back.
+        self.complete_seek();
+        self.set_playing(false);
+        self.leave_story();
+    }
+
+    /// Plays the story for `left_ms` of real time. At a fixed speed, only the captions that are read stop the run.
+    pub(super) fn play_story(&mut self, mut left_ms: f64, deadline: &Deadline) {
+        loop {
+            let Some(StoryState { told: Some(told), narrator, phase, .. }) = &mut self.story else {
+                unreachable!("only a story with moments leads");
+            };
+            let stretch = match narrator.cue(&told.telling, self.run.timeline.lab()) {
+                Cue::Run(stretch) => stretch,
+                Cue::Show(index) => {
+                    self.pacing.automatic.note_selection(self.run.timeline.now());
+                    return self.show_story_step(index);
+                }
+                Cue::Stop => return self.set_playback(Playback::Paused),
+                Cue::End => {
+                    *phase = Phase::Over;
+                    return self.set_playback(Playback::Paused);
+                }
+            };
+            let stretch =
+                self.speed.ratio().map_or(stretch, |speed| stretch.at_ratio(speed.ratio()));
+            let before_ms = left_ms;
+            let has_time = self.run_along(stretch, &mut left_ms, deadline);
+            if let Some(story) = &mut self.story {
+                story.narrator.pass(before_ms - left_ms);
+            }
+            if !has_time {
+                return;
+            }
+        }
+    }
+
+    /// Seeks to a step of the story, and shows it there.
+    pub(crate) fn seek_story_step(&mut self, index: usize, plays: bool) {
+        let Some(story) = &mut self.story else { return };
+        let Some(step) = story.told.as_ref().and_then(|told| told.telling.steps.get(index)) else {
+            return;
+        };
+        let at = step.at;
+        story.narrator = Narrator::after(index + 1);
+        self.pacing.forget_progress();
+        self.seek(Goal::Moment(at), Arrival::StoryStep { index, plays });
+    }
+
+    /// Shows a step: its caption, its lens, its key and its operation.
+    pub(super) fn show_story_step(&mut self, index: usize) {
+        let Some(StoryState { told: Some(told), shown, phase, .. }) = &mut self.story else {
+            unreachable!("whatever ends a story completes the seek to its step first");
+        };
+        *shown = Some(index);
+        *phase = Phase::Followed;
+        let told = told.clone();
+        let step = &told.telling.steps[index];
+        let own = step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
+        let (request, key) =
+            own.or_else(|| self.operation_beside(step, &told.telling.steps[..index])).unzip();
+        if let Some(view) = step.lens {
+            self.layout.lens = lens_of(view);
+        }
+        if let Some(key) = step.key.clone().or(key) {
+            self.selection.set_key(key);
+        }
+        self.selection.followed_key = None;
+        self.selection.operation = request.or(self.selection.operation);
+        if let Some(exchange) = step.request
+            && matches!(step.step.when, Moment::Difference(_) | Moment::Exchanged(_))
+        {
+            // Other exchanges may have begun since.
+            self.post(MerkleMessage::Watch(Watched::Exchange(exchange)));
+        }
+        self.time.why = None;
+        self.time.jump = None;
+        self.selection.highlighted = Rc::new(step.step.look.nodes.clone());
+        self.is_view_outdated = true;
+    }
+
+    /// Returns the operation to show beside a step that has none: the latest one that was answered, on the step's key
+    /// if it has one. Returns `None` if the selected operation belongs to the user or to an earlier step.
+    fn operation_beside(
+        &self,
+        step: &ToldStep,
+        earlier: &[ToldStep],
+    ) -> Option<(RequestId, String)> {
+        if let Some(selected) = self.lab().frame(&self.selection.focus()).operation {
+            let is_of_earlier_step =
+                earlier.iter().any(|step| step.request == Some(selected.request));
+            if is_of_earlier_step || ClientId::of(selected.request).is_user() {
+                return None;
+            }
+        }
+        let latest = self.run.timeline.latest_answered(step.key.as_deref())?;
+        Some((latest, self.run.key_of(latest)?))
+    }
+}
+
+const fn lens_of(view: View) -> Lens {
+    match view {
+        View::Ring => Lens::Ring,
+        View::Diagram => Lens::Diagram,
+        View::Versions => Lens::Versions,
+        View::Merkle => Lens::Merkle,
+        View::Gossip => Lens::Gossip,
+        View::Twins => Lens::Twins,
+        View::Ranges => Lens::Ranges,
+        View::Staleness => Lens::Staleness,
+    }
+}

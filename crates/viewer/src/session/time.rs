@@ -1,0 +1,202 @@
+//! The time controls: steps, jumps to marks, and the choice of a branch.
+
+use ringside_lab::promises::{Evidence, Invariant};
+use ringside_lab::timeline::{Column, Landmark, Mark, MarkKind};
+use ringside_lab::{Duration, Instant};
+use ringside_language::text;
+
+use super::sides::is_fault_unnoticed;
+use super::{Arrival, Goal, Session};
+use crate::state::lens::Lens;
+use crate::state::speed::SpeedChoice;
+use crate::state::storage::StorageKey;
+use crate::state::time::Stride;
+use crate::{Change, TimeMessage};
+
+/// The virtual time ahead in which a step searches for its landmark, if the run has not been there yet.
+const STEP_REACH: Duration = Duration::from_ms(10_000);
+
+/// The longest virtual time that is waited for a failure detector.
+const SUSPECTED_WITHIN: Duration = Duration::from_ms(60_000);
+
+/// The virtual time between two looks at the failure detectors.
+const SUSPICION_STEP: Duration = Duration::from_ms(100);
+
+impl Session {
+    pub(super) fn handle_time(&mut self, message: TimeMessage) {
+        match message {
+            TimeMessage::Play(plays) => self.set_playing(plays),
+            TimeMessage::SetSpeed(speed) => self.set_speed(speed),
+            TimeMessage::StepForward(stride) => self.step(stride, true),
+            TimeMessage::StepBack(stride) => self.step(stride, false),
+            TimeMessage::Scrub(to) => {
+                let to = to.min(self.run.timeline.furthest());
+                self.seek_for_user(Goal::Moment(to), Arrival::Scrubbing);
+            }
+            TimeMessage::ReleaseScrubber => self.release_scrubber(),
+            TimeMessage::ToStart => {
+                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::Summary)
+            }
+            TimeMessage::ToEnd => {
+                self.seek_for_user(Goal::Moment(self.run.timeline.furthest()), Arrival::Summary);
+            }
+            TimeMessage::ToNextMark => self.seek_next_mark(true),
+            TimeMessage::ToPreviousMark => self.seek_next_mark(false),
+            TimeMessage::ToMark(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
+            TimeMessage::ToEntry(number, at) => {
+                self.seek_for_user(Goal::Entry(number, at), Arrival::Summary);
+            }
+            TimeMessage::ToColumn(Some(Column { at, entry, request, .. })) => {
+                let arrival = request.map_or(Arrival::Silent, Arrival::Select);
+                self.seek_for_user(Goal::Entry(entry, at), arrival);
+            }
+            TimeMessage::ToColumn(None) => {
+                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::Silent);
+            }
+            TimeMessage::ToOperation(at, request) => {
+                self.seek_for_user(Goal::Moment(at), Arrival::Operation(request));
+            }
+            TimeMessage::ToEvidence(invariant, evidence) => {
+                self.seek_evidence(invariant, &evidence)
+            }
+            TimeMessage::ExplainAt(mark) => self.seek_mark(mark, Arrival::Explain(mark)),
+            TimeMessage::SwitchBranch(index) => self.switch_branch(index),
+            TimeMessage::Measure => self.measure(),
+            TimeMessage::RunUntilSuspected => self.run_until_suspected(),
+            TimeMessage::ContinueOpening => self.continue_opening(),
+            TimeMessage::SetMarkKind(kind) => self.time.kind = kind,
+            TimeMessage::SetStride(stride) => self.time.stride = stride,
+            TimeMessage::DismissJump => self.time.jump = None,
+        }
+    }
+
+    /// Sets the speed as the user chooses it. The choice outlives a story and the visit.
+    pub(super) fn set_speed(&mut self, speed: SpeedChoice) {
+        self.speed = speed;
+        self.pacing.restart();
+        if let Some(story) = &mut self.story {
+            story.speed_before = None;
+        }
+        self.store(StorageKey::Speed, &speed.written());
+    }
+
+    pub(super) fn step(&mut self, stride: Stride, forward: bool) {
+        self.complete_seek();
+        let selected = self.selected_operation().map(|operation| operation.request);
+        let landmark = match (stride, selected) {
+            (Stride::Event, _) => return self.step_by_event(forward),
+            (Stride::Operation, Some(request))
+                if forward && self.lab().cluster().deadline(request).is_some() =>
+            {
+                Landmark::End(request)
+            }
+            (Stride::Operation, _) => Landmark::AnyEnd,
+            (Stride::Message, Some(request)) => Landmark::Message(request),
+            (Stride::Message, None) => {
+                return self.notify_of_moment(text!(
+                    "No operation is selected whose messages could be followed: put or get, \
+                     or select one in the event log."
+                ));
+            }
+        };
+        let timeline = &self.run.timeline;
+        let reach = timeline.now() + STEP_REACH;
+        let goal = match landmark {
+            _ if !forward => Goal::Behind(landmark, timeline.here()),
+            Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(reach)),
+            // Whatever an operation still causes comes soon after its timeouts.
+            _ => Goal::Ahead(landmark, reach),
+        };
+        self.seek_for_user(goal, Arrival::Silent);
+    }
+
+    fn step_by_event(&mut self, forward: bool) {
+        self.stand_still();
+        self.drop_refusal();
+        if forward && !self.run.timeline.step() {
+            self.notify_of_moment(text!("Nothing is left to happen: no message is in flight."));
+        } else if !forward && !self.run.timeline.step_back() {
+            self.notify_of_moment(text!("This is the start of the run."));
+        }
+    }
+
+    /// Seeks to the next or the previous mark of the chosen kind, and selects its operation.
+    pub(super) fn seek_next_mark(&mut self, forward: bool) {
+        self.complete_seek();
+        let timeline = &self.run.timeline;
+        let kind = self.time.kind;
+        let mark = if forward { timeline.next_mark(kind) } else { timeline.previous_mark(kind) };
+        match mark.copied() {
+            Some(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
+            None => self.notify_of_moment(no_mark(kind, forward)),
+        }
+    }
+
+    fn seek_mark(&mut self, mark: Mark, arrival: Arrival) {
+        let goal = if mark.is_between_entries() {
+            Goal::Moment(mark.at)
+        } else {
+            Goal::Entry(mark.number, mark.at)
+        };
+        self.seek_for_user(goal, arrival);
+    }
+
+    /// Seeks to the event that broke an invariant, and explains it. If the versions of the key are what is wrong, it
+    /// also opens their lens.
+    fn seek_evidence(&mut self, invariant: Invariant, evidence: &Evidence) {
+        let kind = match invariant {
+            Invariant::Durable => MarkKind::LostUpdate,
+            Invariant::Overlap | Invariant::Agreement => MarkKind::StaleRead,
+            Invariant::ReadYourWrites => MarkKind::MissedWrite,
+            Invariant::MonotonicReads => MarkKind::BackwardRead,
+            Invariant::Siblings => MarkKind::Conflict,
+            Invariant::MonotonicWrites | Invariant::WritesFollowReads | Invariant::Linearizable => {
+                MarkKind::NotLinearizable
+            }
+        };
+        if matches!(
+            invariant,
+            Invariant::Siblings | Invariant::MonotonicWrites | Invariant::WritesFollowReads
+        ) {
+            self.show_lens(Lens::Versions);
+        }
+        let mark =
+            Mark { at: evidence.at, number: evidence.entry, kind, request: evidence.request };
+        self.seek_mark(mark, Arrival::Explain(mark));
+    }
+
+    fn switch_branch(&mut self, index: usize) {
+        self.stand_still();
+        self.run.timeline = self.run.branches.switch(index, self.run.timeline.clone());
+        if let Some(story) = &mut self.story {
+            story.is_run_changed = true;
+        }
+        self.note_change(Change::Branch);
+        self.shown.forget_run(self.run.timeline.lab());
+        self.select_own_operation();
+    }
+
+    fn run_until_suspected(&mut self) {
+        self.complete_seek();
+        self.end_replay();
+        self.leave_story();
+        // The wait is for this key. A view that follows the workload would turn to another one.
+        self.selection.hold();
+        let focus = self.selection.focus();
+        let timeline = &mut self.run.timeline;
+        let latest = timeline.now() + SUSPECTED_WITHIN;
+        while is_fault_unnoticed(&timeline.frame(&focus)) && timeline.now() < latest {
+            timeline.advance_to(timeline.now() + SUSPICION_STEP);
+        }
+    }
+}
+
+/// Says that there is no mark, of one kind or of any, after or before this moment.
+fn no_mark(kind: Option<MarkKind>, forward: bool) -> String {
+    match (kind.map(MarkKind::name), forward) {
+        (None, true) => text!("There is no mark ahead in what this run has come to.").to_owned(),
+        (None, false) => text!("There is no mark before this.").to_owned(),
+        (Some(kind), true) => text!("There is no {kind} ahead in what this run has come to."),
+        (Some(kind), false) => text!("There is no {kind} before this."),
+    }
+}

@@ -1,0 +1,161 @@
+//! What is open in the app: the lens, the panel and the dialog, and the preferences for their looks.
+
+use ringside_lab::instruments::Timescale;
+use ringside_language::text;
+
+use super::disclosures::{Disclosure, Disclosures};
+use super::key_settings::KeySettings;
+use super::lens::Lens;
+use super::storage::{Storage, StorageKey};
+use super::theme::Theme;
+use crate::pictures::kinds::FamilySet;
+
+/// The time at which the staleness curve is read out at first, in milliseconds.
+const FIRST_READ_OUT_MS: f64 = 5.0;
+
+/// What is open, and how it looks.
+#[derive(Clone, Copy, Debug)]
+pub struct Layout {
+    /// The open lens.
+    pub lens: Lens,
+    /// The lens that the user has chosen. A story or a link can open another one.
+    pub(crate) chosen_lens: Lens,
+    /// The open panel, if any.
+    pub panel: Option<SidePanel>,
+    /// The open dialog, if any.
+    pub dialog: Option<Dialog>,
+    /// The list that the log panel shows.
+    pub tab: Tab,
+    /// The open disclosures.
+    pub disclosures: Disclosures,
+    /// The families of messages that are hidden.
+    pub hidden: FamilySet,
+    /// The windows on which the SLOs are evaluated.
+    pub timescale: Timescale,
+    /// The time at which the staleness curve is read out, in milliseconds.
+    pub read_out_ms: f64,
+    /// Whether the Compare lens shows the advisor.
+    pub is_advisor_open: bool,
+    /// Whether Stage is on.
+    pub is_staged: bool,
+    /// The colours.
+    pub theme: Theme,
+    /// Which keyboard shortcuts are on.
+    pub keys: KeySettings,
+}
+
+impl Layout {
+    /// Creates the layout from the preferences of earlier visits. Without a stored theme, the system's theme is used.
+    pub(crate) fn new(storage: &Storage, prefers_dark: bool) -> Self {
+        let lens = storage.get(StorageKey::Lens).and_then(Lens::find).unwrap_or_default();
+        let disclosures =
+            storage.get(StorageKey::Disclosures).map(Disclosures::read).unwrap_or_default();
+        let system_theme = if prefers_dark { Theme::Dark } else { Theme::Light };
+        Self {
+            lens,
+            chosen_lens: lens,
+            panel: disclosures.is_open(Disclosure::Mechanisms).then_some(SidePanel::Mechanisms),
+            dialog: None,
+            tab: Tab::Log,
+            disclosures,
+            hidden: FamilySet::default(),
+            timescale: Timescale::default(),
+            read_out_ms: FIRST_READ_OUT_MS,
+            is_advisor_open: false,
+            is_staged: false,
+            theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
+            keys: storage.get(StorageKey::KeySettings).map(KeySettings::read).unwrap_or_default(),
+        }
+    }
+}
+
+/// The place that the view is laid out for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Presentation {
+    /// A window of its own.
+    Window,
+    /// Stage: large letters for a room.
+    Stage,
+    /// A frame in another page.
+    Embedded,
+}
+
+impl Presentation {
+    /// The name that the stylesheets use.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Window => "window",
+            Self::Stage => "stage",
+            Self::Embedded => "embedded",
+        }
+    }
+}
+
+/// A modal dialog.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Dialog {
+    /// The list of lessons and scenarios.
+    Runs,
+    /// The search for a run.
+    Find,
+    /// The list of keyboard shortcuts.
+    Help,
+}
+
+/// One of the two lists of the log panel.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tab {
+    /// The event log.
+    Log,
+    /// The messages in flight.
+    Flights,
+}
+
+/// The contents of the panel beside the picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SidePanel {
+    /// The whole request form.
+    Request,
+    /// The votes of the selected operation, and its explanation.
+    Operation,
+    /// The guarantees.
+    Promises,
+    /// The SLOs and their alerts.
+    Objectives,
+    /// The event log and the messages in flight.
+    Log,
+    /// The faults of nodes and links.
+    Faults,
+    /// The workload.
+    Load,
+    /// The latency and the loss of the network.
+    Network,
+    /// The settings of all mechanisms.
+    Mechanisms,
+    /// The speed, steps and marks.
+    Time,
+    /// The scenario, its seed and its files.
+    Run,
+    /// The checklist of things to try.
+    Checklist,
+}
+
+impl SidePanel {
+    /// The name of the panel, and of the button that opens it.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Request => text!("Another value or key"),
+            Self::Operation => text!("Votes"),
+            Self::Promises => text!("Promises"),
+            Self::Objectives => text!("Objectives and alerts"),
+            Self::Log => text!("Log"),
+            Self::Faults => text!("Nodes and links"),
+            Self::Load => text!("Load"),
+            Self::Network => text!("Network"),
+            Self::Mechanisms => text!("Mechanisms"),
+            Self::Time => text!("Speed and steps"),
+            Self::Run => text!("This run"),
+            Self::Checklist => text!("To try"),
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! Lenses: ways to look at the run in the middle of the app.
+
+use ringside_language::text;
+
+/// A way to look at the run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Lens {
+    /// The replicas of the selected key, with what moves between them.
+    #[default]
+    Ring,
+    /// Lanes, messages and operations in space and time.
+    Diagram,
+    /// The versions of the selected key and their ancestry.
+    Versions,
+    /// Anti-entropy: two Merkle trees compared.
+    Merkle,
+    /// Gossip: membership beliefs and suspicion.
+    Gossip,
+    /// Two runs side by side.
+    Twins,
+    /// The staleness curve, the charts and the objectives.
+    Staleness,
+    /// The table of N, R and W.
+    Compare,
+    /// The ring with its tokens, ranges and keys.
+    Ranges,
+}
+
+impl Lens {
+    /// All values, in the order in which they are listed.
+    pub const ALL: [Self; 9] = [
+        Self::Ring,
+        Self::Diagram,
+        Self::Versions,
+        Self::Staleness,
+        Self::Compare,
+        Self::Ranges,
+        Self::Merkle,
+        Self::Gossip,
+        Self::Twins,
+    ];
+
+    /// The number of the first ones, which always have a tab. The others are under "More".
+    pub const IN_ROW: usize = 5;
+
+    /// The name in addresses and in storage.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Ring => "Ring",
+            Self::Diagram => "Diagram",
+            Self::Versions => "Versions",
+            Self::Merkle => "Merkle",
+            Self::Gossip => "Gossip",
+            Self::Twins => "Twins",
+            Self::Staleness => "Staleness",
+            Self::Compare => "Compare",
+            Self::Ranges => "Ranges",
+        }
+    }
+
+    /// The name on its tab.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Ring => text!("Ring"),
+            Self::Diagram => text!("Diagram"),
+            Self::Versions => text!("Versions"),
+            Self::Merkle => text!("Merkle"),
+            Self::Gossip => text!("Gossip"),
+            Self::Twins => text!("Twins"),
+            Self::Staleness => text!("Staleness"),
+            Self::Compare => text!("Compare"),
+            Self::Ranges => text!("Ranges"),
+        }
+    }
+
+    /// The tooltip of its tab.
+    pub fn words(self) -> &'static str {
+        match self {
+            Self::Ring => text!("Nodes, messages and the selected key"),
+            Self::Diagram => text!("Messages and operations in space and time"),
+            Self::Versions => text!("The versions of the selected key, and resolving siblings"),
+            Self::Merkle => text!("Anti-entropy: two replicas compare their Merkle trees"),
+            Self::Gossip => {
+                text!("Each node\u{2019}s beliefs about the others, and failure detection")
+            }
+            Self::Twins => text!("Two runs side by side that differ in one knob"),
+            Self::Staleness => text!("The staleness curve, charts and alerts"),
+            Self::Compare => text!("What each choice of R and W buys, and what it costs"),
+            Self::Ranges => {
+                text!("Every key has a place on the circle, and the next nodes keep its copies")
+            }
+        }
+    }
+
+    /// The key that opens it.
+    pub const fn key(self) -> char {
+        match self {
+            Self::Ring => 'R',
+            Self::Diagram => 'D',
+            Self::Versions => 'V',
+            Self::Merkle => 'H',
+            Self::Gossip => 'G',
+            Self::Twins => 'T',
+            Self::Staleness => 'S',
+            Self::Compare => 'C',
+            Self::Ranges => 'K',
+        }
+    }
+
+    /// The element id of its tab.
+    pub const fn tab_id(self) -> &'static str {
+        match self {
+            Self::Ring => "lens-ring",
+            Self::Diagram => "lens-diagram",
+            Self::Versions => "lens-versions",
+            Self::Merkle => "lens-merkle",
+            Self::Gossip => "lens-gossip",
+            Self::Twins => "lens-twins",
+            Self::Staleness => "lens-staleness",
+            Self::Compare => "lens-compare",
+            Self::Ranges => "lens-ranges",
+        }
+    }
+
+    /// Finds the lens that a key opens, in either case.
+    pub fn of_key(key: &str) -> Option<Self> {
+        let mut letters = key.chars();
+        let (letter, None) = (letters.next()?, letters.next()) else { return None };
+        Self::ALL.into_iter().find(|lens| lens.key() == letter.to_ascii_uppercase())
+    }
+
+    /// Returns the next or the previous lens; the list wraps around.
+    pub fn beside(self, forward: bool) -> Self {
+        let here = Self::ALL.iter().position(|lens| *lens == self).unwrap_or_default();
+        let step = if forward { 1 } else { Self::ALL.len() - 1 };
+        Self::ALL[(here + step) % Self::ALL.len()]
+    }
+
+    /// Finds the lens of a name.
+    pub fn find(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|lens| lens.name() == name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn each_lens_is_found_by_its_own_key() {
+        for lens in Lens::ALL {
+            assert_eq!(Lens::of_key(&lens.key().to_string()), Some(lens));
+            assert_eq!(Lens::of_key(&lens.key().to_ascii_lowercase().to_string()), Some(lens));
+        }
+        assert_eq!(Lens::of_key("Shift"), None);
+        assert_eq!(Lens::of_key(""), None);
+        assert_eq!(Lens::of_key("é"), None);
+        let names: BTreeSet<_> = Lens::ALL.into_iter().map(Lens::name).collect();
+        assert_eq!(names.len(), Lens::ALL.len());
+    }
+
+    #[test]
+    fn the_list_of_lenses_wraps_around() {
+        let mut lens = Lens::default();
+        for _ in Lens::ALL {
+            assert_eq!(lens.beside(true).beside(false), lens);
+            lens = lens.beside(true);
+        }
+        assert_eq!(lens, Lens::default());
+    }
+}

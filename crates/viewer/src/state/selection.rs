@@ -1,0 +1,114 @@
+//! What the user has selected: a key, an operation, nodes and a message.
+
+use std::rc::Rc;
+
+use ringside_lab::{Focus, MessageId, NodeId, RequestId};
+
+/// The key that is selected at first.
+pub(crate) const FIRST_KEY: &str = "colour";
+
+/// What is selected.
+#[derive(Clone, Debug)]
+pub struct Selection {
+    /// The text of the key field. Requests go to this key.
+    pub key: String,
+    /// The key that the user had chosen before an operation with another key was selected.
+    pub previous_key: Option<String>,
+    /// The selected operation, or `None` for the user's own last one.
+    pub operation: Option<RequestId>,
+    /// The nodes that the fault buttons act on, in order.
+    pub nodes: Rc<Vec<NodeId>>,
+    /// The node whose menu is open. It is also the only selected node.
+    pub node_menu: Option<NodeId>,
+    /// The nodes that a caption or an explanation names.
+    pub highlighted: Rc<Vec<NodeId>>,
+    /// The selected message in flight.
+    pub message: Option<MessageId>,
+    /// Whether the view follows the run, which it does until the user selects something.
+    pub(crate) is_following: bool,
+    /// The key of the operation that the view has followed the run to.
+    pub(crate) followed_key: Option<String>,
+}
+
+impl Default for Selection {
+    fn default() -> Self {
+        Self {
+            key: FIRST_KEY.to_owned(),
+            previous_key: None,
+            operation: None,
+            nodes: Rc::default(),
+            node_menu: None,
+            highlighted: Rc::default(),
+            message: None,
+            is_following: true,
+            followed_key: None,
+        }
+    }
+}
+
+impl Selection {
+    /// Returns the key that the view shows, or `None` if the key field is empty.
+    pub fn shown_key(&self) -> Option<&str> {
+        let key = self.followed_key.as_deref().unwrap_or(&self.key);
+        (!key.is_empty()).then_some(key)
+    }
+
+    pub(crate) fn focus(&self) -> Focus {
+        Focus { key: self.shown_key().map(str::to_owned), operation: self.operation }
+    }
+
+    /// Stops following the run, and returns to the key of the key field.
+    pub(crate) fn stop_following(&mut self) {
+        self.is_following = false;
+        self.followed_key = None;
+    }
+
+    /// Stops following the run, and keeps the key that is shown.
+    pub(crate) fn hold(&mut self) {
+        self.is_following = false;
+        if let Some(key) = self.followed_key.take() {
+            self.take_key(key);
+        }
+    }
+
+    pub(crate) fn set_key(&mut self, key: String) {
+        self.key = key;
+        self.previous_key = None;
+    }
+
+    /// Selects the key of an operation, and remembers the key that the user had chosen.
+    pub(crate) fn take_key(&mut self, key: String) {
+        if self.key == key {
+            return;
+        }
+        let replaced = std::mem::replace(&mut self.key, key);
+        let own = self.previous_key.take().unwrap_or(replaced);
+        if own != self.key && !own.is_empty() {
+            self.previous_key = Some(own);
+        }
+    }
+
+    pub(crate) fn toggle_node(&mut self, node: NodeId) {
+        let nodes = Rc::make_mut(&mut self.nodes);
+        match nodes.binary_search(&node) {
+            Ok(index) => _ = nodes.remove(index),
+            Err(index) => nodes.insert(index, node),
+        }
+    }
+
+    pub(crate) fn clear_nodes(&mut self) {
+        self.nodes = Rc::default();
+        self.node_menu = None;
+    }
+
+    /// Forgets what belongs to the previous run. Selected nodes stay if the new cluster has them.
+    pub(crate) fn reset(&mut self, node_count: usize) {
+        self.operation = None;
+        self.previous_key = None;
+        self.followed_key = None;
+        self.message = None;
+        self.node_menu = None;
+        self.highlighted = Rc::default();
+        Rc::make_mut(&mut self.nodes).retain(|node| node.index() < node_count);
+    }
+}

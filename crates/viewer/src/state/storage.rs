@@ -1,0 +1,78 @@
+//! What the browser stores for the app: preferences for later visits, and the state of one tab.
+
+use super::history::HistoryEntry;
+
+/// The name of a stored text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StorageKey {
+    /// The lens that the user opened last.
+    Lens,
+    /// The disclosures that are open.
+    Disclosures,
+    /// The speed.
+    Speed,
+    /// The colours.
+    Theme,
+    /// Which keyboard shortcuts are on.
+    KeySettings,
+    /// The language.
+    Language,
+    /// The tasks that are done in this visit.
+    Checklist,
+    /// The run as it was when the tab was left or reloaded.
+    Run,
+}
+
+impl StorageKey {
+    /// All keys.
+    pub const ALL: [Self; 8] = [
+        Self::Lens,
+        Self::Disclosures,
+        Self::Speed,
+        Self::Theme,
+        Self::KeySettings,
+        Self::Language,
+        Self::Checklist,
+        Self::Run,
+    ];
+
+    /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Lens => "ringside.lens",
+            Self::Disclosures => "ringside.open",
+            Self::Speed => "ringside.speed",
+            Self::Theme => "ringside.theme",
+            Self::KeySettings => "ringside.keys",
+            Self::Language => "ringside.language",
+            Self::Checklist => "ringside.checklist",
+            Self::Run => "ringside.run",
+        }
+    }
+
+    /// Whether the text belongs to one tab, and is deleted when that tab is closed.
+    pub const fn is_per_tab(self) -> bool {
+        matches!(self, Self::Checklist | Self::Run)
+    }
+}
+
+/// The stored texts.
+#[derive(Clone, Debug, Default)]
+pub struct Storage([Option<String>; StorageKey::ALL.len()]);
+
+impl Storage {
+    /// Reads all texts with `load`.
+    pub fn read(load: impl FnMut(StorageKey) -> Option<String>) -> Self {
+        Self(StorageKey::ALL.map(load))
+    }
+
+    pub(crate) fn get(&self, key: StorageKey) -> Option<&str> {
+        self.0[key as usize].as_deref()
+    }
+
+    /// Returns the fragment that the tab has stored for the run of an entry, or `None` if it has stored another run.
+    pub(crate) fn fragment_of(&self, entry: HistoryEntry) -> Option<&str> {
+        let (run, fragment) = self.get(StorageKey::Run)?.split_once(' ')?;
+        (run.parse() == Ok(entry.run)).then_some(fragment)
+    }
+}

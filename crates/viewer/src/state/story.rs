@@ -1,0 +1,91 @@
+//! The state of a story that is told.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use ringside_lab::story::{Narrator, Story, Telling, ToldStep};
+use ringside_lab::{BuiltIn, Scenario};
+
+use super::speed::SpeedChoice;
+
+/// Returns the story of a scenario: its own, or that of the built-in scenario that it equals.
+pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
+    let of_built_in = || BuiltIn::of(scenario)?.story().ok().map(Arc::new);
+    scenario.story.clone().or_else(of_built_in)
+}
+
+/// A story with the moments of its steps.
+#[derive(Debug)]
+pub struct Told {
+    /// The captions and the rules.
+    pub story: Arc<Story>,
+    /// The moments. There is at least one.
+    pub telling: Telling,
+}
+
+/// Whether the view follows the story.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Phase {
+    /// The story leads the view.
+    Followed,
+    /// The user has turned to something else, and the story waits.
+    Left,
+    /// The story is over.
+    Over,
+}
+
+/// A place in a story.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// The step with this index.
+    Step(usize),
+    /// The rules at the end.
+    End,
+}
+
+/// A story that is told.
+#[derive(Clone, Debug)]
+pub struct StoryState {
+    /// The story, or `None` while its moments are being searched for.
+    pub told: Option<Rc<Told>>,
+    /// The index of the last step that was shown.
+    pub shown: Option<usize>,
+    /// Whether the view follows the story.
+    pub phase: Phase,
+    /// The fixed speed to return to after the story, or `None` if the user had chosen the automatic pace.
+    pub(crate) speed_before: Option<SpeedChoice>,
+    pub(crate) narrator: Narrator,
+    /// Whether the user has changed the run, so that it is no longer the run of the story.
+    pub(crate) is_run_changed: bool,
+}
+
+impl StoryState {
+    /// Returns the number of steps, which is zero until their moments are known.
+    pub fn steps(&self) -> usize {
+        self.told.as_ref().map_or(0, |told| told.telling.steps.len())
+    }
+
+    /// Returns the step that is shown, if any.
+    pub fn step(&self) -> Option<&ToldStep> {
+        self.told.as_ref()?.telling.steps.get(self.shown?)
+    }
+
+    /// Returns the next or the previous place, or `None` at the ends.
+    pub fn beside(&self, forward: bool) -> Option<Place> {
+        let last = self.steps().checked_sub(1)?;
+        if self.phase == Phase::Over {
+            return (!forward).then_some(Place::Step(last));
+        }
+        match self.shown {
+            None => forward.then_some(Place::Step(0)),
+            Some(step) if !forward => step.checked_sub(1).map(Place::Step),
+            Some(step) if step >= last => Some(Place::End),
+            Some(step) => Some(Place::Step(step + 1)),
+        }
+    }
+
+    /// Whether the story sets the pace and chooses what is shown.
+    pub(crate) const fn leads(&self) -> bool {
+        matches!(self.phase, Phase::Followed) && self.told.is_some()
+    }
+}

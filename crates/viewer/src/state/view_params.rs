@@ -1,0 +1,258 @@
+//! View parameters: how a run is looked at, written after the run in the page's address.
+//!
+//! ```text
+//!   #<run>?lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711
+//!   #?scenario=partition&speed=auto
+//!   #?lesson=hints
+//! ```
+//!
+//! The run is a link's text, which the lab writes and reads. In its place, a parameter can name a built-in scenario.
+//! The parameters are the page's own: an address without them is valid, and a parameter without a meaning is ignored.
+
+use ringside_lab::twins::Knob;
+use ringside_lab::{Instant, RequestId};
+
+use crate::state::language::Language;
+use crate::state::lens::Lens;
+use crate::state::lesson::LessonPlace;
+use crate::state::speed::SpeedChoice;
+
+/// The view of a run: open lens, selection, twin, speed and position.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ViewParams {
+    /// The name of the built-in scenario, in an address that has no run.
+    pub scenario: Option<String>,
+    /// The open lens.
+    pub lens: Option<Lens>,
+    /// The selected key.
+    pub key: Option<String>,
+    /// The selected operation, if any.
+    pub operation: Option<RequestId>,
+    /// The knob of the twin, if one was chosen.
+    pub twin: Option<Knob>,
+    /// The speed of time.
+    pub speed: Option<SpeedChoice>,
+    /// The position within the run, or `None` for its end.
+    pub position: Option<Position>,
+    /// The lesson that is given, if any.
+    pub lesson: Option<LessonPlace>,
+    /// The language of the page, or `None` for the reader's own.
+    pub language: Option<Language>,
+}
+
+/// A position within a run. Several steps can share one instant, so the number of entries is part of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Position {
+    /// The virtual time.
+    pub at: Instant,
+    /// The number of journal entries that were written.
+    pub written: u64,
+}
+
+/// The separator between a knob's name and its value, and between the parts of a position.
+const IS: char = '~';
+
+impl ViewParams {
+    /// Reads the parameters after the run in a fragment.
+    pub fn read(fragment: &str) -> Self {
+        let mut params = Self::default();
+        let Some((run, behind)) = fragment.split_once('?') else { return params };
+        for (name, value) in behind.split('&').filter_map(|it| it.split_once('=')) {
+            let Some(mut value) = plain(value) else { continue };
+            if !matches!(name, "key" | "twin") {
+                // Only keys and knobs have spaces of their own: others come from lines that a mail has broken.
+                value.retain(|letter| !letter.is_whitespace());
+            }
+            match name {
+                "lens" => {
+                    let is_it = |lens: &Lens| lens.name().eq_ignore_ascii_case(&value);
+                    params.lens = Lens::ALL.into_iter().find(is_it);
+                }
+                "key" => params.key = Some(value),
+                "operation" => params.operation = value.parse().ok().map(RequestId),
+                "twin" => {
+                    let parts = value.split_once(IS);
+                    params.twin = parts.and_then(|(name, value)| Knob::find(name, value));
+                }
+                "scenario" if run.is_empty() => params.scenario = Some(value),
+                "speed" => params.speed = SpeedChoice::read(&value),
+                "lesson" => params.lesson = Some(LessonPlace::read(&value)),
+                Language::PARAMETER => params.language = Language::find(&value),
+                "at" => params.position = Position::read(&value),
+                _ => {}
+            }
+        }
+        params
+    }
+
+    /// Returns the first parameter of a fragment that the page does not know.
+    pub fn unknown(fragment: &str) -> Option<&str> {
+        const KNOWN: [&str; 9] = [
+            "lens",
+            "key",
+            "operation",
+            "twin",
+            "scenario",
+            "speed",
+            "lesson",
+            Language::PARAMETER,
+            "at",
+        ];
+        let parameters = fragment.split_once('?')?.1.split('&');
+        parameters.filter_map(|it| Some(it.split_once('=')?.0)).find(|name| !KNOWN.contains(name))
+    }
+
+    /// Appends the parameters to a run.
+    pub fn behind(&self, run: &str) -> String {
+        let scenario = self.scenario.clone().map(|name| ("scenario", name));
+        let lens = self.lens.map(|lens| ("lens", lens.name().to_ascii_lowercase()));
+        let key = self.key.clone().map(|key| ("key", key));
+        let operation = self.operation.map(|request| ("operation", request.0.to_string()));
+        let twin = self.twin.map(|it| ("twin", format!("{}{IS}{}", it.name(), it.value())));
+        let speed = self.speed.map(|speed| ("speed", speed.written()));
+        let at = self.position.map(|it| ("at", format!("{}{IS}{}", it.at.as_us(), it.written)));
+        let lesson = self.lesson.as_ref().map(|place| ("lesson", place.written()));
+        let language = self.language.map(|it| (Language::PARAMETER, it.tag().to_owned()));
+        let parts = [scenario, lens, key, operation, twin, speed, at, lesson, language];
+        let parts = parts.into_iter().flatten();
+        let parts: Vec<String> =
+            parts.map(|(name, value)| format!("{name}={}", escaped(&value))).collect();
+        let mut view = parts.join("&");
+        if view.ends_with('.') {
+            // The last dot of a link that stands in a text ends a sentence.
+            view.replace_range(view.len() - 1.., "%2E");
+        }
+        if ["%20", "%09", "%0A", "%0D"].iter().any(|space| view.ends_with(space)) {
+            // So does an encoded space, which a mail program may have added.
+            view.push('&');
+        }
+        if view.is_empty() { run.to_owned() } else { format!("{run}?{view}") }
+    }
+}
+
+impl Position {
+    fn read(text: &str) -> Option<Self> {
+        let (at, written) = text.split_once(IS)?;
+        Some(Self { at: Instant::from_us(at.parse().ok()?), written: written.parse().ok()? })
+    }
+}
+
+/// Percent-encodes a text, except for letters, digits and `-_.~`.
+fn escaped(text: &str) -> String {
+    let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
+    let write = |byte: u8| match byte {
+        byte if is_safe(byte) => char::from(byte).to_string(),
+        byte => format!("%{byte:02X}"),
+    };
+    text.bytes().map(write).collect()
+}
+
+/// Decodes a percent-encoded text, or returns `None` if it is damaged. (The crate `percent-encoding` would
+/// keep a damaged sequence as it is.)
+fn plain(text: &str) -> Option<String> {
+    let mut bytes = Vec::with_capacity(text.len());
+    let mut left = text.bytes();
+    while let Some(byte) = left.next() {
+        let byte = if byte == b'%' {
+            let mut digit = || char::from(left.next()?).to_digit(16);
+            (digit()? * 16 + digit()?) as u8
+        } else {
+            byte
+        };
+        bytes.push(byte);
+    }
+    String::from_utf8(bytes).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_lab::clean_link;
+
+    use super::*;
+
+    #[test]
+    fn view_parameters_round_trip_for_any_key() {
+        for key in ["colour", "a b&c=d?e#f%20", "schlüssel \u{1f511}", ""] {
+            for lens in Lens::ALL {
+                let (lens, key) = (Some(lens), Some(key.to_owned()));
+                let (operation, twin) = (Some(RequestId(7)), Some(Knob::Loss(0.05)));
+                let lesson = Some(LessonPlace::read("hints~01ab23cd"));
+                let speed = SpeedChoice::read("1-200");
+                let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });
+                let params = ViewParams {
+                    scenario: None,
+                    lens,
+                    key,
+                    operation,
+                    twin,
+                    speed,
+                    position,
+                    lesson,
+                    language: Some(Language::German),
+                };
+                let fragment = params.behind("AbC-_1");
+                assert!(fragment.starts_with("AbC-_1?lens=") && fragment.is_ascii(), "{fragment}");
+                assert_eq!(ViewParams::read(&fragment), params);
+            }
+        }
+    }
+
+    #[test]
+    fn an_address_names_a_scenario_in_place_of_a_run() {
+        let fragment = "?scenario=two-views&speed=auto~2&lens=gossip&key=k%201";
+        let params = ViewParams::read(&clean_link(fragment));
+        assert_eq!(params.scenario.as_deref(), Some("two-views"));
+        assert_eq!(params.speed, SpeedChoice::read("auto~2"));
+        assert_eq!((params.lens, params.key.as_deref()), (Some(Lens::Gossip), Some("k 1")));
+        assert_eq!(ViewParams::read(&params.behind("")), params);
+        assert_eq!(ViewParams::read("AbC?scenario=two-views").scenario, None, "the run decides");
+    }
+
+    #[test]
+    fn a_knob_whose_name_has_spaces_is_read() {
+        let twin = Knob::find("Read repair", "before the reply");
+        assert!(twin.is_some());
+        let params = ViewParams { twin, ..ViewParams::default() };
+        assert_eq!(ViewParams::read(&params.behind("AbC")), params);
+    }
+
+    #[test]
+    fn a_link_that_was_passed_on_keeps_its_view() {
+        let key = Some("a b.".to_owned());
+        let by_key = ViewParams { key: key.clone(), ..ViewParams::default() };
+        let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });
+        let by_position = ViewParams { key, position, ..ViewParams::default() };
+        for params in [by_key, by_position] {
+            let link = params.behind("AbC-_1");
+            for passed_on in [format!("<{link}>."), format!("{link}."), format!("{link}%20")] {
+                assert_eq!(ViewParams::read(&clean_link(&passed_on)), params, "{passed_on}");
+            }
+        }
+        let spaced = ViewParams { key: Some("a b ".to_owned()), ..ViewParams::default() };
+        let link = format!("{}.", spaced.behind("AbC-_1"));
+        assert_eq!(ViewParams::read(&clean_link(&link)), spaced, "{link}");
+        let broken = clean_link("AbC?at=150%200000~%0A4711");
+        assert_eq!(ViewParams::read(&broken).position, position);
+    }
+
+    #[test]
+    fn parameters_without_a_meaning_are_ignored() {
+        assert_eq!(ViewParams::default().behind("AbC"), "AbC");
+        for odd in [
+            "AbC",
+            "AbC?",
+            "AbC?lens",
+            "AbC?lens=moon&x=1",
+            "A?key=%zz&operation=-1",
+            "?key=%f",
+            "A?twin=R",
+            "A?twin=R~0",
+            "A?twin=~2&twin",
+            "A?speed=7-9&at=5&at=~&at=-1~2",
+        ] {
+            assert_eq!(ViewParams::read(odd), ViewParams::default(), "{odd}");
+        }
+        let params = ViewParams::read("A?key=%E9&lens=rInG&key=x");
+        assert_eq!((params.lens, params.key.as_deref()), (Some(Lens::Ring), Some("x")));
+    }
+}

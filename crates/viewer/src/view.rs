@@ -1,0 +1,220 @@
+//! The view: everything that the app draws, as plain data.
+
+use std::rc::Rc;
+
+use ringside_lab::copies::{CopiesFrame, Sentence};
+use ringside_lab::frame::{Frame, LogLine, Reader};
+use ringside_lab::promises::InvariantStatus;
+use ringside_lab::slo::Board;
+use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::versions::Lineage;
+use ringside_lab::{Command, InFlight, NodeId, Scenario, Token};
+
+use crate::Part;
+use crate::features::advisor::AdvisorState;
+use crate::features::diagram::DiagramState;
+use crate::features::find::FindState;
+use crate::features::gossip::{GossipFrame, GossipState};
+use crate::features::lessons::LessonFrame;
+use crate::features::merkle::{MerkleFrame, MerkleState};
+use crate::features::proofs::ProofAnswers;
+use crate::features::ranges::{RangesFrame, RangesState};
+use crate::features::readings::KeyVerdict;
+use crate::features::staleness::{InstrumentReadings, Predictions};
+use crate::features::twins::TwinsFrame;
+use crate::features::versions::VersionsState;
+use crate::part::{Loading, Parts};
+use crate::pictures::diagram::DiagramFrame;
+use crate::pictures::ranges::Dial;
+use crate::state::checklist::Checklist;
+use crate::state::embedding::Embedding;
+use crate::state::history::Origin;
+use crate::state::language::Language;
+use crate::state::layout::{Layout, Presentation};
+use crate::state::lesson::LessonPlace;
+use crate::state::notice::Notice;
+use crate::state::pace::{Pace, Passed};
+use crate::state::request_form::RequestForm;
+use crate::state::selection::Selection;
+use crate::state::slide::Slide;
+use crate::state::speed::SpeedChoice;
+use crate::state::story::StoryState;
+use crate::state::time::{Seeking, TimeState};
+use crate::state::timeline_position::TimelinePosition;
+
+/// What the app shows. It is derived from the viewer's state, and nothing reads it back.
+#[derive(Debug)]
+pub struct View {
+    /// The run at the present moment. During a seek, it is the last moment before the seek.
+    pub snapshot: Rc<Snapshot>,
+    /// The run's scenario.
+    pub scenario: Rc<Scenario>,
+    /// Where the run came from.
+    pub origin: Origin,
+    /// Whether time runs.
+    pub playing: bool,
+    /// The chosen speed.
+    pub speed: SpeedChoice,
+    /// The progress of the seek, while there is one.
+    pub seeking: Option<Seeking>,
+    /// The time controls.
+    pub time: TimeState,
+    /// What is selected.
+    pub selection: Selection,
+    /// Whether the view follows the run, or `None` while a story leads the view.
+    pub following: Option<bool>,
+    /// The next request.
+    pub form: RequestForm,
+    /// What is open.
+    pub layout: Layout,
+    /// The place that the view is laid out for.
+    pub presentation: Presentation,
+    /// How another page contains the app, or `None` if none does.
+    pub embedding: Option<Embedding>,
+    /// The language of the texts.
+    pub language: Language,
+    /// The story that is told, if any.
+    pub story: Option<StoryState>,
+    /// The place in the lesson, if one is open.
+    pub lesson: Option<LessonPlace>,
+    /// What the keys of a presenter's remote lead through, if anything.
+    pub guide: Option<Guide>,
+    /// The question that takes the place of the caption, if any.
+    pub slide: Option<Slide>,
+    /// The tasks that the user has done in this visit.
+    pub checklist: Checklist,
+    /// The notice, if there is one.
+    pub notice: Option<Notice>,
+    pub(crate) parts: Parts,
+}
+
+impl View {
+    /// Whether a lesson fills the side column.
+    pub fn is_taught(&self) -> bool {
+        self.guide == Some(Guide::Lesson)
+    }
+
+    /// Whether the keys of a presenter's remote step even inside a field or on a page that scrolls.
+    pub fn has_remote(&self) -> bool {
+        matches!(self.guide, Some(Guide::Lesson | Guide::Opening))
+            || self.presentation == Presentation::Stage
+    }
+
+    /// Whether a part and the parts that it needs are installed.
+    pub fn is_ready(&self, part: Part) -> bool {
+        part.needs().iter().chain([&part]).all(|part| self.parts.is_installed(*part))
+    }
+
+    /// Whether the file of a part, or of a part that it needs, did not arrive.
+    pub fn is_missing(&self, part: Part) -> bool {
+        part.needs()
+            .iter()
+            .chain([&part])
+            .any(|part| self.parts.state(*part) == Some(Loading::Missing))
+    }
+}
+
+/// Something that leads the user through the run, step by step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Guide {
+    /// A story.
+    Story,
+    /// A lesson.
+    Lesson,
+    /// The first round of a first visit.
+    Opening,
+}
+
+/// The run at one moment. The fields from `log` on are filled by features, and are empty until those are loaded.
+#[derive(Debug)]
+pub struct Snapshot {
+    /// The cluster, the selected key and the selected operation.
+    pub frame: Frame,
+    /// The replicas of the selected key, as the ring shows them.
+    pub copies: Rc<CopiesFrame>,
+    /// Whether the cluster holds more than one key.
+    pub has_several_keys: bool,
+    /// For each node, the number of keys that it lacks and that are not on their way to it.
+    pub overdue_keys: Vec<u32>,
+    /// The sides of the partition, with the user's own side first. It is empty without a clean partition.
+    pub sides: Vec<Vec<NodeId>>,
+    /// The command of the button that partitions the network, or `None` if one side would be empty.
+    pub partition: Option<Command>,
+    /// Whether a sloppy quorum has no fallback yet, because a node does not suspect a replica that it can't reach.
+    pub is_fault_unnoticed: bool,
+    /// The stage of a first visit, until the user takes over.
+    pub opening: Option<OpeningStage>,
+    /// The numbers of stale reads and of all reads under the present N, R and W.
+    pub reads: (u64, u64),
+    /// The tokens of the ring.
+    pub tokens: Rc<Vec<Token>>,
+    /// The members of the ring and their places.
+    pub dial: Rc<Dial>,
+    /// What the person who makes the next request has read of the selected key, while the form is open.
+    pub reader: Option<Reader>,
+    /// The messages that the user can act on: the held ones and, in a pause, the next to arrive.
+    pub flights: Vec<InFlight>,
+    /// The number of messages that are in flight or held.
+    pub flying: usize,
+    /// Whether the run keeps up with the chosen speed.
+    pub pace: Pace,
+    /// The idle time that the automatic pace has skipped last, if any.
+    pub passed: Option<Passed>,
+    /// The position of the run on its timeline.
+    pub position: TimelinePosition,
+    /// The share of a link's run that has been replayed, from 0 to 1, or `None` if there is no replay.
+    pub replayed: Option<f64>,
+    /// The last lines of the event log, oldest first.
+    pub log: Rc<Vec<LogLine>>,
+    /// The SLOs and their states.
+    pub board: Rc<Board>,
+    /// The checkers' verdict on the selected key.
+    pub verdict: KeyVerdict,
+    /// The guarantees and what the run has shown of them, while their panel is open.
+    pub invariants: Option<Rc<Vec<InvariantStatus>>>,
+    /// The detailed measurements of staleness.
+    pub readings: Rc<InstrumentReadings>,
+    /// The predictions of PBS.
+    pub predictions: Rc<Predictions>,
+    /// The results of model checking for the settings in force.
+    pub proofs: Rc<ProofAnswers>,
+    /// The data of the open lens.
+    pub lens: LensFrame,
+    /// The sentence of the open lens, or `None` if the ring's sentence holds for it.
+    pub lens_sentence: Option<Sentence>,
+    /// The open lesson.
+    pub lesson: Option<Rc<LessonFrame>>,
+    /// The search for a run, while its dialog is open.
+    pub find: Option<FindState>,
+    /// The advisor.
+    pub advisor: Option<Rc<AdvisorState>>,
+    /// Whether a second window shows the run.
+    pub is_presented: bool,
+}
+
+/// A snapshot equals only itself. Components compare their properties at each rendering, and two snapshots hold too
+/// much for that.
+impl PartialEq for Snapshot {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+/// The settings and the data of the open lens.
+#[derive(Debug)]
+pub enum LensFrame {
+    /// The lens needs nothing beyond the rest of the snapshot, or it is not loaded yet.
+    Nothing,
+    /// The space-time diagram.
+    Diagram(DiagramState, Rc<DiagramFrame>),
+    /// The versions of the selected key, or `None` without a key.
+    Versions(VersionsState, Option<Rc<Lineage>>),
+    /// The exchanges of anti-entropy.
+    Merkle(MerkleState, Rc<MerkleFrame>),
+    /// The beliefs of the nodes.
+    Gossip(GossipState, Rc<GossipFrame>),
+    /// Two runs side by side.
+    Twins(Rc<TwinsFrame>),
+    /// The ring with its tokens, ranges and keys.
+    Ranges(RangesState, Rc<RangesFrame>),
+}

@@ -1,0 +1,315 @@
+//! The state machine: it routes messages, advances time frame by frame, and builds the view.
+
+use std::any::Any;
+use std::rc::Rc;
+
+use ringside_lab::Lab;
+use ringside_lab::copies::ShownMessage;
+use ringside_language::text;
+
+use crate::part::Loading;
+use crate::session::Cause;
+use crate::snapshot_rate::SnapshotRate;
+use crate::state::embedding::Embedding;
+use crate::state::notice::Notice;
+use crate::{
+    BrowserMessage, Clock, Effect, Environment, Feature, Message, Part, Session, Timer, View,
+};
+
+/// The budget of background work between two timers, in milliseconds.
+const WORK_BUDGET_MS: f64 = 24.0;
+
+/// The work of a frame above which a snapshot gets a frame of its own, in milliseconds.
+const SHARED_FRAME_MS: f64 = 1.5;
+
+/// The least time between two paintings under reduced motion, in milliseconds.
+const REDUCED_MOTION_PAINT_MS: f64 = 400.0;
+
+/// The least time between two views of the second window, in milliseconds. That window gets a message in every frame.
+const SECOND_WINDOW_VIEW_MS: u32 = 100;
+
+/// The app without a browser.
+///
+/// After each call of [`Viewer::handle`], [`Viewer::tick`] or [`Viewer::install`], call [`Viewer::poll_effect`] until it
+/// returns `None`, and draw [`Viewer::view`] if it is a new one.
+pub struct Viewer {
+    session: Session,
+    features: Vec<(Part, Box<dyn Feature>)>,
+    /// The messages for features that are not loaded yet, oldest first.
+    waiting: Vec<Message>,
+    view: Rc<View>,
+    frames: Frames,
+}
+
+/// The state of the animation loop.
+#[derive(Debug, Default)]
+struct Frames {
+    is_requested: bool,
+    snapshot_rate: SnapshotRate,
+    /// The running mean of the work of a frame without its snapshot, in milliseconds.
+    work_ms: f64,
+    /// The time of the last painting, in milliseconds.
+    painted_ms: f64,
+    /// Whether the last frame brought a snapshot.
+    had_snapshot: bool,
+}
+
+impl Viewer {
+    /// Starts the app with the run of a first visit. If the address holds a run, that run is opened as soon as
+    /// [`Part::Navigation`] is installed.
+    pub fn new(environment: Environment, clock: Clock) -> Self {
+        let mut session = Session::new(environment, clock);
+        let snapshot = Rc::new(session.snapshot());
+        let view = Rc::new(session.view(snapshot));
+        let mut viewer = Self {
+            session,
+            features: Vec::new(),
+            waiting: Vec::new(),
+            view,
+            frames: Frames::default(),
+        };
+        viewer.dispatch();
+        viewer.request_work();
+        viewer
+    }
+
+    /// Handles a message, and builds one new view.
+    pub fn handle(&mut self, message: Message) {
+        let timer = match message {
+            Message::Browser(BrowserMessage::Timer(timer)) => Some(timer),
+            _ => None,
+        };
+        self.session.post(message);
+        self.dispatch();
+        match timer {
+            Some(Timer::Work) => self.work_in_background(),
+            None if self.session.embedding() == Some(Embedding::Screen) => {
+                self.session.start_timer(Timer::Refresh, SECOND_WINDOW_VIEW_MS);
+                self.paint();
+            }
+            _ => {
+                self.refresh();
+                self.paint();
+            }
+        }
+        self.request_work();
+    }
+
+    /// Does the work of the animation frame at `now_ms`: advances the run, for about `budget_ms` of real time at most.
+    /// A few frames a second bring a new view. Call it once for each [`Effect::RequestFrame`].
+    pub fn tick(&mut self, now_ms: f64, budget_ms: f64) {
+        self.frames.is_requested = false;
+        if self.session.playback.is_paused() {
+            return;
+        }
+        let written = self.session.lab().written();
+        let is_due = self.frames.snapshot_rate.is_due(now_ms, written, self.session.is_flowing());
+        let needs_own_frame = self.session.is_playing() && self.frames.work_ms > SHARED_FRAME_MS;
+        // If the snapshot takes this frame, the run makes up for it in the next one.
+        let advances = !(is_due && needs_own_frame);
+        if advances {
+            let began_ms = self.session.now_ms();
+            let is_waiting = self.is_busy();
+            self.session.advance(now_ms, budget_ms, is_waiting);
+            self.work(budget_ms);
+            let work_ms = self.session.now_ms() - began_ms;
+            self.frames.work_ms += (work_ms - self.frames.work_ms) * 0.1;
+        }
+        let has_snapshot = is_due || self.session.is_view_outdated;
+        if has_snapshot {
+            self.refresh();
+        }
+        if advances && self.is_paint_due(now_ms) {
+            self.frames.painted_ms = now_ms;
+            self.paint();
+        }
+        self.frames.had_snapshot = has_snapshot;
+        self.request_work();
+    }
+
+    /// Adds the time that the painting of a frame took, in milliseconds, to the work of that frame.
+    pub fn note_paint_time(&mut self, paint_ms: f64) {
+        self.frames.work_ms += paint_ms * 0.1;
+    }
+
+    /// Installs a part whose code has arrived, with its feature if it has one. The feature gets the messages that have
+    /// waited for it.
+    pub fn install(&mut self, part: Part, feature: Option<Box<dyn Feature>>) {
+        if self.session.parts.is_installed(part) {
+            return;
+        }
+        self.session.parts.set(part, Loading::Installed);
+        self.features.extend(feature.map(|feature| (part, feature)));
+        for message in std::mem::take(&mut self.waiting) {
+            if message.part() == Some(part) {
+                self.session.post(message);
+                self.dispatch();
+            } else {
+                self.waiting.push(message);
+            }
+        }
+        self.refresh();
+        self.paint();
+        self.request_work();
+    }
+
+    /// Returns the next thing that the browser has to do, or `None` if there is none.
+    pub fn poll_effect(&mut self) -> Option<Effect> {
+        self.session.effects.pop_front()
+    }
+
+    /// Returns what the app shows. It is the same allocation until there is something new to draw.
+    pub fn view(&self) -> Rc<View> {
+        self.view.clone()
+    }
+
+    /// Returns the run at the present moment, which can be ahead of the view by a few frames.
+    pub const fn lab(&self) -> &Lab {
+        self.session.lab()
+    }
+
+    /// Returns the messages that the ring shows now. Those that are too fast for the eye are left out.
+    pub fn moving_messages(&self) -> Vec<ShownMessage> {
+        self.session.moving_messages()
+    }
+
+    /// Completes a seek and the background work of all features at once, so that the run can be exported.
+    pub fn finish_work(&mut self) {
+        self.session.complete_seek();
+        self.dispatch();
+        while self.is_busy() {
+            self.work(WORK_BUDGET_MS);
+        }
+        self.refresh();
+        self.paint();
+        self.request_work();
+    }
+
+    pub(crate) const fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// Returns the feature of this type, or `None` if it is not installed.
+    pub(crate) fn feature<F: Feature>(&self) -> Option<&F> {
+        self.features.iter().find_map(|(_, feature)| (&**feature as &dyn Any).downcast_ref())
+    }
+
+    /// Delivers the changes and the messages that have been posted, until there are no more.
+    fn dispatch(&mut self) {
+        loop {
+            if let Some(change) = self.session.changes.pop_front() {
+                for (_, feature) in &mut self.features {
+                    feature.on_change(&mut self.session, change);
+                }
+            } else if let Some(message) = self.session.inbox.pop_front() {
+                self.deliver(message);
+            } else {
+                return;
+            }
+        }
+    }
+
+    fn deliver(&mut self, message: Message) {
+        let Some(part) = message.part() else {
+            if let Message::Browser(BrowserMessage::PartMissing(part)) = message {
+                self.drop_waiting(part);
+            }
+            return self.session.handle(message);
+        };
+        if let Some((_, feature)) = self.features.iter_mut().find(|(other, _)| *other == part) {
+            feature.handle(&mut self.session, message);
+        } else {
+            self.waiting.push(message);
+            self.session.load(part);
+        }
+    }
+
+    /// Drops the messages that wait for a part that did not arrive, and tells the user that they had no effect.
+    fn drop_waiting(&mut self, part: Part) {
+        let before = self.waiting.len();
+        self.waiting.retain(|message| message.part() != Some(part));
+        // The user did not ask for the address, and the next change tries again.
+        if self.waiting.len() < before && part != Part::Address {
+            let text = text!("A part of the page did not arrive. Check the network and try again.");
+            self.session.notify_while(Notice::refused(text), Cause::MissingPart(part));
+        }
+    }
+
+    fn is_busy(&self) -> bool {
+        self.features.iter().any(|(_, feature)| feature.is_busy(&self.session))
+    }
+
+    fn work(&mut self, budget_ms: f64) {
+        // The moments on the way of a seek are of no interest.
+        if !self.session.is_seeking() {
+            self.dispatch();
+            let deadline = self.session.deadline(budget_ms);
+            for (_, feature) in &mut self.features {
+                feature.work(&mut self.session, &deadline);
+            }
+        }
+        self.dispatch();
+    }
+
+    fn work_in_background(&mut self) {
+        self.work(WORK_BUDGET_MS);
+        let now_ms = self.session.now_ms();
+        let written = self.session.lab().written();
+        if !self.is_busy() || self.frames.snapshot_rate.is_due(now_ms, written, false) {
+            self.refresh();
+        }
+    }
+
+    /// Builds a new view. During a seek it keeps the last snapshot, because the moments on the way would flash by.
+    fn refresh(&mut self) {
+        if !self.session.is_seeking() {
+            for (_, feature) in &mut self.features {
+                feature.update(&mut self.session);
+            }
+            self.dispatch();
+        }
+        let snapshot = if self.session.is_seeking() {
+            self.view.snapshot.clone()
+        } else {
+            self.session.observe_run();
+            let mut snapshot = self.session.snapshot();
+            for (_, feature) in &mut self.features {
+                feature.show(&mut self.session, &mut snapshot);
+            }
+            Rc::new(snapshot)
+        };
+        self.session.drop_outdated_notice();
+        self.view = Rc::new(self.session.view(snapshot));
+        self.session.is_view_outdated = false;
+        self.session.schedule_address();
+        self.session.load_required_parts();
+    }
+
+    fn is_paint_due(&self, now_ms: f64) -> bool {
+        if self.session.playback.is_paused() {
+            return true;
+        }
+        // Flow lines change only with a snapshot. They are painted in the frame after it, to spread the work.
+        let has_changed = !self.session.is_flowing() || self.frames.had_snapshot;
+        let has_waited = now_ms - self.frames.painted_ms >= REDUCED_MOTION_PAINT_MS;
+        has_changed && (has_waited || !self.session.environment.reduced_motion)
+    }
+
+    fn paint(&mut self) {
+        if !self.session.is_seeking() {
+            self.session.emit(Effect::Paint);
+        }
+    }
+
+    /// Asks for a frame while the run moves, and otherwise for a timer while a feature has work to do.
+    fn request_work(&mut self) {
+        if self.session.playback.is_paused() {
+            if self.is_busy() {
+                self.session.start_timer(Timer::Work, 0);
+            }
+        } else if !self.frames.is_requested {
+            self.frames.is_requested = true;
+            self.session.emit(Effect::RequestFrame);
+        }
+    }
+}

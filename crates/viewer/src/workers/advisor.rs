@@ -1,0 +1,251 @@
+//! The worker that reads files with latencies, and predicts every choice of N, R and W with them.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use ringside_planning::advisor::{Advice, Advisor, Deployment, Objective};
+use ringside_planning::latencies;
+use ringside_planning::latencies::{
+    Content, Format, Models, Note, Options, Setting, Setup, Unit, Unread,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{Worker, decode, encode};
+
+/// The number of trials of each prediction: a share is then within 0.3 points.
+const TRIALS: u32 = 100_000;
+/// The numbers of trials after which there is an answer. The first one comes soon.
+const ANSWERED: [u32; 3] = [4_000, 20_000, TRIALS];
+/// The number of trials of a slice. Between slices the worker handles the messages that have arrived.
+const SLICE: u32 = 4_000;
+/// The seed of all predictions, so that two objectives are judged by the same trials.
+const SEED: u64 = 1;
+
+/// An order of the viewer to the worker.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) enum AdvisorOrder {
+    /// Reads a file.
+    Read(Box<FileJob>),
+    /// Predicts all choices. It replaces an unfinished prediction.
+    Advise(Box<AdviceJob>),
+}
+
+/// A file to read, and what it may not say about itself.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileJob {
+    /// The name of the file.
+    pub name: String,
+    /// Its content, which may be long.
+    pub bytes: Rc<Vec<u8>>,
+    /// The name of its format; empty if its content decides.
+    pub format: String,
+    /// The symbol of the unit of its times; empty if the file names it.
+    pub unit: String,
+    /// The name of the series to read; empty for all of them.
+    pub tag: String,
+    /// The circumstances of the measurement.
+    pub setup: Setup,
+}
+
+/// Choices to predict.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AdviceJob {
+    /// The measured latencies, and how keys are written.
+    pub deployment: Deployment,
+    /// What a choice has to achieve.
+    pub objective: Objective,
+    /// The least and the greatest N.
+    pub n: [u16; 2],
+    /// The number of a key's replicas that may be down.
+    pub down: u16,
+}
+
+/// An answer of the worker.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum AdvisorAnswer {
+    /// The content of a file, or the reason why it was refused.
+    Read(Result<FileContent, String>),
+    /// The choices as the trials so far judge them, or the reason why the order is impossible.
+    Advised(Result<Advice, String>),
+}
+
+/// The latencies in a file.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FileContent {
+    /// The content in words.
+    pub found: String,
+    /// The notes on omissions and doubts.
+    pub notes: Vec<Note>,
+    /// The tags of the series that were read.
+    pub tags: Vec<String>,
+    /// Whether its times are round trips or parts of them, so that the circumstances of the measurement matter.
+    pub has_round_trips: bool,
+    /// The latencies, or what is missing before there are any.
+    pub models: Result<Models, Unread>,
+}
+
+impl FileContent {
+    /// Returns the content of a file that can't be read before a question is answered.
+    pub fn asking(question: Unread) -> Self {
+        let tags = if question.setting == Some(Setting::Tag) {
+            question.choices.clone()
+        } else {
+            Vec::new()
+        };
+        Self {
+            found: String::new(),
+            notes: Vec::new(),
+            tags,
+            has_round_trips: false,
+            models: Err(question),
+        }
+    }
+
+    /// Whether a question or a note is about a setting.
+    pub fn asks(&self, setting: Setting) -> bool {
+        let question = self.models.as_ref().err().map(|it| it.setting);
+        self.notes.iter().map(|it| it.setting).chain(question).any(|it| it == Some(setting))
+    }
+}
+
+impl FileJob {
+    fn read(&self) -> Result<FileContent, String> {
+        let (format, unit) = (Format::find(&self.format), Unit::find(&self.unit));
+        let tag = Some(self.tag.clone()).filter(|it| !it.is_empty());
+        let options = Options { format, unit, tag, ..Options::default() };
+        match latencies::read(&self.name, &self.bytes, &options) {
+            Ok(latencies) => Ok(FileContent {
+                tags: latencies.tags(),
+                has_round_trips: matches!(latencies.content, Content::Measured(_)),
+                models: latencies.models(&self.setup),
+                found: latencies.found,
+                notes: latencies.notes,
+            }),
+            // A file that is refused for a setting stays, so that the setting can be changed.
+            Err(error) if error.setting.is_some() || options != Options::default() => {
+                Ok(FileContent::asking(error))
+            }
+            Err(error) => Err(error.reason),
+        }
+    }
+}
+
+/// The advisor's worker. Each order has a number, which its answers repeat.
+#[derive(Debug, Default)]
+pub struct AdvisorWorker {
+    /// The orders that have not been begun.
+    orders: VecDeque<(u32, AdvisorOrder)>,
+    /// The unfinished prediction. A newer one replaces it.
+    prediction: Option<Prediction>,
+}
+
+/// A prediction in progress.
+#[derive(Debug)]
+struct Prediction {
+    /// The number of its order.
+    number: u32,
+    advisor: Advisor,
+    trials: u32,
+}
+
+impl Worker for AdvisorWorker {
+    fn receive(&mut self, order: &[u8]) {
+        self.orders.push_back(decode(order));
+    }
+
+    fn is_busy(&self) -> bool {
+        self.prediction.is_some() || !self.orders.is_empty()
+    }
+
+    fn work(&mut self) -> Option<Vec<u8>> {
+        let answer = match self.orders.pop_front() {
+            Some((number, order)) => (number, self.begin(number, order)?),
+            None => self.predict()?,
+        };
+        Some(encode(&answer))
+    }
+}
+
+impl AdvisorWorker {
+    /// Begins an order, and returns its answer if it has one already.
+    fn begin(&mut self, number: u32, order: AdvisorOrder) -> Option<AdvisorAnswer> {
+        let job = match order {
+            AdvisorOrder::Read(job) => return Some(AdvisorAnswer::Read(job.read())),
+            AdvisorOrder::Advise(job) => job,
+        };
+        self.prediction = None;
+        match job.advisor() {
+            Ok(advisor) => self.prediction = Some(Prediction { number, advisor, trials: 0 }),
+            Err(reason) => return Some(AdvisorAnswer::Advised(Err(reason))),
+        }
+        None
+    }
+
+    /// Runs the next slice of trials, and returns an answer if one is due.
+    fn predict(&mut self) -> Option<(u32, AdvisorAnswer)> {
+        let Prediction { number, advisor, trials } = self.prediction.as_mut()?;
+        advisor.run(*trials..*trials + SLICE);
+        *trials += SLICE;
+        let answer = ANSWERED
+            .contains(trials)
+            .then(|| (*number, AdvisorAnswer::Advised(Ok(advisor.advice()))));
+        if *trials >= TRIALS {
+            self.prediction = None;
+        }
+        answer
+    }
+}
+
+impl AdviceJob {
+    /// Returns the predictions before the first trial.
+    fn advisor(self) -> Result<Advisor, String> {
+        let Self { deployment, objective, n: [least, greatest], down } = self;
+        let advisor = Advisor::new(deployment, objective, least..=greatest, down, SEED);
+        advisor.map_err(|error| error.to_string())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_lab::pbs::Preset;
+
+    use super::*;
+
+    fn file(text: &str) -> FileJob {
+        FileJob { name: "x".to_owned(), bytes: Rc::new(text.into()), ..FileJob::default() }
+    }
+
+    #[test]
+    fn orders_and_answers_survive_their_encoding() {
+        let job = AdviceJob {
+            deployment: Deployment::new(Preset::LnkdSsd.legs()),
+            objective: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an objective"),
+            n: [2, 3],
+            down: 1,
+        };
+        let order = AdvisorOrder::Advise(Box::new(job.clone()));
+        let bytes = postcard::to_allocvec(&order).expect("bytes");
+        assert_eq!(postcard::from_bytes(&bytes), Ok(order));
+        let mut advisor = job.advisor().expect("possible");
+        advisor.run(0..SLICE);
+        let advice = advisor.advice();
+        assert_eq!(advice.rows.len(), 4 + 9);
+        let bytes = postcard::to_allocvec(&advice).expect("bytes");
+        assert_eq!(postcard::from_bytes(&bytes), Ok(advice));
+    }
+
+    #[test]
+    fn a_file_is_named_or_asked_about_or_refused() {
+        let raw: String =
+            (1..2_000).map(|it| format!("READ,1700000000000,{it}")).collect::<Vec<_>>().join("\n");
+        let content = file(&raw).read().expect("raw data of YCSB");
+        assert!(content.found.starts_with("raw data of YCSB"), "{content:?}");
+        assert_eq!(content.tags, ["READ"]);
+        let bytes = postcard::to_allocvec(&content).expect("bytes");
+        assert_eq!(postcard::from_bytes(&bytes).as_ref(), Ok(&content));
+        assert!(content.models.expect("halves").all.len() > 1);
+        assert!(file("latency\n1").read().is_ok_and(|it| it.asks(Setting::Unit)));
+        let error = file("hello").read().expect_err("no latencies");
+        assert!(error.starts_with("line 1: "), "{error}");
+    }
+}

@@ -1,0 +1,181 @@
+//! The worker that searches for a run that meets a condition: by model checking, then seed by seed.
+
+use ringside_lab::Lab;
+use ringside_lab::orders::{Answer, Inquiry, Question, Setting, Shortest};
+use ringside_teaching::find::{Found, Progress, Query, Scan, parse, scenario_of};
+use serde::{Deserialize, Serialize};
+
+use super::prover::{LIMITS, STEP};
+use super::{Worker, decode, encode};
+
+/// The number of journal entries of a slice. Between slices the worker handles the messages that have arrived.
+const SLICE: u64 = 30_000;
+
+/// The number of steps of a slice of model checking.
+const ORDER_STEPS: u32 = 20;
+
+/// A search to carry out.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct FindJob {
+    /// The link of a run, whose scenario is searched together with what was done by hand.
+    pub(crate) link: String,
+    /// The condition, as JSON.
+    pub(crate) condition: String,
+    /// The number of seeds to try, from the scenario's own on.
+    pub(crate) seeds: u32,
+}
+
+/// The state of a search.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum FindAnswer {
+    /// So many seeds have been tried, and the search goes on.
+    Searched(u32),
+    /// The first run that meets the condition.
+    Found(Box<Found>),
+    /// The shortest run of a small cluster with the same settings that does.
+    Shortest(Question, Box<Shortest>),
+    /// No run meets it.
+    Nothing,
+    /// The search is impossible, for this reason.
+    Impossible(String),
+}
+
+/// The finder. An order is a numbered search, and replaces an unfinished one. Each answer repeats the number.
+#[derive(Debug, Default)]
+pub struct Finder {
+    search: Option<(u32, FindWork)>,
+}
+
+impl Worker for Finder {
+    fn receive(&mut self, order: &[u8]) {
+        let (number, job) = decode(order);
+        self.search = Some((number, FindWork::new(job)));
+    }
+
+    fn is_busy(&self) -> bool {
+        self.search.is_some()
+    }
+
+    fn work(&mut self) -> Option<Vec<u8>> {
+        let (number, search) = self.search.as_mut()?;
+        let answer = search.slice()?;
+        let bytes = encode(&(*number, &answer));
+        if !matches!(answer, FindAnswer::Searched(_)) {
+            self.search = None;
+        }
+        Some(bytes)
+    }
+}
+
+/// A search in progress.
+#[derive(Debug)]
+struct FindWork {
+    job: FindJob,
+    /// The search through seeds, or `None` before the first slice.
+    scan: Option<Scan>,
+    /// The model checking, which comes first.
+    orders: Option<(Question, Inquiry)>,
+}
+
+impl FindWork {
+    /// Wraps a job, without starting it.
+    const fn new(job: FindJob) -> Self {
+        Self { job, scan: None, orders: None }
+    }
+
+    /// Runs the next slice. Returns the answer if there is news. Any answer but [`FindAnswer::Searched`] is the last one.
+    fn slice(&mut self) -> Option<FindAnswer> {
+        self.advance().unwrap_or_else(|reason| Some(FindAnswer::Impossible(reason)))
+    }
+
+    fn advance(&mut self) -> Result<Option<FindAnswer>, String> {
+        let scan = match &mut self.scan {
+            Some(scan) => scan,
+            none => {
+                let (scan, orders) = self.job.searches()?;
+                self.orders = orders;
+                none.insert(scan)
+            }
+        };
+        if let Some((question, inquiry)) = &mut self.orders {
+            match (0..ORDER_STEPS).find_map(|_| inquiry.advance(STEP)) {
+                None => return Ok(None),
+                Some(Answer::Possible { run, .. }) => {
+                    return Ok(Some(FindAnswer::Shortest(*question, run)));
+                }
+                // A run with faults and timers may do what no order does.
+                Some(_) => self.orders = None,
+            }
+        }
+        let before = scan.searched();
+        let progress = scan.advance(SLICE).map_err(|error| error.to_string())?;
+        Ok(match progress {
+            Progress::Searching => {
+                (scan.searched() > before).then(|| FindAnswer::Searched(scan.searched()))
+            }
+            Progress::Found(found) => Some(FindAnswer::Found(Box::new(found))),
+            Progress::Nothing => Some(FindAnswer::Nothing),
+        })
+    }
+}
+
+impl FindJob {
+    fn searches(&self) -> Result<(Scan, Option<(Question, Inquiry)>), String> {
+        let (mut lab, moment) = Lab::open_link(&self.link).map_err(|error| error.to_string())?;
+        lab.advance_to(moment);
+        let condition = parse(&[&self.condition]).map_err(|error| error.to_string())?;
+        let asked = Question::of_moment(&condition).zip(Setting::of_run(&lab).ok());
+        let orders =
+            asked.map(|(question, setting)| (question, Inquiry::new(&setting, question, LIMITS)));
+        let scenario = scenario_of(&lab);
+        let query = Query::new(&scenario, condition, None).map_err(|error| error.to_string())?;
+        Ok((Scan::new(query, scenario.seed, self.seeds), orders))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_lab::BuiltIn;
+
+    use super::*;
+
+    fn job(condition: &str, seeds: u32) -> FindJob {
+        let scenario = BuiltIn::find("latency-alone").expect("built in").scenario();
+        let mut lab = Lab::open(scenario.expect("a scenario")).expect("a run");
+        FindJob { link: lab.link(), condition: condition.to_owned(), seeds }
+    }
+
+    /// Runs a job to its end, and returns the last answer with the progress before.
+    fn answers(job: FindJob) -> (FindAnswer, Vec<u32>) {
+        let (mut work, mut progress) = (FindWork::new(job), Vec::new());
+        loop {
+            match work.slice() {
+                None => {}
+                Some(FindAnswer::Searched(seeds)) => progress.push(seeds),
+                Some(last) => return (last, progress),
+            }
+        }
+    }
+
+    #[test]
+    fn a_search_tells_its_progress_and_its_end() {
+        let (last, progress) = answers(job(r#"{"changed":"wipe"}"#, 3));
+        assert_eq!((last, progress), (FindAnswer::Nothing, vec![1, 2]));
+        let (last, progress) = answers(job(r#"{"stale_read":{}}"#, 50));
+        assert!(
+            matches!(last, FindAnswer::Shortest(Question::StaleRead, _)) && progress.is_empty()
+        );
+        // No order has a key of the load.
+        let (last, _) = answers(job(r#"{"stale_read":{"key":"k0"}}"#, 50));
+        let FindAnswer::Found(found) = last else { panic!("R = W = 1 lets reads be stale") };
+        assert!(found.caption.contains("stale by"), "{found:?}");
+    }
+
+    #[test]
+    fn an_impossible_search_is_answered_with_the_reason() {
+        let (last, _) = answers(job("at 2s", 1));
+        assert!(matches!(last, FindAnswer::Impossible(reason) if reason.contains("a time")));
+        let damaged = FindJob { link: "abc".to_owned(), ..job("stale-read", 1) };
+        assert!(matches!(answers(damaged).0, FindAnswer::Impossible(_)));
+    }
+}

@@ -1,0 +1,64 @@
+//! Work that takes too long for a frame, as state machines that the browser runs in web workers.
+//!
+//! Orders and answers cross between the viewer and a worker as bytes. So the code that encodes them is loaded with the
+//! feature that needs the worker, and the runtime has one kind of channel for all workers.
+
+pub mod advisor;
+pub mod finder;
+pub mod forecast;
+pub mod predictor;
+pub mod prover;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// The kind of a worker.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WorkerKind {
+    /// Predicts staleness with PBS.
+    Predictor,
+    /// Searches for a run that meets a condition.
+    Finder,
+    /// Reads measured latencies, and predicts every choice of N, R and W with them.
+    Advisor,
+    /// Does model checking.
+    Prover,
+}
+
+impl WorkerKind {
+    /// All kinds.
+    pub const ALL: [Self; 4] = [Self::Predictor, Self::Finder, Self::Advisor, Self::Prover];
+
+    /// The name in the address of the worker's script.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Predictor => "predictor",
+            Self::Finder => "finder",
+            Self::Advisor => "advisor",
+            Self::Prover => "prover",
+        }
+    }
+}
+
+/// A worker. It works in slices, so that a newer order can replace an unfinished one.
+pub trait Worker {
+    /// Takes the order of an [`Effect::SendToWorker`](crate::Effect::SendToWorker).
+    fn receive(&mut self, order: &[u8]);
+
+    /// Whether an order is unfinished.
+    fn is_busy(&self) -> bool;
+
+    /// Does a slice of work, and returns the bytes of a [`Message::WorkerAnswer`](crate::Message::WorkerAnswer) if there
+    /// is something to report. Call it while the worker is busy.
+    fn work(&mut self) -> Option<Vec<u8>>;
+}
+
+pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(value)
+        .unwrap_or_else(|_| unreachable!("every order and answer can be encoded"))
+}
+
+pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> T {
+    postcard::from_bytes(bytes)
+        .unwrap_or_else(|_| unreachable!("the app and its workers are one build"))
+}

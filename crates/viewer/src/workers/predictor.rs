@@ -1,0 +1,64 @@
+//! The worker that predicts staleness with PBS.
+
+use std::collections::VecDeque;
+
+use super::forecast::{Answer, Order, Purpose, Work};
+use super::{Worker, decode, encode};
+
+/// The predictor. It runs the job of the curve before the jobs of the rows.
+#[derive(Debug, Default)]
+pub struct Predictor {
+    /// The curve's job, and whether an answer of it was already posted.
+    curve: Option<(Work, bool)>,
+    /// The unfinished jobs of the rows of Compare, in their order.
+    rows: VecDeque<Work>,
+}
+
+impl Worker for Predictor {
+    fn receive(&mut self, order: &[u8]) {
+        self.take(decode(order));
+    }
+
+    fn is_busy(&self) -> bool {
+        self.curve.is_some() || !self.rows.is_empty()
+    }
+
+    fn work(&mut self) -> Option<Vec<u8>> {
+        self.slice().map(|answer| encode(&answer))
+    }
+}
+
+impl Predictor {
+    /// Accepts an order, which replaces the older one of its kind.
+    fn take(&mut self, order: Order) {
+        match order {
+            Order::Curve(number, job) => {
+                self.curve = Some((Work::new(number, Purpose::Curve, *job), false));
+            }
+            Order::Rows(number, jobs) => {
+                let rows = (0..).map(Purpose::Row).zip(jobs);
+                self.rows = rows.map(|(purpose, job)| Work::new(number, purpose, job)).collect();
+            }
+        }
+    }
+
+    /// Runs a slice of the first job. Returns the answer to post, or `None` if there is none: only the first
+    /// slice of a curve and finished jobs are answered. The early answer lets a changed setting soon show its
+    /// effect.
+    fn slice(&mut self) -> Option<Answer> {
+        if let Some((work, posted)) = &mut self.curve {
+            let ready = work.slice();
+            let answer = if ready || !*posted { work.answer() } else { None };
+            *posted = true;
+            if ready {
+                self.curve = None;
+            }
+            return answer;
+        }
+        let work = self.rows.front_mut()?;
+        if !work.slice() {
+            return None;
+        }
+        self.rows.pop_front()?.answer()
+    }
+}

@@ -1,0 +1,296 @@
+//! Addresses and preferences that people have from a release: they open what they opened there.
+//!
+//! The tables have the texts as that release wrote them. A row that fails is a broken promise: read the old text as well as
+//! the new one, and leave the row as it is.
+
+use ringside_lab::checklist::Task;
+use ringside_lab::pbs::Preset;
+use ringside_lab::settings::{Ask, Order, ReadRepair};
+use ringside_lab::twins::Knob;
+use ringside_lab::{CoordinatorChoice, Instant, Lab, RequestId, clean_link};
+use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::history::{HistoryEntry, Origin};
+use ringside_viewer::state::key_settings::KeySettings;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::lesson::Section;
+use ringside_viewer::state::speed::{Speed, SpeedChoice};
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::state::view_params::{Position, ViewParams};
+
+use crate::harness::{Browser, Tab};
+
+/// The links of the command line's test, each after a name and a tab.
+const LINKS: &str = include_str!("../../../../tests/compatibility/links.txt");
+
+/// The lenses with their names in addresses and in storage.
+const LENSES: [(&str, &str, Lens); 7] = [
+    ("ring", "Ring", Lens::Ring),
+    ("diagram", "Diagram", Lens::Diagram),
+    ("versions", "Versions", Lens::Versions),
+    ("merkle", "Merkle", Lens::Merkle),
+    ("gossip", "Gossip", Lens::Gossip),
+    ("twins", "Twins", Lens::Twins),
+    ("staleness", "Staleness", Lens::Staleness),
+];
+
+/// The knobs of a twin. Their names and values are English in every language.
+const TWINS: [(&str, Knob); 38] = [
+    ("N~5", Knob::N(5)),
+    ("R~2", Knob::R(2)),
+    ("W~1", Knob::W(1)),
+    ("Quorum~sloppy", Knob::Sloppy(true)),
+    ("Quorum~strict", Knob::Sloppy(false)),
+    ("Reads%20ask~all%20N", Knob::Ask(Ask::All)),
+    ("Reads%20ask~R%20only", Knob::Ask(Ask::Quorum)),
+    ("Read%20repair~off", Knob::ReadRepair(ReadRepair::Off)),
+    ("Read%20repair~after%20the%20reply", Knob::ReadRepair(ReadRepair::Asynchronous)),
+    ("Read%20repair~before%20the%20reply", Knob::ReadRepair(ReadRepair::Blocking)),
+    ("Hinted%20handoff~on", Knob::Hints(true)),
+    ("Hinted%20handoff~off", Knob::Hints(false)),
+    ("Anti-entropy~on", Knob::AntiEntropy(true)),
+    ("Anti-entropy~off", Knob::AntiEntropy(false)),
+    ("Gossip~on", Knob::Gossip(true)),
+    ("Gossip~off", Knob::Gossip(false)),
+    ("Streaming~on", Knob::Streaming(true)),
+    ("Streaming~off", Knob::Streaming(false)),
+    ("Versions~dotted%20vectors", Knob::Versions(Order::Dotted)),
+    ("Versions~plain%20vectors", Knob::Versions(Order::Plain)),
+    ("Versions~last%20write%20wins", Knob::Versions(Order::LastWriteWins)),
+    ("Linearizable%20register~on", Knob::Register(true)),
+    ("Linearizable%20register~off", Knob::Register(false)),
+    ("Latency~LNKD-SSD", Knob::Latency(Some(Preset::LnkdSsd))),
+    ("Latency~LNKD-DISK", Knob::Latency(Some(Preset::LnkdDisk))),
+    ("Latency~YMMR", Knob::Latency(Some(Preset::Ymmr))),
+    ("Latency~WAN", Knob::Latency(Some(Preset::Wan))),
+    ("Latency~the%20network%E2%80%99s%20own", Knob::Latency(None)),
+    ("Loss~0%25", Knob::Loss(0.0)),
+    ("Loss~1%25", Knob::Loss(0.01)),
+    ("Loss~5%25", Knob::Loss(0.05)),
+    ("Loss~10%25", Knob::Loss(0.1)),
+    ("Loss~20%25", Knob::Loss(0.2)),
+    ("Coordinator~a%20replica", Knob::Coordinator(CoordinatorChoice::Replica)),
+    ("Coordinator~any%20node", Knob::Coordinator(CoordinatorChoice::Any)),
+    ("Coordinator~always%20the%20same", Knob::Coordinator(CoordinatorChoice::Fixed)),
+    ("Coordinator~the%20fastest", Knob::Coordinator(CoordinatorChoice::Fastest)),
+    ("Coordinator~no%20replica", Knob::Coordinator(CoordinatorChoice::Apart)),
+];
+
+/// The speeds with their fixed ratio to real time, or the factor of the automatic pace.
+const SPEEDS: [(&str, bool, f64); 30] = [
+    ("auto~1-4", true, 0.25),
+    ("auto~1-2", true, 0.5),
+    ("auto", true, 1.0),
+    ("auto~2", true, 2.0),
+    ("auto~4", true, 4.0),
+    ("1-1000", false, 0.001),
+    ("1-500", false, 0.002),
+    ("1-300", false, 1.0 / 300.0),
+    ("1-200", false, 0.005),
+    ("1-100", false, 0.01),
+    ("1-50", false, 0.02),
+    ("1-30", false, 1.0 / 30.0),
+    ("1-20", false, 0.05),
+    ("1-10", false, 0.1),
+    ("1-5", false, 0.2),
+    ("1-3", false, 1.0 / 3.0),
+    ("1-2", false, 0.5),
+    ("1", false, 1.0),
+    ("2", false, 2.0),
+    ("3", false, 3.0),
+    ("5", false, 5.0),
+    ("10", false, 10.0),
+    ("20", false, 20.0),
+    ("30", false, 30.0),
+    ("50", false, 50.0),
+    ("100", false, 100.0),
+    ("200", false, 200.0),
+    ("300", false, 300.0),
+    ("500", false, 500.0),
+    ("1000", false, 1000.0),
+];
+
+/// The stored numbers of the parts of the page that can be opened. Their sum opens several.
+const DISCLOSURES: [(&str, Disclosure); 13] = [
+    ("1", Disclosure::Mechanisms),
+    ("2", Disclosure::MoreFaults),
+    ("4", Disclosure::Group(Group::Versions)),
+    ("8", Disclosure::Group(Group::Quorums)),
+    ("16", Disclosure::Group(Group::Coordinator)),
+    ("32", Disclosure::Group(Group::ReadRepair)),
+    ("64", Disclosure::Group(Group::Hints)),
+    ("128", Disclosure::Group(Group::AntiEntropy)),
+    ("256", Disclosure::Group(Group::Gossip)),
+    ("512", Disclosure::Group(Group::Streaming)),
+    ("1024", Disclosure::Group(Group::Deletes)),
+    ("2048", Disclosure::Group(Group::Service)),
+    ("4096", Disclosure::Group(Group::Network)),
+];
+
+/// Returns the view of an address.
+fn view(fragment: &str) -> ViewParams {
+    ViewParams::read(&clean_link(fragment))
+}
+
+fn open(fragment: &str) -> Tab {
+    let tab = Browser::default().open(fragment);
+    assert!(!tab.notice().starts_with("Sorry"), "{fragment}: {}", tab.notice());
+    tab
+}
+
+#[test]
+fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
+    let written =
+        "lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711";
+    let expected = ViewParams {
+        lens: Some(Lens::Twins),
+        key: Some("colour".to_owned()),
+        operation: Some(RequestId(281_474_976_710_656)),
+        twin: Some(Knob::R(2)),
+        speed: SpeedChoice::read("1-30"),
+        position: Some(Position { at: Instant::from_us(1_500_000), written: 4_711 }),
+        ..ViewParams::default()
+    };
+    for row in LINKS.lines() {
+        let (name, link) = row.split_once('\t').expect("a name and a link");
+        let run = link.split('?').next().expect("a run");
+        assert_eq!(view(&format!("{run}?{written}")), expected, "{name}");
+        let (mut lab, moment) = Lab::open_link(&clean_link(run)).expect("a link");
+        lab.advance_to(moment);
+        let tab = open(&format!("{run}?lens=versions&key=cart&speed=1-30"));
+        assert_eq!((tab.now(), tab.viewer.lab().digest()), (moment, lab.digest()), "{name}");
+        let shown = tab.view();
+        assert_eq!((shown.origin, shown.layout.lens), (Origin::Link, Lens::Versions), "{name}");
+        assert_eq!(
+            (shown.form.key.as_str(), Some(shown.speed)),
+            ("cart", expected.speed),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn an_address_without_a_run_names_a_scenario_or_a_lesson() {
+    for (fragment, scenario) in [
+        ("?scenario=versions-d1-d5&speed=auto~4", "versions-d1-d5"),
+        ("?scenario=partition", "partition"),
+        ("?lens=ring", "healthy"),
+        ("?lesson=stale", "healthy"),
+    ] {
+        assert_eq!(open(fragment).view().origin, Origin::BuiltIn(scenario), "{fragment}");
+    }
+    for (fragment, name, is_challenge) in [
+        ("?lesson=stale", "stale", false),
+        ("?lesson=quorums&lang=de", "quorums", false),
+        ("?lesson=stale~01ab23cd", "stale", true),
+    ] {
+        let lesson = open(fragment)
+            .view()
+            .lesson
+            .clone()
+            .unwrap_or_else(|| panic!("{fragment} gives no lesson"));
+        assert_eq!(
+            (&*lesson.name, matches!(lesson.section, Section::Challenge)),
+            (name, is_challenge)
+        );
+    }
+}
+
+#[test]
+fn every_value_of_an_address_has_its_meaning() {
+    for (name, _, lens) in LENSES {
+        assert_eq!(view(&format!("?lens={name}")).lens, Some(lens), "lens={name}");
+    }
+    for (twin, knob) in TWINS {
+        assert_eq!(view(&format!("?twin={twin}")).twin, Some(knob), "twin={twin}");
+    }
+    for (text, is_automatic, factor) in SPEEDS {
+        let speed = view(&format!("?speed={text}")).speed;
+        let speed = speed.unwrap_or_else(|| panic!("speed={text} is no speed"));
+        let found = speed.ratio().map_or_else(|| speed.tempo.factor(), Speed::ratio);
+        assert_eq!((speed.is_automatic, found), (is_automatic, factor), "speed={text}");
+    }
+    for (key, plain) in
+        [("k1", "k1"), ("a%20b%26c%3F%23", "a b&c?#"), ("schl%C3%BCssel", "schlüssel")]
+    {
+        assert_eq!(view(&format!("?key={key}")).key.as_deref(), Some(plain), "key={key}");
+    }
+    for (tag, language) in [("de", Language::German), ("en", Language::English)] {
+        // The language is chosen before the run is opened.
+        let fragment = format!("?scenario=chaos&lang={tag}");
+        assert_eq!(open(&fragment).view().language, language, "lang={tag}");
+    }
+}
+
+#[test]
+fn the_parameters_before_the_fragment_embed_the_page() {
+    for (parameters, embedding) in [
+        ("?embed=1", Embedding::Acting),
+        ("?embed=1&readonly=1", Embedding::ReadOnly),
+        ("?readonly=1&embed=1", Embedding::ReadOnly),
+        ("?embed", Embedding::Acting),
+        ("?screen=1", Embedding::Screen),
+    ] {
+        assert_eq!(Embedding::read(parameters), Some(embedding), "{parameters}");
+    }
+}
+
+/// Returns the first view of a visit after a release has stored a text.
+fn stored(name: &'static str, text: &str) -> std::rc::Rc<ringside_viewer::View> {
+    let mut browser = Browser::default();
+    browser.storage.insert(name, text.to_owned());
+    browser.open("").view()
+}
+
+#[test]
+fn stored_preferences_are_read() {
+    for (_, name, lens) in LENSES {
+        assert_eq!(stored("ringside.lens", name).layout.lens, lens);
+    }
+    for (number, disclosure) in DISCLOSURES {
+        assert_eq!(
+            stored("ringside.open", number).layout.disclosures,
+            Disclosures::default().toggled(disclosure)
+        );
+    }
+    for (text, ..) in SPEEDS {
+        assert_eq!(
+            Some(stored("ringside.speed", text).speed),
+            view(&format!("?speed={text}")).speed
+        );
+    }
+    for (name, theme) in [("light", Theme::Light), ("dark", Theme::Dark)] {
+        assert_eq!(stored("ringside.theme", name).layout.theme, theme);
+    }
+    for name in ["few", "all"] {
+        assert_eq!(stored("ringside.controls", name).layout.panel, None, "both are the one view");
+    }
+    for (text, on, remote) in [
+        ("on", true, false),
+        ("on remote", true, true),
+        ("off", false, false),
+        ("off remote", false, true),
+    ] {
+        assert_eq!(stored("ringside.keys", text).layout.keys, KeySettings { on, remote });
+    }
+    for (tag, language) in [("en", Language::English), ("de", Language::German)] {
+        assert_eq!(stored("ringside.language", tag).language, language);
+    }
+}
+
+#[test]
+fn the_checklist_of_a_tab_is_read() {
+    let view = stored(
+        "ringside.checklist",
+        "read-back stale-read failed-put siblings repair closed seen-story",
+    );
+    assert!(Task::ALL.into_iter().all(|task| view.checklist.has(task)));
+}
+
+#[test]
+fn the_marks_of_history_entries_are_read() {
+    for text in ["1760000000000 link", "1760000000001 own", "1760000000002 partition"] {
+        assert_eq!(HistoryEntry::read(text).map(HistoryEntry::written).as_deref(), Some(text));
+    }
+}

@@ -1,0 +1,41 @@
+//! Files that are opened.
+
+use ringside_lab::Command;
+use ringside_viewer::state::history::Origin;
+
+use crate::harness::{B, Tab, assert_says, at_ms};
+
+#[test]
+fn a_saved_scenario_leads_to_the_same_moment() {
+    let mut author = Tab::scenario("healthy");
+    author.play_to(at_ms(500));
+    author.send(Command::Crash(B));
+    author.play_to(at_ms(2_000));
+    let mut tab = Tab::quiet();
+    tab.drop_file("run.json", &author.viewer.lab().to_scenario().to_json());
+    assert_eq!((tab.notice().as_str(), tab.view().origin), ("run.json is open.", Origin::Own));
+    tab.play_to(author.now());
+    tab.scrub_to(author.now());
+    assert_eq!(tab.moment(), author.moment());
+}
+
+#[test]
+fn a_file_with_an_error_is_refused_with_its_place_and_the_run_stays() {
+    let mut tab = Tab::quiet();
+    let then = tab.moment();
+    tab.drop_file("bad.json", "{\n\"version\": 2,\n\"title\": }");
+    assert_says(tab.notice(), "bad.json was not opened: line 3");
+    tab.drop_file("workloadx", "# Mine\nreadproportion=most\n");
+    assert_says(tab.notice(), "line 2: readproportion");
+    assert_eq!(tab.moment(), then);
+}
+
+#[test]
+fn a_workload_of_ycsb_becomes_the_workload() {
+    let mut tab = Tab::quiet();
+    tab.drop_file("workloadb", "readproportion=0.95\nupdateproportion=0.05\noperationcount=1000\n");
+    assert_says(tab.notice(), "workloadb is now the load");
+    assert_says(tab.notice(), "Without effect here: operationcount");
+    let load = tab.cluster().load;
+    assert!(load.on && (load.read_share - 0.95).abs() < 1e-9);
+}

@@ -1,0 +1,99 @@
+//! The first visit: the opening, and what follows it.
+
+use ringside_lab::checklist::{Task, acts};
+use ringside_lab::story::opening::OpeningStage;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::{Effect, Guide, TimeMessage};
+
+use crate::harness::{Browser, Tab, assert_says};
+
+fn at_first_answer() -> Tab {
+    let mut tab = Tab::first_visit();
+    tab.wait_until(|view| !view.playing);
+    tab
+}
+
+#[test]
+fn an_untouched_visit_stops_at_a_stale_read_and_loads_nothing() {
+    let mut tab = at_first_answer();
+    assert_says(tab.caption(), "The read gets blue, the old value.");
+    tab.wait_ms(5_000);
+    assert_eq!(tab.fragment(), "");
+    assert!(!tab.effects.iter().any(|effect| matches!(effect, Effect::Load(_))));
+    assert!(!tab.wants_frame);
+}
+
+#[test]
+fn a_greater_r_cures_the_stale_read() {
+    let mut tab = at_first_answer();
+    tab.send(TimeMessage::ContinueOpening);
+    assert_eq!(tab.cluster().quorum.r(), 2);
+    tab.wait_until(|view| view.snapshot.copies.sentence.point == "The read gets green.");
+    assert_eq!(tab.view().snapshot.reads, (0, 1));
+}
+
+#[test]
+fn with_reduced_motion_the_visit_opens_at_its_first_answer() {
+    let mut browser = Browser::default();
+    browser.reduced_motion = true;
+    let mut tab = browser.open("");
+    assert_says(tab.caption(), "the old value");
+    tab.wait_ms(1_500);
+    assert_eq!((tab.view().playing, tab.fragment().as_str()), (false, ""));
+}
+
+#[test]
+fn the_logo_plays_the_opening_again() {
+    let mut tab = Tab::scenario("partition");
+    tab.look(Lens::Versions);
+    tab.send(RunMessage::OpenFirstVisit);
+    assert_eq!((tab.view().layout.lens, tab.view().guide), (Lens::Ring, Some(Guide::Opening)));
+    tab.wait_until(|view| view.snapshot.opening == Some(OpeningStage::Answered));
+    assert_says(tab.caption(), "the old value");
+}
+
+#[test]
+fn the_timeline_leads_back_to_each_operation() {
+    let mut tab = at_first_answer();
+    let line = tab.view().snapshot.position.line.clone();
+    let [.., write, read] = line.as_slice() else { panic!("{line:?}") };
+    tab.send(TimeMessage::ToColumn(Some(write.clone())));
+    assert_says(tab.caption(), "The write counts.");
+    tab.send(TimeMessage::ToColumn(Some(read.clone())));
+    assert_says(tab.caption(), "the old value");
+}
+
+#[test]
+fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
+    let mut tab = at_first_answer();
+    tab.send(TimeMessage::Measure);
+    assert!(tab.cluster().load.on);
+    tab.wait_until(|view| !view.playing);
+    let (stale, reads) = tab.view().snapshot.reads;
+    assert!((1_000..=1_001).contains(&reads) && stale < reads, "{stale} of {reads}");
+    assert!(!tab.cluster().load.on);
+}
+
+#[test]
+fn the_steps_of_each_task_tick_it_and_the_ticks_outlive_a_reload() {
+    for task in Task::ALL {
+        let mut tab = at_first_answer();
+        for act in acts(task, &tab.cluster()).expect("the task is possible") {
+            assert!(!tab.view().checklist.has(task), "{task:?} before {}", act.words);
+            for command in act.commands {
+                tab.send(command);
+            }
+            tab.play_for_ms(1_500);
+        }
+        assert!(tab.view().checklist.has(task), "{task:?}");
+        tab.reload();
+        assert!(tab.view().checklist.has(task), "{task:?} after a reload");
+        let link = tab.share();
+        assert_eq!(
+            Browser::default().open(&link).view().checklist.count(),
+            0,
+            "the link's author did it"
+        );
+    }
+}

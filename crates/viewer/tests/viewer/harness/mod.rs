@@ -1,0 +1,352 @@
+//! A browser tab for tests: it carries out the viewer's effects on a simulated clock.
+
+mod steps;
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use ringside_viewer::features::address::{AddressMessage, AddressWriter};
+use ringside_viewer::features::navigation::{Navigation, RunMessage};
+use ringside_viewer::features::{
+    advisor, diagram, explanations, files, find, gossip, lessons, merkle, proofs, ranges, readings,
+    second_window, staleness, twins, versions,
+};
+use ringside_viewer::state::history::HistoryEntry;
+use ringside_viewer::state::layout::{Dialog, SidePanel};
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::storage::Storage;
+use ringside_viewer::workers::advisor::AdvisorWorker;
+use ringside_viewer::workers::finder::Finder;
+use ringside_viewer::workers::predictor::Predictor;
+use ringside_viewer::workers::prover::Prover;
+use ringside_viewer::workers::{Worker, WorkerKind};
+use ringside_viewer::{
+    BrowserMessage, Effect, Environment, Feature, HistoryEffect, Message, Part, Timer, View, Viewer,
+};
+
+pub(crate) use steps::{A, B, C, D, E, at_ms};
+
+/// The address of the app.
+pub(crate) const PAGE: &str = "https://ringside.example/";
+
+/// The time between two animation frames, in milliseconds.
+const FRAME_MS: f64 = 50.0;
+
+/// The real time after which a wait fails, in milliseconds.
+const PATIENCE_MS: f64 = 600_000.0;
+
+/// What a tab keeps when its page is loaded again.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Browser {
+    pub(crate) parameters: String,
+    pub(crate) storage: BTreeMap<&'static str, String>,
+    pub(crate) reduced_motion: bool,
+    /// Whether parts arrive only with [`Tab::deliver_part`].
+    pub(crate) has_slow_network: bool,
+    /// The parts whose files do not arrive.
+    pub(crate) missing: Vec<Part>,
+    /// The real time that each reading of the clock takes, in milliseconds. It makes work outlast its budget.
+    pub(crate) work_ms: Rc<Cell<f64>>,
+    history: Vec<(Option<HistoryEntry>, Option<String>)>,
+    index: usize,
+    now_ms: Rc<Cell<f64>>,
+}
+
+impl Browser {
+    /// Returns a browser whose user has chosen a fixed speed, at which requests do not start time.
+    pub(crate) fn with_fixed_speed() -> Self {
+        Self { storage: BTreeMap::from([("ringside.speed", "1".to_owned())]), ..Self::default() }
+    }
+
+    /// Opens the app with a fragment. An empty one is a first visit.
+    pub(crate) fn open(mut self, fragment: &str) -> Tab {
+        self.history = vec![(None, (!fragment.is_empty()).then(|| fragment.to_owned()))];
+        self.index = 0;
+        Tab::load(self)
+    }
+}
+
+/// A tab with the app.
+pub(crate) struct Tab {
+    pub(crate) viewer: Viewer,
+    pub(crate) browser: Browser,
+    pub(crate) wants_frame: bool,
+    /// The running timers, each with the time at which it runs out.
+    timers: Vec<(Timer, f64)>,
+    /// The parts that are on their way.
+    pub(crate) loading: Vec<Part>,
+    workers: [Option<Box<dyn Worker>>; WorkerKind::ALL.len()],
+    /// The effects of this page, oldest first, without those for frames and painting.
+    pub(crate) effects: Vec<Effect>,
+}
+
+impl Tab {
+    fn load(browser: Browser) -> Self {
+        let (entry, fragment) = browser.history[browser.index].clone();
+        let mut environment = Environment {
+            page: PAGE.to_owned(),
+            parameters: browser.parameters.clone(),
+            fragment,
+            entry,
+            storage: Storage::read(|key| browser.storage.get(key.name()).cloned()),
+            started_ms: browser.now_ms.get() as u64,
+            reduced_motion: browser.reduced_motion,
+            ..Environment::default()
+        };
+        environment.language = environment.wanted_language();
+        let has_run = environment.first_fragment().is_some();
+        let now_ms = browser.now_ms.clone();
+        let work_ms = browser.work_ms.clone();
+        let clock = Rc::new(move || now_ms.replace(now_ms.get() + work_ms.get()));
+        let mut tab = Self {
+            viewer: Viewer::new(environment, clock),
+            browser,
+            wants_frame: false,
+            timers: Vec::new(),
+            loading: Vec::new(),
+            workers: Default::default(),
+            effects: Vec::new(),
+        };
+        if has_run {
+            // The runtime shows nothing before this part has arrived.
+            tab.viewer.install(Part::Navigation, feature_of(Part::Navigation));
+        }
+        tab.flush();
+        tab
+    }
+
+    pub(crate) fn view(&self) -> Rc<View> {
+        self.viewer.view()
+    }
+
+    /// Sends a message as a click does. A click is an input, after which the app loads more.
+    pub(crate) fn send(&mut self, message: impl Into<Message>) {
+        if !self.effects.contains(&Effect::Load(Part::Address)) {
+            self.deliver(BrowserMessage::FirstInput);
+        }
+        self.deliver(message);
+    }
+
+    /// Sends a message that is no input of the user.
+    pub(crate) fn deliver(&mut self, message: impl Into<Message>) {
+        self.viewer.handle(message.into());
+        self.flush();
+    }
+
+    fn flush(&mut self) {
+        while let Some(effect) = self.viewer.poll_effect() {
+            if !matches!(effect, Effect::RequestFrame | Effect::Paint) {
+                self.effects.push(effect.clone());
+            }
+            self.carry_out(effect);
+        }
+        if !self.browser.has_slow_network && !self.loading.is_empty() {
+            self.deliver_part(0);
+        }
+    }
+
+    fn carry_out(&mut self, effect: Effect) {
+        match effect {
+            Effect::RequestFrame => {
+                assert!(!self.wants_frame, "two frames would run two animation loops");
+                self.wants_frame = true;
+            }
+            Effect::SetTimer(timer, after_ms) => {
+                self.timers.retain(|(other, _)| *other != timer);
+                self.timers.push((timer, self.browser.now_ms.get() + f64::from(after_ms)));
+            }
+            Effect::Load(part) => self.loading.push(part),
+            Effect::History(effect) => self.change_history(effect),
+            Effect::Store(key, text) => _ = self.browser.storage.insert(key.name(), text),
+            Effect::Copy { done, .. } => self.viewer.handle(done.into()),
+            Effect::SendToWorker(kind, order) => {
+                self.workers[kind as usize].get_or_insert_with(|| worker_of(kind)).receive(&order);
+            }
+            Effect::StopWorker(kind) => self.workers[kind as usize] = None,
+            Effect::Reload => self.reload(),
+            Effect::Paint | Effect::OpenSecondWindow(_) | Effect::PostToWindow(_) => {}
+        }
+    }
+
+    fn change_history(&mut self, effect: HistoryEffect) {
+        let Browser { history, index, .. } = &mut self.browser;
+        match effect {
+            HistoryEffect::Mark(entry) => history[*index].0 = Some(entry),
+            HistoryEffect::Replace(entry, fragment) => {
+                history[*index] = (Some(entry), Some(fragment))
+            }
+            HistoryEffect::Push(entry, fragment) => self.push_entry(Some(entry), fragment),
+            HistoryEffect::Back => self.back(),
+        }
+    }
+
+    fn push_entry(&mut self, entry: Option<HistoryEntry>, fragment: String) {
+        self.browser.index += 1;
+        self.browser.history.truncate(self.browser.index);
+        self.browser.history.push((entry, Some(fragment)));
+    }
+
+    /// Lets the part with this index in [`Tab::loading`] arrive, or fail if its file is missing.
+    pub(crate) fn deliver_part(&mut self, index: usize) {
+        let part = self.loading.remove(index);
+        if self.browser.missing.contains(&part) {
+            self.viewer.handle(BrowserMessage::PartMissing(part).into());
+        } else {
+            self.viewer.install(part, feature_of(part));
+        }
+        self.flush();
+    }
+
+    /// Lets a worker do one slice of its work. Returns whether it had any.
+    pub(crate) fn run_worker(&mut self, kind: WorkerKind) -> bool {
+        let Some(worker) = self.workers[kind as usize].as_mut().filter(|worker| worker.is_busy())
+        else {
+            return false;
+        };
+        if let Some(answer) = worker.work() {
+            self.deliver(Message::WorkerAnswer(kind, answer));
+        }
+        true
+    }
+
+    /// Lets a worker work until the view meets a condition.
+    pub(crate) fn run_worker_until(&mut self, kind: WorkerKind, is_met: impl Fn(&View) -> bool) {
+        while !is_met(&self.view()) {
+            assert!(self.run_worker(kind), "the {kind:?} has nothing left to do");
+        }
+    }
+
+    /// Lets the real time of one frame pass.
+    pub(crate) fn frame(&mut self) {
+        let now_ms = self.browser.now_ms.get() + FRAME_MS;
+        self.browser.now_ms.set(now_ms);
+        if std::mem::take(&mut self.wants_frame) {
+            self.viewer.tick(now_ms, 8.0);
+            self.flush();
+        }
+        let due: Vec<_> = self.timers.extract_if(.., |(_, at_ms)| *at_ms <= now_ms).collect();
+        for (timer, _) in due {
+            self.deliver(BrowserMessage::Timer(timer));
+        }
+    }
+
+    /// Lets real time pass.
+    pub(crate) fn wait_ms(&mut self, real_ms: u32) {
+        for _ in 0..real_ms.div_ceil(FRAME_MS as u32) {
+            self.frame();
+        }
+    }
+
+    /// Lets real time pass until the view meets a condition.
+    #[track_caller]
+    pub(crate) fn wait_until(&mut self, is_met: impl Fn(&View) -> bool) {
+        let give_up_ms = self.browser.now_ms.get() + PATIENCE_MS;
+        while !is_met(&self.view()) {
+            assert!(
+                self.browser.now_ms.get() < give_up_ms,
+                "it never happened: {}",
+                self.caption()
+            );
+            self.frame();
+        }
+    }
+
+    pub(crate) fn has_timer(&self, timer: Timer) -> bool {
+        self.timers.iter().any(|(other, _)| *other == timer)
+    }
+
+    /// Returns the fragment in the address bar, which is empty on a first visit.
+    pub(crate) fn fragment(&self) -> String {
+        self.browser.history[self.browser.index].1.clone().unwrap_or_default()
+    }
+
+    pub(crate) const fn history_length(&self) -> usize {
+        self.browser.history.len()
+    }
+
+    pub(crate) fn reload(&mut self) {
+        self.deliver(AddressMessage::LeavePage);
+        *self = Self::load(self.browser.clone());
+    }
+
+    /// Enters a link into the address bar.
+    pub(crate) fn enter(&mut self, fragment: &str) {
+        self.push_entry(None, fragment.to_owned());
+        self.report_address();
+    }
+
+    pub(crate) fn back(&mut self) {
+        self.browser.index = self.browser.index.saturating_sub(1);
+        self.report_address();
+    }
+
+    pub(crate) fn forward(&mut self) {
+        self.browser.index = (self.browser.index + 1).min(self.browser.history.len() - 1);
+        self.report_address();
+    }
+
+    fn report_address(&mut self) {
+        let (entry, fragment) = self.browser.history[self.browser.index].clone();
+        self.deliver(RunMessage::AddressChanged { fragment, entry });
+    }
+
+    /// Returns the text that was copied last.
+    pub(crate) fn clipboard(&self) -> Option<&str> {
+        self.effects.iter().rev().find_map(|effect| match effect {
+            Effect::Copy { text, .. } => Some(text.as_str()),
+            _ => None,
+        })
+    }
+
+    /// Passes what this tab has posted to the other window.
+    pub(crate) fn pass_posts_to(&mut self, other: &mut Self) {
+        for effect in
+            self.effects.extract_if(.., |effect| matches!(effect, Effect::PostToWindow(_)))
+        {
+            if let Effect::PostToWindow(texts) = effect {
+                other.deliver(second_window::WindowMessage::Received(texts));
+            }
+        }
+    }
+}
+
+/// Returns the feature that the app installs with a part.
+fn feature_of(part: Part) -> Option<Box<dyn Feature>> {
+    Some(match part {
+        Part::Address => Box::new(AddressWriter),
+        Part::Navigation => Box::new(Navigation),
+        Part::Readings => Box::new(readings::Readings::default()),
+        Part::Proofs => Box::new(proofs::Proofs::default()),
+        Part::Staleness => Box::new(staleness::Staleness::default()),
+        Part::Lessons => Box::new(lessons::Lessons::default()),
+        Part::Advisor => Box::new(advisor::Advisor::default()),
+        Part::Files => Box::new(files::Files),
+        Part::SecondWindow => Box::new(second_window::SecondWindow::default()),
+        Part::Dialog(Dialog::Find) => Box::new(find::Find::default()),
+        Part::Panel(SidePanel::Operation) => Box::new(explanations::Explanations),
+        Part::Lens(Lens::Diagram) => Box::new(diagram::Diagram::default()),
+        Part::Lens(Lens::Versions) => Box::new(versions::Versions::default()),
+        Part::Lens(Lens::Merkle) => Box::new(merkle::Merkle::default()),
+        Part::Lens(Lens::Gossip) => Box::new(gossip::Gossip::default()),
+        Part::Lens(Lens::Twins) => Box::new(twins::Twins::default()),
+        Part::Lens(Lens::Ranges) => Box::new(ranges::Ranges::default()),
+        Part::Overlays | Part::Dialog(_) | Part::Panel(_) | Part::Lens(_) => return None,
+    })
+}
+
+fn worker_of(kind: WorkerKind) -> Box<dyn Worker> {
+    match kind {
+        WorkerKind::Predictor => Box::new(Predictor::default()),
+        WorkerKind::Finder => Box::new(Finder::default()),
+        WorkerKind::Advisor => Box::new(AdvisorWorker::default()),
+        WorkerKind::Prover => Box::new(Prover::default()),
+    }
+}
+
+/// Asserts that a text contains a part, and shows both if it does not.
+#[track_caller]
+pub(crate) fn assert_says(text: impl AsRef<str>, part: &str) {
+    let text = text.as_ref();
+    assert!(text.contains(part), "{text:?} does not say {part:?}");
+}

@@ -1,0 +1,216 @@
+//! What a user does in a tab, and what she sees there.
+
+use std::rc::Rc;
+
+use ringside_lab::frame::{Frame, OperationFrame, OutcomeFrame};
+use ringside_lab::scenario::Load;
+use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
+use ringside_viewer::features::files::FileMessage;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::time::Stride;
+use ringside_viewer::{FormMessage, LayoutMessage, Message, SelectionMessage, TimeMessage, View};
+
+use super::{Browser, Tab};
+
+pub(crate) const A: NodeId = NodeId(0);
+pub(crate) const B: NodeId = NodeId(1);
+pub(crate) const C: NodeId = NodeId(2);
+pub(crate) const D: NodeId = NodeId(3);
+pub(crate) const E: NodeId = NodeId(4);
+
+pub(crate) const fn at_ms(virtual_ms: u64) -> Instant {
+    Instant::from_us(virtual_ms * 1_000)
+}
+
+impl Tab {
+    pub(crate) fn first_visit() -> Self {
+        Browser::default().open("")
+    }
+
+    /// Opens a built-in scenario at a fixed speed, paused at its beginning.
+    pub(crate) fn scenario(name: &str) -> Self {
+        let mut tab = Browser::with_fixed_speed().open(&format!("?scenario={name}"));
+        tab.pause();
+        tab
+    }
+
+    /// Opens a healthy cluster without a workload: N 3, R 2, W 2, and the key `colour` on C, E and A.
+    pub(crate) fn quiet() -> Self {
+        let mut tab = Self::scenario("healthy");
+        tab.send(Command::Load(Load { on: false, ..tab.cluster().load }));
+        tab
+    }
+
+    pub(crate) fn open_built_in(&mut self, name: &str) {
+        self.send(RunMessage::OpenBuiltIn(BuiltIn::find(name).expect("a built-in scenario")));
+    }
+
+    pub(crate) fn drop_file(&mut self, name: &str, text: &str) {
+        self.send(FileMessage::Open(name.to_owned(), Rc::new(text.into())));
+    }
+
+    pub(crate) fn click_write(&mut self) {
+        self.send(Message::Request(Verb::Put));
+    }
+
+    pub(crate) fn click_read(&mut self) {
+        self.send(Message::Request(Verb::Get));
+    }
+
+    /// Writes a value through a node, and waits for the outcome.
+    pub(crate) fn write_at(&mut self, node: NodeId, value: &str) -> OutcomeFrame {
+        self.send(FormMessage::SetValue(value.to_owned()));
+        self.send(Message::RequestThrough(Verb::Put, node));
+        self.outcome()
+    }
+
+    /// Reads through a node, and waits for the outcome.
+    pub(crate) fn read_at(&mut self, node: NodeId) -> OutcomeFrame {
+        self.send(Message::RequestThrough(Verb::Get, node));
+        self.outcome()
+    }
+
+    /// Waits for the outcome of the selected operation: by itself if time runs, and else step by step.
+    #[track_caller]
+    pub(crate) fn outcome(&mut self) -> OutcomeFrame {
+        for _ in 0..5_000 {
+            match self.operation().outcome {
+                Some(outcome) => return outcome,
+                None if self.view().playing => self.frame(),
+                None => self.step(),
+            }
+        }
+        panic!("the operation does not end");
+    }
+
+    pub(crate) fn click_partition(&mut self) {
+        self.send(self.view().snapshot.partition.clone().expect("the button is enabled"));
+    }
+
+    pub(crate) fn type_key(&mut self, key: &str) {
+        self.send(SelectionMessage::SetKey(key.to_owned()));
+    }
+
+    pub(crate) fn set_quorum(&mut self, n: u16, r: u16, w: u16) {
+        self.send(Command::Quorum { n, r, w });
+    }
+
+    pub(crate) fn change_settings(&mut self, change: impl FnOnce(&mut Settings)) {
+        let mut settings = self.cluster().settings;
+        change(&mut settings);
+        self.send(Command::Settings(Box::new(settings)));
+    }
+
+    pub(crate) fn look(&mut self, lens: Lens) {
+        self.send(LayoutMessage::ShowLens(lens));
+    }
+
+    pub(crate) fn open_panel(&mut self, panel: SidePanel) {
+        self.send(LayoutMessage::ShowPanel(Some(panel)));
+    }
+
+    /// Chooses a speed as an address writes it, such as `1-30` or `auto~4`.
+    pub(crate) fn set_speed(&mut self, speed: &str) {
+        self.send(TimeMessage::SetSpeed(SpeedChoice::read(speed).expect("a speed")));
+    }
+
+    pub(crate) fn play(&mut self) {
+        self.send(TimeMessage::Play(true));
+    }
+
+    pub(crate) fn pause(&mut self) {
+        self.send(TimeMessage::Play(false));
+    }
+
+    pub(crate) fn step(&mut self) {
+        self.send(TimeMessage::StepForward(Stride::Event));
+    }
+
+    /// Plays until the view meets a condition, and pauses.
+    #[track_caller]
+    pub(crate) fn play_until(&mut self, is_met: impl Fn(&View) -> bool) {
+        self.play();
+        self.wait_until(is_met);
+        self.pause();
+    }
+
+    /// Plays until a moment of virtual time or a little later, and pauses.
+    #[track_caller]
+    pub(crate) fn play_to(&mut self, moment: Instant) {
+        self.play_until(|view| view.snapshot.frame.now >= moment);
+    }
+
+    pub(crate) fn play_for_ms(&mut self, virtual_ms: u64) {
+        self.play_to(Instant::from_us(self.now().as_us() + virtual_ms * 1_000));
+    }
+
+    pub(crate) fn scrub_to(&mut self, moment: Instant) {
+        self.send(TimeMessage::Scrub(moment));
+        self.send(TimeMessage::ReleaseScrubber);
+    }
+
+    /// Shares the run, and returns the fragment of the link.
+    pub(crate) fn share(&mut self) -> String {
+        self.send(RunMessage::CopyLink);
+        let (_, fragment) = self.clipboard().and_then(|link| link.split_once('#')).expect("a link");
+        fragment.to_owned()
+    }
+
+    /// Returns the cluster as the view shows it.
+    pub(crate) fn cluster(&self) -> Frame {
+        self.view().snapshot.frame.clone()
+    }
+
+    pub(crate) fn now(&self) -> Instant {
+        self.view().snapshot.frame.now
+    }
+
+    /// Returns the time and the digest, which together identify a moment of a run.
+    pub(crate) fn moment(&self) -> (Instant, String) {
+        (self.now(), self.view().snapshot.frame.digest.clone())
+    }
+
+    #[track_caller]
+    pub(crate) fn operation(&self) -> OperationFrame {
+        self.view().snapshot.frame.operation.clone().expect("an operation is selected")
+    }
+
+    pub(crate) fn is_up(&self, node: NodeId) -> bool {
+        self.view().snapshot.frame.nodes[node.index()].up
+    }
+
+    /// Returns the values that a replica of the selected key holds.
+    pub(crate) fn values_at(&self, node: NodeId) -> Vec<String> {
+        let replicas = self.cluster().key.expect("a key is selected").replicas;
+        let replica = replicas.into_iter().find(|replica| replica.node == node).expect("a replica");
+        replica.versions.into_iter().filter_map(|version| version.value).collect()
+    }
+
+    /// Returns the sentence about the picture.
+    pub(crate) fn caption(&self) -> String {
+        let view = self.view();
+        let sentence =
+            view.snapshot.lens_sentence.as_ref().unwrap_or(&view.snapshot.copies.sentence);
+        format!("{} {}", sentence.point, sentence.detail)
+    }
+
+    /// Returns the text of the notice, which is empty if there is none.
+    pub(crate) fn notice(&self) -> String {
+        self.view().notice.as_ref().map(|notice| notice.text.clone()).unwrap_or_default()
+    }
+
+    /// Returns the event log, one line after the other.
+    pub(crate) fn log(&self) -> String {
+        self.view()
+            .snapshot
+            .log
+            .iter()
+            .map(|line| line.text.as_str())
+            .collect::<Vec<_>>()
+            .join("\n")
+    }
+}

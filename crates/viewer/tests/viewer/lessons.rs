@@ -1,0 +1,130 @@
+//! Lessons: their questions and their challenges.
+
+use ringside_lab::Command;
+use ringside_teaching::lesson::LESSONS;
+use ringside_viewer::features::lessons::{LessonMessage, Stage};
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::lesson::Section;
+use ringside_viewer::{Shortcut, TimeMessage, View};
+
+use crate::harness::{A, Browser, D, Tab, assert_says, at_ms};
+
+fn section(tab: &Tab) -> Section {
+    tab.view().lesson.clone().expect("a lesson is open").section
+}
+
+fn stage(view: &View) -> Option<Stage> {
+    view.snapshot.lesson.as_ref()?.progress.as_ref()?.stage
+}
+
+/// Presses the remote until the lesson has come to its challenge. Returns the number of questions on the way.
+fn go_to_challenge(tab: &mut Tab) -> usize {
+    let mut questions = 0;
+    for _ in 0..1_000 {
+        if section(tab) == Section::Challenge {
+            return questions;
+        }
+        questions += usize::from(stage(&tab.view()) == Some(Stage::Think));
+        tab.send(Shortcut::Stride { forward: true });
+        tab.wait_until(|view| view.story.as_ref().is_none_or(|story| story.told.is_some()));
+    }
+    panic!("the lesson has no end");
+}
+
+fn challenge(name: &str) -> Tab {
+    let mut tab = Browser::default().open(&format!("?lesson={name}"));
+    go_to_challenge(&mut tab);
+    tab
+}
+
+#[test]
+fn the_remote_leads_through_every_question_of_every_lesson() {
+    for name in LESSONS {
+        let mut tab = Browser::default().open(&format!("?lesson={name}"));
+        let lesson = tab
+            .view()
+            .snapshot
+            .lesson
+            .as_ref()
+            .and_then(|frame| frame.lesson.clone())
+            .expect("a lesson");
+        assert_eq!(go_to_challenge(&mut tab), lesson.questions(), "{name}");
+    }
+}
+
+#[test]
+fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
+    let mut tab = Browser::default().open("?lesson=stale");
+    tab.send(LessonMessage::Next);
+    tab.wait_until(|view| stage(view) == Some(Stage::Think));
+    let asked_at = tab.now();
+    tab.wait_ms(2_000);
+    assert_eq!((tab.now(), tab.view().playing), (asked_at, false));
+    assert!(tab.view().slide.as_ref().is_some_and(|slide| slide.choices.is_empty()));
+    tab.send(LessonMessage::Next);
+    tab.send(LessonMessage::Pick(1));
+    tab.send(LessonMessage::CountHands(0, 12));
+    assert_eq!(tab.view().slide.as_ref().map(|slide| slide.choices[0].1), Some(12));
+    tab.send(LessonMessage::Next);
+    assert!(tab.view().playing && tab.view().slide.is_none());
+    tab.wait_until(|view| stage(view) == Some(Stage::Explain));
+    let frame = tab.view().snapshot.lesson.clone().expect("a lesson");
+    let solved = frame.solved.clone().expect("the answer is known");
+    assert!(
+        solved.answer.right().is_some() && tab.now() >= solved.shown_at() && !tab.view().playing
+    );
+    assert_eq!(frame.progress.as_ref().and_then(|progress| progress.picked), Some(1));
+}
+
+#[test]
+fn a_challenge_refuses_what_it_does_not_allow_and_ends_in_time() {
+    let mut tab = challenge("keys");
+    tab.send(Command::Crash(A));
+    assert_says(tab.notice(), "\u{201c}crash A\u{201d} is not allowed here");
+    tab.send(Command::Join(D));
+    assert_eq!(tab.cluster().nodes.len(), 4);
+    tab.send(TimeMessage::Measure);
+    tab.wait_until(|view| !view.playing);
+    assert_eq!(tab.now(), at_ms(20_000));
+    tab.click_read();
+    assert_says(tab.notice(), "The challenge is judged up to here.");
+}
+
+#[test]
+fn a_challenge_outlives_a_reset_and_a_reload_but_no_other_run() {
+    let mut tab = challenge("keys");
+    tab.send(Command::Join(D));
+    tab.send(RunMessage::Reset);
+    tab.reload();
+    assert_eq!(section(&tab), Section::Challenge);
+    tab.open_built_in("healthy");
+    tab.send(Command::Crash(A));
+    assert!(tab.view().lesson.is_none() && !tab.is_up(A));
+}
+
+#[test]
+fn a_challenge_is_graded_before_its_link_is_copied() {
+    let mut tab = challenge("stale");
+    tab.send(TimeMessage::Measure);
+    tab.wait_until(|view| !view.playing);
+    tab.send(LessonMessage::CheckAndShare);
+    assert_eq!(tab.clipboard(), None);
+    tab.wait_ms(100);
+    let grade =
+        |tab: &Tab| tab.view().snapshot.lesson.as_ref().and_then(|frame| frame.grade.clone());
+    assert!(grade(&tab).is_some_and(|grade| {
+        grade.as_ref().as_ref().is_ok_and(|grading| grading.failed().is_some())
+    }));
+    assert_says(tab.clipboard().expect("a link"), "lesson=stale");
+    tab.send(RunMessage::Reset);
+    assert!(grade(&tab).is_none(), "the grade belongs to the run that was left");
+}
+
+#[test]
+fn an_unknown_lesson_is_reported_and_can_be_closed() {
+    let mut tab = Browser::default().open("?lesson=nope");
+    assert!(tab.view().snapshot.lesson.as_ref().is_some_and(|frame| frame.lesson.is_none()));
+    tab.send(LessonMessage::Next);
+    tab.send(LessonMessage::Close);
+    assert!(tab.view().lesson.is_none());
+}

@@ -1,0 +1,85 @@
+//! Parts that are loaded when they are first needed.
+
+use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::history::Origin;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::lesson::Section;
+use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::{BrowserMessage, Effect, LensFrame, Part};
+
+use crate::harness::{Browser, C, Tab, assert_says};
+
+fn loaded(tab: &Tab) -> Vec<Part> {
+    let loads = tab.effects.iter().filter_map(|effect| match effect {
+        Effect::Load(part) => Some(*part),
+        _ => None,
+    });
+    loads.collect()
+}
+
+#[test]
+fn the_first_minute_loads_no_panel_no_lens_and_one_worker() {
+    let mut tab = Tab::first_visit();
+    tab.click_write();
+    tab.click_read();
+    tab.set_quorum(3, 2, 2);
+    tab.click_partition();
+    tab.wait_ms(3_000);
+    assert_eq!(loaded(&tab), [Part::Address, Part::Readings, Part::Overlays, Part::Proofs]);
+    let is_for_other_worker = |effect: &Effect| matches!(effect, Effect::SendToWorker(kind, _) if *kind != WorkerKind::Prover);
+    assert!(!tab.effects.iter().any(is_for_other_worker));
+    tab.open_panel(SidePanel::Load);
+    assert_eq!(loaded(&tab)[4..], [Part::Panel(SidePanel::Load)]);
+}
+
+#[test]
+fn a_message_waits_for_its_part() {
+    let mut tab = Tab::quiet();
+    tab.browser.has_slow_network = true;
+    tab.send(LessonMessage::Open("stale".to_owned()));
+    tab.send(LessonMessage::Next);
+    assert_eq!((tab.view().lesson.clone(), tab.loading.as_slice()), (None, &[Part::Lessons][..]));
+    tab.deliver_part(0);
+    assert_eq!(tab.view().lesson.as_ref().map(|place| &place.section), Some(&Section::Run(0)));
+}
+
+#[test]
+fn a_lens_that_does_not_arrive_is_asked_for_again_only_by_the_user() {
+    let mut tab = Tab::quiet();
+    let part = Part::Lens(Lens::Merkle);
+    tab.browser.missing = vec![part];
+    tab.look(Lens::Merkle);
+    assert!(tab.write_at(C, "blue").ok && tab.view().is_missing(part));
+    assert_eq!(loaded(&tab).iter().filter(|other| **other == part).count(), 1);
+    tab.browser.missing.clear();
+    tab.send(BrowserMessage::RetryParts);
+    assert!(tab.view().is_ready(part) && matches!(tab.view().snapshot.lens, LensFrame::Merkle(..)));
+}
+
+#[test]
+fn an_action_whose_part_does_not_arrive_says_so_and_can_be_repeated() {
+    let mut tab = Tab::first_visit();
+    tab.browser.missing = vec![Part::Navigation];
+    tab.open_built_in("crash");
+    assert_says(tab.notice(), "did not arrive");
+    tab.browser.missing.clear();
+    tab.send(RunMessage::CopyLink);
+    assert_eq!(tab.view().origin, Origin::Own, "the dropped action is not made up for");
+    assert_says(tab.notice(), "Link copied");
+}
+
+#[test]
+fn without_the_code_for_the_address_only_a_change_tries_again() {
+    let mut browser = Browser::with_fixed_speed();
+    browser.missing = vec![Part::Address];
+    let mut tab = browser.open("");
+    tab.pause();
+    tab.click_write();
+    tab.wait_ms(10_000);
+    assert_eq!(
+        (loaded(&tab).iter().filter(|part| **part == Part::Address).count(), tab.notice()),
+        (2, String::new())
+    );
+}

@@ -1,0 +1,22 @@
+//! The app, tested without a browser. Each test reads like the steps of a user: see [`harness::Tab`].
+
+#![cfg(not(target_family = "wasm"))]
+
+mod address;
+mod compatibility;
+mod faults;
+mod files;
+mod first_visit;
+mod harness;
+mod lenses;
+mod lessons;
+mod loading;
+mod mechanisms;
+mod partitions;
+mod random_user;
+mod requests;
+mod second_window;
+mod shortcuts;
+mod stories;
+mod time;
+mod workers;

@@ -1,0 +1,98 @@
+//! The store's mechanisms, as the app shows them.
+
+use ringside_lab::promises::Strength;
+use ringside_lab::{Command, NodeId};
+use ringside_viewer::{Mechanism, Message, TimeMessage, View};
+
+use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
+
+fn with_sloppy_quorum() -> Tab {
+    let mut tab = Tab::quiet();
+    tab.change_settings(|settings| {
+        settings.quorum.sloppy = true;
+        settings.gossip.on = true;
+        settings.hints.on = true;
+    });
+    tab.play_for_ms(2_000);
+    tab
+}
+
+#[test]
+fn a_sloppy_quorum_withdraws_the_guarantee_once_gossip_is_on() {
+    let mut tab = Tab::quiet();
+    tab.change_settings(|settings| settings.quorum.sloppy = true);
+    assert_eq!(tab.cluster().promise.strength(), Strength::Kept);
+    tab.send(Message::SwitchOn(Mechanism::Gossip));
+    assert_says(tab.cluster().promise.plain_words(), "A read can miss the last write for now.");
+}
+
+#[test]
+fn a_sloppy_quorum_finds_a_fallback_once_the_nodes_suspect_each_other() {
+    let mut tab = with_sloppy_quorum();
+    tab.click_partition();
+    assert!(tab.view().snapshot.is_fault_unnoticed);
+    tab.send(TimeMessage::RunUntilSuspected);
+    assert!(!tab.view().snapshot.is_fault_unnoticed);
+    assert_eq!(tab.cluster().nodes[A.index()].suspects, [C, E]);
+    assert_says(tab.write_at(A, "blue").words, "ok: 1 replica and 1 stand-in acknowledged");
+}
+
+#[test]
+fn a_hint_is_kept_for_a_crashed_node_and_delivered_when_it_is_back() {
+    let mut tab = with_sloppy_quorum();
+    let hints = |view: &View| {
+        view.snapshot.frame.nodes.iter().flat_map(|node| node.hints.clone()).collect::<Vec<_>>()
+    };
+    tab.send(Command::Crash(A));
+    tab.send(TimeMessage::RunUntilSuspected);
+    assert!(tab.write_at(C, "blue").ok);
+    tab.play_until(|view| hints(view) == [(A, 1)]);
+    assert_eq!(tab.operation().hints.len(), 1);
+    tab.send(Command::Restart(A));
+    tab.play_until(|view| hints(view).is_empty());
+    assert_eq!(tab.values_at(A), ["blue"]);
+}
+
+#[test]
+fn a_node_joins_only_with_gossip_and_nodes_that_leave_are_off_the_ring() {
+    let mut tab = Tab::quiet();
+    let newcomer = NodeId(5);
+    tab.send(Command::Join(newcomer));
+    assert_says(tab.notice(), "gossip, which is off");
+    tab.send(Message::SwitchOn(Mechanism::Gossip));
+    tab.send(Command::Join(newcomer));
+    assert_eq!(tab.view().snapshot.dial.members().len(), 6, "it is shown before it has tokens");
+    tab.set_speed("10");
+    tab.play_until(|view| view.snapshot.tokens.len() == 48);
+    tab.play_for_ms(5_000);
+    tab.send(Command::Leave(B));
+    tab.play_until(|view| view.snapshot.dial.members() == [A, C, D, E, newcomer]);
+    assert_eq!(tab.view().snapshot.tokens.len(), 40);
+}
+
+#[test]
+fn a_replica_that_missed_a_write_is_behind_until_it_is_repaired() {
+    let mut tab = Tab::quiet();
+    tab.send(Command::Crash(A));
+    tab.write_at(C, "blue");
+    tab.send(Command::Restart(A));
+    assert_eq!(
+        tab.view().snapshot.overdue_keys[A.index()],
+        0,
+        "the write could still be on its way"
+    );
+    tab.play_for_ms(1_500);
+    assert_eq!(tab.view().snapshot.overdue_keys, [1, 0, 0, 0, 0]);
+    tab.read_at(A);
+    tab.play_for_ms(100);
+    assert_eq!(tab.view().snapshot.overdue_keys, [0; 5]);
+    assert_eq!(tab.operation().repairs.len(), 1);
+}
+
+#[test]
+fn the_settings_are_in_a_shared_link() {
+    let mut tab = with_sloppy_quorum();
+    let other = Browser::default().open(&tab.share());
+    assert_eq!(other.cluster().settings, tab.cluster().settings);
+    assert_eq!(other.moment(), tab.moment());
+}

@@ -1,0 +1,121 @@
+//! Partitions: who reaches which side, and what the two sides then see.
+
+use ringside_lab::timeline::MarkKind;
+use ringside_lab::{Command, Person};
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{FormMessage, SelectionMessage};
+
+use crate::harness::{A, B, C, D, E, Tab, assert_says};
+
+#[test]
+fn on_a_first_visit_the_user_writes_on_the_side_where_she_is_drawn() {
+    let mut tab = Tab::first_visit();
+    tab.click_write();
+    assert!(tab.outcome().ok);
+    tab.click_partition();
+    assert_eq!(tab.view().snapshot.sides, [vec![C, E], vec![A, B, D]]);
+    // Without a side, the cluster would draw another coordinator for each request.
+    for _ in 0..8 {
+        tab.click_write();
+        assert!(tab.outcome().ok, "{}", tab.caption());
+        assert_eq!(tab.operation().coordinator, Some(C));
+    }
+    assert_eq!(tab.values_at(A).len(), 1);
+    assert_ne!(tab.values_at(A), tab.values_at(C));
+}
+
+#[test]
+fn the_other_person_reaches_only_the_other_side_until_it_is_healed() {
+    let mut tab = Tab::quiet();
+    tab.click_partition();
+    tab.send(FormMessage::CrossPartition(true));
+    tab.click_write();
+    assert_says(tab.outcome().words, "failed: only 1 of 3 replicas answered in time, 2 needed");
+    assert_eq!(
+        (tab.operation().client, tab.operation().coordinator),
+        (Person::Other.client(), Some(A))
+    );
+    tab.send(Command::Heal);
+    assert_eq!((tab.view().form.person, tab.view().form.through), (Person::You, None));
+}
+
+#[test]
+fn a_coordinator_beyond_the_partition_is_asked_by_the_other_person() {
+    let mut tab = Tab::quiet();
+    tab.click_partition();
+    tab.write_at(A, "green");
+    assert_eq!(tab.operation().client, Person::Other.client());
+    tab.send(FormMessage::SetPerson(Person::Other));
+    tab.write_at(E, "red");
+    assert_eq!(tab.operation().client, Person::You.client());
+}
+
+#[test]
+fn a_crashed_replica_is_passed_over_but_not_for_one_on_the_other_side() {
+    let mut tab = Tab::quiet();
+    tab.click_partition();
+    tab.send(Command::Crash(C));
+    assert_eq!(tab.view().form.through, Some(E));
+    tab.send(Command::Crash(E));
+    tab.click_read();
+    assert!(!tab.outcome().ok);
+    assert_eq!(tab.operation().coordinator, None);
+}
+
+#[test]
+fn selected_nodes_are_partitioned_unless_they_are_all() {
+    let mut tab = Tab::quiet();
+    tab.send(SelectionMessage::ToggleNode(B));
+    assert_eq!(tab.view().snapshot.partition, Some(Command::Partition(vec![B])));
+    for node in [A, C, D, E] {
+        tab.send(SelectionMessage::ToggleNode(node));
+    }
+    assert_eq!(tab.view().snapshot.partition, None);
+}
+
+#[test]
+fn a_failed_write_is_read_after_the_partition_is_healed() {
+    let mut tab = Tab::quiet();
+    tab.click_partition();
+    assert!(!tab.write_at(A, "red").ok);
+    tab.send(Command::Heal);
+    assert_eq!(tab.read_at(A).versions[0].value.as_deref(), Some("red"));
+}
+
+#[test]
+fn a_read_on_the_other_side_is_stale_with_r_and_w_1() {
+    let mut tab = Tab::quiet();
+    tab.set_quorum(3, 1, 1);
+    tab.write_at(C, "one");
+    tab.play_for_ms(100);
+    tab.click_partition();
+    assert!(tab.write_at(C, "two").ok);
+    assert_says(tab.read_at(A).words, "ok: 1 of 3 replicas answered");
+    assert!(
+        tab.view().snapshot.copies.answer.as_ref().is_some_and(|answer| answer.missed.is_some())
+    );
+    assert_says(tab.log(), "the value is one");
+    assert_says(tab.log(), "stale by 1 write");
+    tab.open_panel(SidePanel::Time);
+    assert_eq!(tab.view().snapshot.position.ticks.total(Some(MarkKind::StaleRead)), 1);
+}
+
+#[test]
+fn writes_on_both_sides_are_read_as_siblings() {
+    let mut tab = Tab::quiet();
+    tab.write_at(C, "blue");
+    tab.send(FormMessage::SetPerson(Person::Other));
+    tab.read_at(C);
+    tab.click_partition();
+    tab.write_at(C, "yellow");
+    tab.open_panel(SidePanel::Request);
+    let reader = tab.view().snapshot.reader.clone().expect("the form is open");
+    assert_eq!(reader.unread[0].value.as_deref(), Some("yellow"), "the form foretells the sibling");
+    tab.write_at(A, "green");
+    tab.send(Command::Heal);
+    tab.set_quorum(3, 3, 2);
+    let mut values: Vec<_> =
+        tab.read_at(A).versions.into_iter().filter_map(|version| version.value).collect();
+    values.sort();
+    assert_eq!(values, ["green", "yellow"]);
+}

@@ -1,0 +1,283 @@
+//! What the random user can do, and what can happen to her browser.
+
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+use proptest::strategy::Union;
+use ringside_lab::twins::Knob;
+use ringside_lab::{Command, Duration, Instant, NodeId, Person};
+use ringside_viewer::features::diagram::{DiagramMessage, Step};
+use ringside_viewer::features::find::FindMessage;
+use ringside_viewer::features::gossip::GossipMessage;
+use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::features::merkle::MerkleMessage;
+use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
+use ringside_viewer::features::second_window::WindowMessage;
+use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
+use ringside_viewer::features::versions::VersionsMessage;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::story::Place;
+use ringside_viewer::state::time::Stride;
+use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::{
+    BrowserMessage, FormMessage, LayoutMessage, Mechanism, Message, SelectionMessage, Shortcut,
+    TimeMessage, Timer,
+};
+
+use crate::harness::Tab;
+
+pub(super) const SCENARIOS: [&str; 5] =
+    ["healthy", "partition", "lecture-cart", "sloppy-quorum", "failed-write"];
+
+pub(super) const LESSONS: [&str; 3] = ["stale", "quorums", "hints"];
+
+/// A step of a visit. What depends on the view is chosen when the step is performed.
+#[derive(Clone, Debug)]
+pub(super) enum Action {
+    Send(Message),
+    ClickPartition,
+    /// Partitions the nodes whose bits are set.
+    DrawPartition(u8),
+    Scrub(Index),
+    ClickColumn(Index),
+    ClickWhy,
+    HoldMessage(Index),
+    OpenScenario(&'static str),
+    EnterScenario(&'static str),
+    Wait(u32),
+    Reload,
+    Back,
+    Forward,
+    /// Lets parts arrive late, and work outlast its budget.
+    SlowDown(bool),
+    DeliverPart(Index),
+    /// Lets a part that is on its way fail.
+    LosePart(Index),
+    RunWorker(WorkerKind),
+    /// Pauses, and waits for everything that is on its way.
+    Settle,
+}
+
+impl Action {
+    pub(super) fn perform(&self, tab: &mut Tab) {
+        let view = tab.view();
+        let snapshot = &view.snapshot;
+        let message: Option<Message> = match self {
+            Self::Send(message) => Some(message.clone()),
+            Self::ClickPartition => snapshot.partition.clone().map(Message::from),
+            Self::DrawPartition(bits) => {
+                let side = (0..5).filter(|node| bits & (1 << node) != 0).map(NodeId);
+                Some(Command::Partition(side.collect()).into())
+            }
+            Self::Scrub(index) => {
+                let to_us = index.index(snapshot.position.furthest.as_us() as usize + 1);
+                Some(TimeMessage::Scrub(Instant::from_us(to_us as u64)).into())
+            }
+            Self::ClickColumn(index) => {
+                Some(TimeMessage::ToColumn(pick(*index, &snapshot.position.line)).into())
+            }
+            Self::ClickWhy => {
+                snapshot.copies.answer.as_ref().map(|answer| Message::Explain(answer.request))
+            }
+            Self::HoldMessage(index) => {
+                pick(*index, &snapshot.flights).map(|flight| Command::Hold(flight.id).into())
+            }
+            other => return other.perform_in_browser(tab),
+        };
+        if let Some(message) = message {
+            tab.send(message);
+        }
+    }
+
+    fn perform_in_browser(&self, tab: &mut Tab) {
+        match *self {
+            Self::OpenScenario(name) => tab.open_built_in(name),
+            Self::EnterScenario(name) => tab.enter(&format!("?scenario={name}")),
+            Self::Wait(real_ms) => tab.wait_ms(real_ms),
+            Self::Reload => tab.reload(),
+            Self::Back => tab.back(),
+            Self::Forward => tab.forward(),
+            Self::SlowDown(is_slow) => {
+                tab.browser.has_slow_network = is_slow;
+                tab.browser.work_ms.set(if is_slow { 30.0 } else { 0.0 });
+            }
+            Self::DeliverPart(_) | Self::LosePart(_) if tab.loading.is_empty() => {}
+            Self::DeliverPart(index) => tab.deliver_part(index.index(tab.loading.len())),
+            Self::LosePart(index) => {
+                let index = index.index(tab.loading.len());
+                tab.browser.missing = vec![tab.loading[index]];
+                tab.deliver_part(index);
+                tab.browser.missing.clear();
+            }
+            Self::RunWorker(kind) => _ = tab.run_worker(kind),
+            Self::Settle => {
+                Self::SlowDown(false).perform(tab);
+                // A story that is being prepared, or a part that arrives, starts time again.
+                for _ in 0..3 {
+                    tab.pause();
+                    tab.frame();
+                }
+                tab.wait_ms(800);
+                assert!(
+                    !tab.view().playing && !tab.has_timer(Timer::Work),
+                    "the app comes to rest"
+                );
+            }
+            _ => unreachable!("{self:?} is a message"),
+        }
+    }
+}
+
+fn pick<T: Clone>(index: Index, items: &[T]) -> Option<T> {
+    (!items.is_empty()).then(|| index.get(items).clone())
+}
+
+fn one_of<M: Into<Message>>(messages: impl IntoIterator<Item = M>) -> BoxedStrategy<Action> {
+    let messages: Vec<Message> = messages.into_iter().map(Into::into).collect();
+    select(messages).prop_map(Action::Send).boxed()
+}
+
+fn nodes() -> impl Iterator<Item = NodeId> {
+    (0..5).map(NodeId)
+}
+
+fn requests() -> BoxedStrategy<Action> {
+    let through = nodes()
+        .flat_map(|node| [Verb::Put, Verb::Get].map(|verb| Message::RequestThrough(verb, node)));
+    prop_oneof![
+        3 => one_of([Verb::Put, Verb::Put, Verb::Get, Verb::Get, Verb::Delete].map(Message::Request)),
+        1 => one_of(through),
+        1 => one_of([
+            FormMessage::CrossPartition(true),
+            FormMessage::CrossPartition(false),
+            FormMessage::SetPerson(Person::Other),
+            FormMessage::SetThrough(Some(NodeId(0))),
+            FormMessage::SetThrough(None),
+        ]),
+    ]
+    .boxed()
+}
+
+fn changes() -> BoxedStrategy<Action> {
+    let delay = Some(Duration::from_ms(20));
+    let faults = nodes().flat_map(|node| {
+        [
+            Command::Crash(node).into(),
+            Command::Restart(node).into(),
+            Message::Plan(Command::Restart(node), delay),
+        ]
+    });
+    prop_oneof![
+        3 => Just(Action::ClickPartition),
+        2 => (1..31_u8).prop_map(Action::DrawPartition),
+        1 => one_of([Shortcut::Heal]),
+        3 => one_of(faults),
+        2 => (1..=4_u16, 1..=3_u16, 1..=3_u16).prop_map(|(n, r, w)| Action::Send(Command::Quorum { n, r, w }.into())),
+        1 => one_of([Mechanism::Gossip, Mechanism::AntiEntropy].map(Message::SwitchOn)),
+        1 => any::<Index>().prop_map(Action::HoldMessage),
+    ]
+    .boxed()
+}
+
+fn time() -> BoxedStrategy<Action> {
+    let steps = Stride::ALL
+        .into_iter()
+        .flat_map(|stride| [TimeMessage::StepForward(stride), TimeMessage::StepBack(stride)]);
+    let speeds = ["auto", "auto~4", "1-30", "1"].into_iter().filter_map(SpeedChoice::read);
+    prop_oneof![
+        3 => one_of([Shortcut::PlayOrPause]),
+        3 => one_of(steps),
+        1 => one_of(speeds.map(TimeMessage::SetSpeed)),
+        2 => any::<Index>().prop_map(Action::Scrub),
+        1 => any::<Index>().prop_map(Action::ClickColumn),
+        3 => one_of([
+            TimeMessage::ReleaseScrubber,
+            TimeMessage::ToStart,
+            TimeMessage::ToEnd,
+            TimeMessage::ToNextMark,
+            TimeMessage::ToPreviousMark,
+            TimeMessage::SwitchBranch(0),
+            TimeMessage::SwitchBranch(1),
+            TimeMessage::RunUntilSuspected,
+            TimeMessage::ContinueOpening,
+            TimeMessage::Measure,
+        ]),
+    ]
+    .boxed()
+}
+
+fn guides() -> BoxedStrategy<Action> {
+    prop_oneof![
+        6 => one_of([Shortcut::Stride { forward: true }]),
+        1 => one_of([Shortcut::Stride { forward: false }, Shortcut::TellStory]),
+        2 => one_of([StoryMessage::Close, StoryMessage::Resume(Place::Step(1)), StoryMessage::Resume(Place::End)]),
+        1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),
+        1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::TryFreely, LessonMessage::CheckAndShare]),
+    ]
+    .boxed()
+}
+
+fn views() -> BoxedStrategy<Action> {
+    let panels = [SidePanel::Request, SidePanel::Operation, SidePanel::Promises, SidePanel::Time];
+    let panels = panels.map(Some).into_iter().chain([None]);
+    prop_oneof![
+        3 => one_of(Lens::ALL.map(LayoutMessage::ShowLens)),
+        1 => one_of(panels.map(LayoutMessage::ShowPanel)),
+        1 => one_of(["colour", "k1", ""].map(|key| SelectionMessage::SetKey(key.to_owned()))),
+        1 => one_of([true, false].map(SelectionMessage::SetFollowing)),
+        1 => Just(Action::ClickWhy),
+        3 => one_of::<Message>([
+            DiagramMessage::Step(Step::Before).into(),
+            DiagramMessage::FitOperation.into(),
+            VersionsMessage::Resolve(Some("merged".to_owned())).into(),
+            VersionsMessage::ReadAgain.into(),
+            MerkleMessage::ToNextExchange.into(),
+            GossipMessage::Choose(NodeId(0), NodeId(1)).into(),
+            TwinsMessage::Compare(CompareWith::Knob(Knob::W(1))).into(),
+            TwinsMessage::Compare(CompareWith::Run(1)).into(),
+            Shortcut::Zoom { nearer: true }.into(),
+            FindMessage::Open(None).into(),
+            FindMessage::Start.into(),
+            WindowMessage::Open.into(),
+        ]),
+    ]
+    .boxed()
+}
+
+fn navigation() -> BoxedStrategy<Action> {
+    prop_oneof![
+        2 => select(&SCENARIOS[..]).prop_map(Action::OpenScenario),
+        1 => select(&SCENARIOS[..]).prop_map(Action::EnterScenario),
+        3 => one_of([RunMessage::Reset, RunMessage::Undo, RunMessage::OpenFirstVisit, RunMessage::CopyLink]),
+        3 => Just(Action::Reload),
+        2 => select(vec![Action::Back, Action::Back, Action::Forward]),
+    ]
+    .boxed()
+}
+
+fn late_effects() -> BoxedStrategy<Action> {
+    prop_oneof![
+        2 => prop::bool::weighted(0.7).prop_map(Action::SlowDown),
+        3 => any::<Index>().prop_map(Action::DeliverPart),
+        1 => any::<Index>().prop_map(Action::LosePart),
+        1 => one_of([BrowserMessage::RetryParts]),
+        1 => select(vec![WorkerKind::Prover, WorkerKind::Finder]).prop_map(Action::RunWorker),
+    ]
+    .boxed()
+}
+
+pub(super) fn action() -> impl Strategy<Value = Action> {
+    let waits = select(vec![50, 200, 800, 2_000]).prop_map(Action::Wait).boxed();
+    Union::new_weighted(vec![
+        (5, requests()),
+        (4, changes()),
+        (4, time()),
+        (3, guides()),
+        (3, views()),
+        (2, navigation()),
+        (2, late_effects()),
+        (5, waits),
+    ])
+}

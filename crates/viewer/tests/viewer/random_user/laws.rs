@@ -1,0 +1,219 @@
+//! The laws that hold after each step of a visit. They judge the view by the run, and not by the viewer's own state.
+
+use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
+use ringside_viewer::state::notice::Tone;
+use ringside_viewer::{Message, Part, Timer, View};
+
+use super::actions::Action;
+use crate::harness::{Browser, Tab};
+
+/// What the laws need to know about the tab before a step.
+pub(super) struct Before {
+    was_paused: bool,
+    wanted_frame: bool,
+    /// Whether the code that stores the run had arrived, and all messages had been handled.
+    could_store: bool,
+    commands: Vec<(Instant, Command)>,
+    position: (Instant, u64),
+}
+
+impl Before {
+    pub(super) fn of(tab: &Tab) -> Self {
+        let lab = tab.viewer.lab();
+        Self {
+            was_paused: is_paused(&tab.view()),
+            wanted_frame: tab.wants_frame,
+            could_store: tab.view().is_ready(Part::Address)
+                && tab.loading.is_empty()
+                && !tab.view().is_missing(Part::Navigation),
+            commands: lab.commands().to_vec(),
+            position: position(lab),
+        }
+    }
+}
+
+/// What the laws remember from step to step.
+#[derive(Default)]
+pub(super) struct Laws {
+    /// The last address that was opened in another tab, and the moment that it showed there.
+    reopened: Option<(String, (Instant, String))>,
+    /// The last notice, and the position of the run when it was last shown or renewed.
+    notice: (String, (Instant, u64)),
+}
+
+impl Laws {
+    pub(super) fn check(&mut self, before: &Before, action: &Action, tab: &Tab) {
+        self.the_address_reopens_the_same_run(tab);
+        a_reload_keeps_the_run(before, action, tab);
+        a_paused_viewer_asks_for_no_frame(before, action, tab);
+        a_request_starts_on_the_side_of_its_person(before, action, tab);
+        the_answer_shown_is_the_one_in_the_run(tab);
+        self.no_notice_outlives_its_cause(action, tab);
+    }
+
+    fn the_address_reopens_the_same_run(&mut self, tab: &Tab) {
+        let view = tab.view();
+        let fragment = tab.fragment();
+        let is_saving = tab.has_timer(Timer::SaveAddress) || !tab.loading.is_empty();
+        let lacks_code = view.is_missing(Part::Address) || view.is_missing(Part::Navigation);
+        if !is_paused(&view) || is_saving || lacks_code {
+            return;
+        }
+        // An untouched opening has no address of its own, and an unchanged scenario can go by its name.
+        if fragment.is_empty() || fragment.starts_with('?') || view.snapshot.opening.is_some() {
+            let mut commands = tab.viewer.lab().commands().iter();
+            if commands.all(|(_, command)| matches!(command, Command::Plan(_))) {
+                return;
+            }
+        }
+        if self.reopened.as_ref().is_none_or(|(opened, _)| *opened != fragment) {
+            let moment = Browser::default().open(&fragment).moment();
+            self.reopened = Some((fragment, moment));
+        }
+        assert_eq!(
+            self.reopened.as_ref().map(|(_, moment)| moment),
+            Some(&tab.moment()),
+            "the address"
+        );
+    }
+
+    fn no_notice_outlives_its_cause(&mut self, action: &Action, tab: &Tab) {
+        let view = tab.view();
+        let lab = tab.viewer.lab();
+        let notice = tab.notice();
+        let is_repeatable = !matches!(action, Action::Scrub(_) | Action::ClickColumn(_));
+        if notice != self.notice.0 || is_repeatable {
+            self.notice = (notice.clone(), position(lab));
+        }
+        if view.seeking.is_some() {
+            return;
+        }
+        let is_writing = || {
+            let requests = lab.commands().iter().filter_map(|(_, command)| command.request());
+            let mut writes = requests.filter(|request| request.operation != Operation::Get);
+            writes.any(|write| lab.is_writing(write.key, write.client))
+        };
+        let causes: [(&str, &dyn Fn() -> bool); 9] = [
+            ("Your last put is still on its way", &is_writing),
+            ("Type a key first", &|| view.form.key.is_empty()),
+            ("This is the start of the run", &|| lab.written() == 0),
+            ("The schedule was to", &|| !lab.refusals().is_empty()),
+            ("is kept: its line leads back", &|| view.snapshot.position.shown > 0),
+            ("No link is cut", &|| view.playing || lab.cluster().cuts().is_empty()),
+            ("The challenge is judged up to here", &|| view.lesson.is_some()),
+            ("is not allowed here", &|| view.lesson.is_some()),
+            ("There is no mark", &|| self.notice.1 == position(lab)),
+        ];
+        for (words, holds) in causes {
+            assert!(!notice.contains(words) || holds(), "the notice {notice:?} is no longer true");
+        }
+        let disappears = view.notice.as_ref().is_some_and(|notice| notice.tone == Tone::Done);
+        assert!(!disappears || tab.has_timer(Timer::Notice), "{notice:?} would stay for ever");
+    }
+}
+
+fn position(lab: &Lab) -> (Instant, u64) {
+    (lab.now(), lab.written())
+}
+
+/// Whether the view says that nothing moves the run.
+fn is_paused(view: &View) -> bool {
+    let prepares_story = view.story.as_ref().is_some_and(|story| story.told.is_none());
+    !view.playing && view.seeking.is_none() && view.snapshot.replayed.is_none() && !prepares_story
+}
+
+fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
+    // Without the user's own commands, the address may name a scenario.
+    let has_commands =
+        before.commands.iter().any(|(_, command)| !matches!(command, Command::Plan(_)));
+    if matches!(action, Action::Reload)
+        && before.was_paused
+        && has_commands
+        && before.could_store
+        && is_paused(&tab.view())
+    {
+        assert_eq!(position(tab.viewer.lab()), before.position, "the reload");
+        assert_eq!(tab.viewer.lab().commands(), before.commands, "the reload");
+    }
+}
+
+fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab) {
+    if !is_paused(&tab.view()) {
+        assert!(tab.wants_frame, "the run would never move");
+    } else if before.was_paused && matches!(action, Action::Wait(_) | Action::Settle) {
+        assert!(!tab.wants_frame, "a frame in a pause");
+    } else if before.was_paused && !before.wanted_frame && matches!(action, Action::Send(_)) {
+        // A frame that was requested before the pause can't be taken back.
+        assert!(!tab.wants_frame, "a frame in a pause");
+    }
+}
+
+fn a_request_starts_on_the_side_of_its_person(before: &Before, action: &Action, tab: &Tab) {
+    let view = tab.view();
+    let commands = tab.viewer.lab().commands();
+    let is_request =
+        matches!(action, Action::Send(Message::Request(_) | Message::RequestThrough(..)));
+    let Some((at, Command::Ask { person, through, .. })) = commands.last() else { return };
+    if !is_request || *at != tab.now() || commands == before.commands {
+        return;
+    }
+    let frame = &view.snapshot.frame;
+    let Some((own_side, other_sides)) = view.snapshot.sides.split_first() else { return };
+    for (own, other) in own_side
+        .iter()
+        .flat_map(|own| other_sides.concat().into_iter().map(move |other| (*own, other)))
+    {
+        assert!(
+            frame.cuts.contains(&(own, other)),
+            "{own} reaches {other}, which is drawn on another side"
+        );
+    }
+    let coordinator =
+        through.expect("during a partition, the cluster does not choose the coordinator");
+    assert_eq!(
+        own_side.contains(&coordinator),
+        *person == Person::You,
+        "{person:?} asks {coordinator}"
+    );
+}
+
+fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
+    let view = tab.view();
+    let lab = tab.viewer.lab();
+    let shown = &view.snapshot;
+    if is_paused(&view) {
+        assert_eq!(
+            (shown.frame.now, &shown.frame.digest),
+            (lab.now(), &lab.digest().to_string()),
+            "the moment"
+        );
+        assert_eq!(
+            shown.frame.key.as_ref().map(|key| key.key.as_str()),
+            view.selection.shown_key(),
+            "the key"
+        );
+    }
+    let Some(answer) = &shown.copies.answer else { return };
+    // While time runs, the view may be a few frames behind, but an answer that it shows is final.
+    if view.seeking.is_some() || (!is_paused(&view) && answer.verb.is_none()) {
+        return;
+    }
+    let operation = lab.frame(&Focus { key: None, operation: Some(answer.request) }).operation;
+    let Some(operation) = operation.filter(|operation| operation.request == answer.request) else {
+        return assert!(!is_paused(&view), "the run has no such operation");
+    };
+    assert_eq!(answer.verb.is_some(), operation.outcome.is_some(), "whether it has ended");
+    if let (Operation::Get, Some(values), Some(outcome)) =
+        (operation.operation, &answer.values, operation.outcome)
+    {
+        let read: Vec<_> = outcome.versions.into_iter().map(|version| version.value).collect();
+        assert!(
+            values.iter().all(|value| read.contains(value)),
+            "{values:?} is shown, and {read:?} was read"
+        );
+        assert!(
+            read.iter().flatten().all(|value| values.contains(&Some(value.clone()))),
+            "{values:?} lacks some of {read:?}"
+        );
+    }
+}

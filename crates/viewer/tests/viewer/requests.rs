@@ -1,0 +1,153 @@
+//! Writes and reads, and the form that makes them.
+
+use ringside_lab::{Command, Duration, NodeId};
+use ringside_viewer::state::notice::Tone;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::{Effect, FormMessage, Message, SelectionMessage};
+
+use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
+
+#[test]
+fn a_click_on_write_reaches_the_store_and_the_view_in_one_call() {
+    let mut tab = Tab::quiet();
+    let commands = tab.viewer.lab().commands().len();
+    tab.viewer.handle(Message::Request(Verb::Put));
+    assert_eq!(tab.viewer.lab().commands().len(), commands + 1);
+    assert_eq!(tab.operation().value.as_deref(), Some("blue"));
+    let effects: Vec<_> = std::iter::from_fn(|| tab.viewer.poll_effect()).collect();
+    assert_eq!(effects.iter().filter(|effect| **effect == Effect::Paint).count(), 1);
+    assert!(!effects.iter().any(|effect| matches!(effect, Effect::Load(_))), "{effects:?}");
+}
+
+#[test]
+fn a_write_with_w_2_lights_two_lamps_before_it_succeeds() {
+    let mut tab = Tab::quiet();
+    tab.click_write();
+    let mut lit = vec![0];
+    while tab.operation().outcome.is_none() {
+        tab.step();
+        lit.push(tab.operation().lamps.len());
+    }
+    lit.dedup();
+    assert_eq!(lit, [0, 1, 2]);
+    assert_says(tab.outcome().words, "ok: 2 of 3 replicas acknowledged, 2 needed");
+}
+
+#[test]
+fn each_write_proposes_another_value_until_the_user_types_one() {
+    let mut tab = Tab::quiet();
+    for value in ["blue", "yellow"] {
+        tab.click_write();
+        assert_eq!(tab.operation().value.as_deref(), Some(value));
+        tab.outcome();
+    }
+    tab.write_at(C, "mine");
+    assert_eq!(tab.view().form.value, "mine");
+}
+
+#[test]
+fn a_request_starts_time_only_at_the_automatic_pace() {
+    let mut tab = Tab::quiet();
+    tab.click_write();
+    assert!(!tab.view().playing);
+    tab.set_speed("auto");
+    tab.click_read();
+    assert!(tab.view().playing);
+}
+
+#[test]
+fn another_key_has_its_own_replicas() {
+    let mut tab = Tab::quiet();
+    let replicas = |tab: &Tab| -> Vec<NodeId> {
+        tab.view().snapshot.copies.copies.iter().map(|copy| copy.node).collect()
+    };
+    assert_eq!(replicas(&tab), [C, E, A]);
+    tab.type_key("cart");
+    assert_ne!(replicas(&tab), [C, E, A]);
+}
+
+#[test]
+fn a_request_without_a_key_asks_for_one_until_it_is_typed() {
+    let mut tab = Tab::quiet();
+    tab.type_key("");
+    tab.click_write();
+    assert_eq!(tab.notice(), "Type a key first.");
+    tab.type_key("k");
+    assert_eq!(tab.notice(), "");
+}
+
+#[test]
+fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
+    let mut tab = Tab::quiet();
+    tab.send(Message::RequestThrough(Verb::Put, C));
+    tab.send(Message::RequestThrough(Verb::Put, A));
+    assert_says(tab.notice(), "Your last put is still on its way");
+    tab.play_for_ms(200);
+    assert_eq!(tab.notice(), "");
+    assert_eq!(tab.values_at(E).len(), 2, "they are siblings");
+}
+
+#[test]
+fn n_r_and_w_act_at_once_and_impossible_ones_are_refused() {
+    let mut tab = Tab::quiet();
+    tab.set_quorum(3, 3, 3);
+    assert_says(tab.log(), "N, R, W are now 3, 3, 3");
+    tab.set_quorum(2, 3, 1);
+    assert_eq!(tab.view().notice.as_ref().map(|notice| notice.tone), Some(Tone::Refused));
+    tab.wait_ms(20_000);
+    assert_ne!(tab.notice(), "", "a refusal does not disappear by itself");
+    tab.set_quorum(5, 1, 1);
+    assert_eq!(tab.notice(), "");
+    assert_says(tab.write_at(C, "blue").words, "ok: 1 of 5");
+}
+
+#[test]
+fn an_operation_that_no_node_accepts_says_so() {
+    let mut tab = Tab::quiet();
+    for node in [A, B, C, D, E] {
+        tab.send(Command::Crash(node));
+    }
+    tab.click_write();
+    assert_says(tab.outcome().words, "every node that was asked");
+}
+
+#[test]
+fn a_value_expires_and_a_delete_leaves_a_tombstone() {
+    let mut tab = Tab::quiet();
+    tab.send(FormMessage::SetTtl(Some(Duration::from_secs(1))));
+    tab.write_at(C, "blue");
+    assert_eq!(tab.values_at(C), ["blue"]);
+    tab.play_for_ms(3_000);
+    assert!(tab.values_at(C).is_empty());
+    tab.type_key("fruit");
+    tab.send(Message::Request(Verb::Delete));
+    assert!(tab.outcome().ok);
+    assert!(tab.cluster().nodes.iter().map(|node| node.tombstones).sum::<u32>() >= 5);
+}
+
+#[test]
+fn the_view_follows_the_run_until_the_user_makes_a_request() {
+    let mut tab = Tab::scenario("healthy");
+    tab.set_speed("auto~4");
+    tab.play();
+    tab.wait_until(|view| {
+        view.snapshot.frame.operation.is_some() && view.snapshot.passed.is_some()
+    });
+    assert!(tab.operation().key.starts_with('k'));
+    assert_eq!((tab.view().following, tab.view().form.key.as_str()), (Some(true), "colour"));
+    tab.click_write();
+    tab.wait_ms(10_000);
+    assert_eq!((tab.view().following, tab.operation().key.as_str()), (Some(false), "colour"));
+    tab.send(SelectionMessage::SetFollowing(true));
+    tab.wait_until(|view| view.selection.shown_key() != Some("colour"));
+}
+
+#[test]
+fn a_run_for_watching_takes_no_command() {
+    let mut browser = Browser::with_fixed_speed();
+    browser.parameters = "?embed=1&readonly=1".to_owned();
+    let mut tab = browser.open("?scenario=healthy");
+    tab.click_write();
+    assert_says(tab.notice(), "This run is here to be watched.");
+    assert!(tab.viewer.lab().commands().is_empty());
+}

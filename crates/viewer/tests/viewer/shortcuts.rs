@@ -1,0 +1,105 @@
+//! What the keyboard shortcuts do.
+
+use ringside_lab::Instant;
+use ringside_lab::story::opening::OpeningStage;
+use ringside_viewer::state::layout::{Dialog, Presentation, SidePanel};
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::{LensFrame, SelectionMessage, Shortcut};
+
+use crate::harness::{A, Tab, assert_says, at_ms};
+
+#[test]
+fn keys_write_read_partition_and_heal() {
+    let mut tab = Tab::quiet();
+    tab.send(Shortcut::Ask(Verb::Put));
+    assert!(tab.outcome().ok);
+    tab.send(Shortcut::Ask(Verb::Get));
+    assert_eq!(tab.outcome().versions.len(), 1);
+    tab.send(Shortcut::Heal);
+    assert_says(tab.notice(), "No link is cut");
+    tab.send(Shortcut::Partition);
+    assert_eq!((tab.view().snapshot.sides.len(), tab.notice()), (2, String::new()));
+    tab.send(Shortcut::Heal);
+    assert!(tab.cluster().cuts.is_empty());
+}
+
+#[test]
+fn keys_move_time() {
+    let mut tab = Tab::scenario("partition");
+    tab.send(Shortcut::Faster);
+    assert_eq!(tab.view().speed.written(), "2");
+    tab.send(Shortcut::Slower);
+    tab.send(Shortcut::PlayOrPause);
+    tab.wait_ms(3_050);
+    tab.send(Shortcut::PlayOrPause);
+    assert_eq!((tab.now(), tab.view().playing), (at_ms(3_000), false));
+    tab.send(Shortcut::ToStart);
+    assert_eq!(tab.now(), Instant::ZERO);
+    tab.send(Shortcut::Mark { forward: true });
+    let mark = tab.moment();
+    assert!(mark.0 > Instant::ZERO);
+    for shortcut in [|forward| Shortcut::Step { forward }, |forward| Shortcut::Stride { forward }] {
+        tab.send(shortcut(true));
+        assert_ne!(tab.moment(), mark);
+        tab.send(shortcut(false));
+        assert_eq!(tab.moment(), mark);
+    }
+    tab.send(Shortcut::ToEnd);
+    assert_eq!(tab.now(), at_ms(3_000));
+}
+
+#[test]
+fn the_key_of_a_lens_opens_it_and_leads_back_to_the_ring() {
+    let mut tab = Tab::quiet();
+    for lens in Lens::ALL {
+        tab.send(Shortcut::ShowLens(lens));
+        assert_eq!(tab.view().layout.lens, lens);
+        tab.send(Shortcut::ShowLens(lens));
+        assert_eq!(tab.view().layout.lens, Lens::Ring);
+    }
+}
+
+#[test]
+fn zooming_opens_ranges() {
+    let mut tab = Tab::quiet();
+    let is_whole = |tab: &Tab| matches!(&tab.view().snapshot.lens, LensFrame::Ranges(state, _) if state.view.is_whole());
+    for back in [Shortcut::Zoom { nearer: false }, Shortcut::Fit] {
+        tab.send(Shortcut::Zoom { nearer: true });
+        assert!(tab.view().layout.lens == Lens::Ranges && !is_whole(&tab));
+        tab.send(back);
+        assert!(is_whole(&tab));
+    }
+}
+
+#[test]
+fn keys_open_and_close_panels_dialogs_and_stage() {
+    let mut tab = Tab::quiet();
+    tab.send(Shortcut::Mechanisms);
+    tab.reload();
+    assert_eq!(tab.view().layout.panel, Some(SidePanel::Mechanisms), "it outlives the visit");
+    tab.send(SelectionMessage::ToggleNode(A));
+    tab.send(Shortcut::DeselectNodes);
+    assert!(tab.view().layout.panel.is_none() && tab.view().selection.nodes.is_empty());
+    tab.send(Shortcut::Stage);
+    tab.send(Shortcut::Help);
+    assert_eq!(
+        (tab.view().presentation, tab.view().layout.dialog),
+        (Presentation::Stage, Some(Dialog::Help))
+    );
+}
+
+#[test]
+fn the_remote_leads_through_a_first_visit() {
+    let mut tab = Tab::first_visit();
+    tab.send(Shortcut::Stride { forward: true });
+    assert_eq!(
+        (tab.view().snapshot.opening, tab.view().playing),
+        (Some(OpeningStage::Answered), false)
+    );
+    tab.send(Shortcut::TellStory);
+    assert_eq!(tab.view().snapshot.opening, Some(OpeningStage::AtRest));
+    tab.send(Shortcut::Stride { forward: true });
+    tab.send(Shortcut::Stride { forward: true });
+    assert_eq!((tab.cluster().quorum.r(), tab.view().playing), (2, true));
+}

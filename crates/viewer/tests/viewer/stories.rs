@@ -1,0 +1,159 @@
+//! Stories: told by themselves, step by step, and left by the user.
+
+use ringside_lab::{BUILT_IN, Lab};
+use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::story::{Phase, Place};
+use ringside_viewer::{Shortcut, View};
+
+use crate::harness::{Browser, Tab, assert_says};
+
+fn told(name: &str) -> Tab {
+    let mut tab = Browser::default().open(&format!("?scenario={name}"));
+    tab.wait_until(|view| shown(view).is_some());
+    tab
+}
+
+fn shown(view: &View) -> Option<usize> {
+    view.story.as_ref()?.shown
+}
+
+fn phase(tab: &Tab) -> Option<Phase> {
+    tab.view().story.as_ref().map(|story| story.phase)
+}
+
+/// Plays the story of a built-in scenario to its end, and compares the view with each caption.
+fn check_story(name: &str) {
+    let mut tab = Browser::default().open(&format!("?scenario={name}&speed=auto~4"));
+    tab.wait_until(|view| view.story.as_ref().is_some_and(|story| story.told.is_some()));
+    let told = tab.view().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
+    for (index, step) in told.telling.steps.iter().enumerate() {
+        tab.wait_until(|view| shown(view) == Some(index));
+        let view = tab.view();
+        assert_eq!(tab.now(), step.shown, "{name}, step {index}");
+        if let Some(lens) = step.lens {
+            assert_eq!(view.layout.lens.name(), format!("{lens:?}"), "{name}, step {index}");
+        }
+        if let Some(key) = &step.key {
+            assert_eq!(view.selection.shown_key(), Some(key.as_str()), "{name}, step {index}");
+        }
+    }
+    tab.wait_until(|view| !view.playing);
+    assert_eq!(phase(&tab), Some(Phase::Over), "{name}");
+}
+
+#[test]
+fn each_caption_of_the_first_stories_has_its_moment_its_lens_and_its_key() {
+    for built_in in BUILT_IN.iter().step_by(2) {
+        check_story(built_in.name);
+    }
+}
+
+#[test]
+fn each_caption_of_the_other_stories_has_its_moment_its_lens_and_its_key() {
+    for built_in in BUILT_IN.iter().skip(1).step_by(2) {
+        check_story(built_in.name);
+    }
+}
+
+#[test]
+fn a_story_is_as_long_as_rehearsed_and_has_no_part_in_the_run() {
+    let mut tab = Browser::default().open("?scenario=latency-alone");
+    tab.wait_until(|view| view.playing);
+    let mut plain = Lab::open((*tab.view().scenario).clone()).expect("a run");
+    let told = tab.view().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
+    let rehearsed_ms = told.telling.rehearse(plain.clone()).length_ms as u32;
+    tab.wait_ms(rehearsed_ms - 500);
+    assert!(tab.view().playing);
+    tab.wait_ms(1_000);
+    assert!(!tab.view().playing);
+    plain.advance_to(tab.now());
+    assert_eq!(tab.viewer.lab().digest(), plain.digest());
+}
+
+#[test]
+fn with_reduced_motion_each_step_is_reached_by_next_and_nothing_moves() {
+    let mut browser = Browser::default();
+    browser.reduced_motion = true;
+    let mut tab = browser.open("?scenario=versions-d1-d5");
+    tab.wait_until(|view| shown(view).is_some());
+    for step in 0..tab.view().story.as_ref().expect("a story").steps() {
+        assert_eq!((shown(&tab.view()), tab.view().playing), (Some(step), false));
+        tab.send(Shortcut::Stride { forward: true });
+    }
+    assert_eq!(phase(&tab), Some(Phase::Over));
+    tab.send(StoryMessage::Previous);
+    assert_eq!(phase(&tab), Some(Phase::Followed));
+}
+
+#[test]
+fn the_speed_decides_whether_a_scenario_tells_its_story_and_outlives_the_visit() {
+    let mut tab = Tab::scenario("partition");
+    assert_eq!(phase(&tab), None);
+    tab.send(StoryMessage::Tell);
+    assert!(tab.view().speed.is_automatic);
+    tab.send(StoryMessage::Close);
+    assert_eq!(tab.view().speed.written(), "1");
+    tab.set_speed("auto~2");
+    tab.open_built_in("crash");
+    tab.wait_until(|view| shown(view) == Some(0));
+    assert_eq!(tab.browser.clone().open("").view().speed.written(), "auto~2");
+}
+
+#[test]
+fn the_user_can_look_around_and_continue_the_story() {
+    let mut tab = told("partition");
+    tab.send(StoryMessage::Next);
+    tab.send(StoryMessage::Next);
+    assert_eq!((shown(&tab.view()), tab.view().playing), (Some(2), true));
+    tab.look(Lens::Diagram);
+    assert_eq!((phase(&tab), tab.view().playing), (Some(Phase::Left), false));
+    tab.send(StoryMessage::Resume(Place::Step(2)));
+    assert_eq!((tab.view().layout.lens, tab.view().playing), (Lens::Ring, true));
+}
+
+#[test]
+fn after_a_command_the_story_goes_on_in_the_run_without_it() {
+    let mut tab = told("partition");
+    tab.send(StoryMessage::Next);
+    tab.send(StoryMessage::Next);
+    tab.send(StoryMessage::Previous);
+    let then = tab.moment();
+    tab.click_write();
+    assert_eq!((phase(&tab), tab.view().snapshot.position.runs.len()), (Some(Phase::Left), 1));
+    tab.send(StoryMessage::Resume(Place::Step(1)));
+    assert_says(tab.notice(), "without your changes");
+    assert_eq!((tab.moment(), phase(&tab)), (then, Some(Phase::Followed)));
+}
+
+#[test]
+fn closing_a_story_cancels_what_it_had_planned() {
+    let mut tab = told("partition");
+    assert!(tab.cluster().planned > 0);
+    tab.send(StoryMessage::Close);
+    assert_says(tab.notice(), "The story is closed.");
+    assert_eq!((tab.cluster().planned, tab.view().following), (0, Some(true)));
+}
+
+#[test]
+fn a_step_without_an_operation_shows_the_latest_one() {
+    let tab = told("failure-detector");
+    assert_eq!(tab.view().story.as_ref().and_then(|story| story.step()?.request), None);
+    assert!(tab.operation().outcome.is_some());
+}
+
+#[test]
+fn an_unchanged_story_is_shared_by_its_name() {
+    let mut tab = told("partition");
+    assert_eq!(tab.share(), "?scenario=partition");
+    tab.click_write();
+    assert!(!tab.share().starts_with('?'));
+}
+
+#[test]
+fn a_changed_scenario_has_no_story() {
+    let mut tab = Tab::scenario("partition");
+    tab.send(RunMessage::SetSeed(4_711));
+    tab.send(StoryMessage::Tell);
+    assert_eq!(tab.notice(), "This scenario has no story.");
+}

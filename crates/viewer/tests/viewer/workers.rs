@@ -1,0 +1,145 @@
+//! What the workers compute: proofs, predictions, searches and advice.
+
+use std::rc::Rc;
+
+use ringside_lab::orders::{Answer, Question};
+use ringside_lab::pbs::Preset;
+use ringside_lab::promises::Invariant;
+use ringside_lab::{Instant, Quorum};
+use ringside_viewer::features::advisor::{AdvisorMessage, Field, Source};
+use ringside_viewer::features::find::{FindMessage, FindPhase};
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::twins::CompareWith;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::story::Phase;
+use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::{LayoutMessage, LensFrame, View};
+
+use crate::harness::{Tab, assert_says};
+
+fn proof(view: &View, question: Question) -> Option<Rc<Answer>> {
+    view.snapshot.proofs.get(view.snapshot.frame.quorum, question).cloned()
+}
+
+fn wait_for_proof(tab: &mut Tab, question: Question) -> Rc<Answer> {
+    tab.run_worker_until(WorkerKind::Prover, |view| proof(view, question).is_some());
+    proof(&tab.view(), question).expect("it has arrived")
+}
+
+fn find(tab: &mut Tab, condition: &str) {
+    tab.send(FindMessage::Open(None));
+    let conditions = tab.view().snapshot.find.clone().expect("the dialog is open").conditions;
+    let index =
+        conditions.iter().position(|other| other.words() == condition).expect("a condition");
+    tab.send(FindMessage::Choose(index));
+    tab.send(FindMessage::Start);
+}
+
+#[test]
+fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_watched() {
+    let mut tab = Tab::quiet();
+    assert!(matches!(*wait_for_proof(&mut tab, Question::StaleRead), Answer::Never { .. }));
+    tab.set_quorum(3, 1, 2);
+    assert_eq!(
+        proof(&tab.view(), Question::StaleRead),
+        None,
+        "the answer for R 2 says nothing about R 1"
+    );
+    let answer = wait_for_proof(&mut tab, Question::StaleRead);
+    let Answer::Possible { run, .. } = &*answer else { panic!("{answer:?}") };
+    tab.send(RunMessage::OpenShortest(Question::StaleRead, Rc::new((**run).clone())));
+    tab.wait_until(|view| view.story.as_ref().is_some_and(|story| story.phase == Phase::Over));
+    assert_eq!(tab.view().snapshot.reads, (1, 1));
+}
+
+#[test]
+fn a_proof_is_remembered() {
+    let mut tab = Tab::quiet();
+    wait_for_proof(&mut tab, Question::StaleRead);
+    tab.set_quorum(3, 1, 2);
+    tab.set_quorum(3, 2, 2);
+    assert!(proof(&tab.view(), Question::StaleRead).is_some());
+    assert!(!tab.run_worker(WorkerKind::Prover), "the question about R 1 was withdrawn");
+}
+
+#[test]
+fn the_prediction_follows_r() {
+    let mut tab = Tab::scenario("latency-alone");
+    tab.look(Lens::Staleness);
+    let fresh_at_once = |view: &View| {
+        Some(view.snapshot.predictions.row(view.snapshot.frame.quorum)?.fresh.first()?.1.value)
+    };
+    tab.run_worker_until(WorkerKind::Predictor, |view| fresh_at_once(view).is_some());
+    assert!(fresh_at_once(&tab.view()) < Some(0.99));
+    assert_says(tab.caption(), "of the reads are predicted to miss it");
+    tab.set_quorum(3, 3, 1);
+    assert_eq!(fresh_at_once(&tab.view()), None);
+    tab.run_worker_until(WorkerKind::Predictor, |view| fresh_at_once(view).is_some());
+    assert!(fresh_at_once(&tab.view()) > Some(0.999));
+}
+
+#[test]
+fn a_search_opens_the_run_that_it_finds_at_its_moment() {
+    let mut tab = Tab::scenario("latency-alone");
+    find(&mut tab, "a read finds nothing");
+    tab.run_worker_until(WorkerKind::Finder, |view| view.layout.dialog.is_none());
+    assert_says(tab.notice(), &format!("Seed {}, at ", tab.view().scenario.seed));
+    let outcome = tab.operation().outcome.expect("the read has ended");
+    assert_eq!((outcome.at, outcome.versions.len()), (tab.now(), 0));
+    tab.send(RunMessage::Undo);
+    assert_eq!(tab.now(), Instant::ZERO);
+}
+
+#[test]
+fn a_search_does_model_checking_before_it_tries_a_seed() {
+    let mut tab = Tab::quiet();
+    tab.set_quorum(3, 1, 1);
+    tab.send(FindMessage::Open(Some(Invariant::MonotonicReads)));
+    tab.send(FindMessage::Start);
+    tab.run_worker_until(WorkerKind::Finder, |view| view.layout.dialog.is_none());
+    assert_says(&tab.view().scenario.title, "the new value, then the old one");
+}
+
+#[test]
+fn closing_the_dialog_ends_the_search() {
+    let mut tab = Tab::scenario("latency-alone");
+    find(&mut tab, "a read finds nothing");
+    tab.send(LayoutMessage::ShowDialog(None));
+    assert!(!tab.run_worker(WorkerKind::Finder));
+    tab.send(FindMessage::Open(None));
+    assert_eq!(tab.view().snapshot.find.as_ref().map(|find| &find.phase), Some(&FindPhase::Idle));
+}
+
+#[test]
+fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
+    let mut tab = Tab::quiet();
+    tab.look(Lens::Compare);
+    tab.send(LayoutMessage::ShowAdvisor(true));
+    tab.send(AdvisorMessage::Set(Field::Greatest, "2".to_owned()));
+    tab.send(AdvisorMessage::Use(Source::Preset(Preset::LnkdSsd)));
+    tab.run_worker_until(WorkerKind::Advisor, |view| {
+        view.snapshot.advisor.as_ref().is_some_and(|state| state.advice.is_some())
+    });
+    let choice = Quorum::new(2, 1, 2).expect("a quorum");
+    tab.send(AdvisorMessage::Select(choice));
+    tab.send(AdvisorMessage::RunSelected);
+    assert_eq!(tab.cluster().quorum, choice);
+    tab.wait_until(|view| {
+        view.snapshot.advisor.as_ref().is_some_and(|state| state.measured(choice).is_some())
+    });
+    let other = Quorum::new(1, 1, 1).expect("a quorum");
+    tab.send(AdvisorMessage::Select(other));
+    tab.send(AdvisorMessage::CompareSelected);
+    assert!(
+        matches!(&tab.view().snapshot.lens, LensFrame::Twins(frame) if frame.versus == Some(CompareWith::Advised(other)) && frame.problem.is_none())
+    );
+}
+
+#[test]
+fn a_file_without_latencies_is_refused_with_its_line() {
+    let mut tab = Tab::quiet();
+    tab.drop_file("notes.txt", "hello");
+    tab.run_worker_until(WorkerKind::Advisor, |view| view.notice.is_some());
+    assert_says(tab.notice(), "notes.txt was not opened: line 1");
+    assert_eq!(tab.view().layout.lens, Lens::Ring);
+}

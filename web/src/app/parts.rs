@@ -1,0 +1,90 @@
+//! The code of each part of the app, and the file that it is loaded from.
+
+use ringside_viewer::features::address::AddressWriter;
+use ringside_viewer::features::advisor::Advisor;
+use ringside_viewer::features::diagram::Diagram;
+use ringside_viewer::features::explanations::Explanations;
+use ringside_viewer::features::files::Files;
+use ringside_viewer::features::find::Find;
+use ringside_viewer::features::gossip::Gossip;
+use ringside_viewer::features::lessons::Lessons;
+use ringside_viewer::features::merkle::Merkle;
+use ringside_viewer::features::navigation::Navigation;
+use ringside_viewer::features::proofs::Proofs;
+use ringside_viewer::features::ranges::Ranges;
+use ringside_viewer::features::readings::Readings;
+use ringside_viewer::features::second_window::SecondWindow;
+use ringside_viewer::features::staleness::Staleness;
+use ringside_viewer::features::twins::Twins;
+use ringside_viewer::features::versions::Versions;
+use ringside_viewer::state::layout::{Dialog, SidePanel};
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::{Feature, Part};
+
+use super::{dialogs, lenses, panels};
+use crate::lazy::{Loading, lazy};
+use crate::runtime::{Code, Render};
+
+/// Loads the code of a part.
+pub(crate) fn load(part: Part) -> Loading<Code> {
+    match part {
+        Part::Address => lazy!(input: Code = feature::<AddressWriter>()),
+        Part::Overlays => lazy!(input: Code = components(dialogs::overlays)),
+        Part::Readings => lazy!(input: Code = feature::<Readings>()),
+        Part::Proofs => lazy!(input: Code = both::<Proofs>(panels::proof)),
+        Part::Navigation => lazy!(navigation: Code = feature::<Navigation>()),
+        Part::SecondWindow => lazy!(navigation: Code = feature::<SecondWindow>()),
+        Part::Staleness => lazy!(staleness: Code = feature::<Staleness>()),
+        Part::Lessons => lazy!(lessons: Code = both::<Lessons>(panels::lesson)),
+        Part::Advisor => lazy!(advisor: Code = both::<Advisor>(lenses::advisor)),
+        Part::Files => lazy!(files: Code = feature::<Files>()),
+        Part::Dialog(Dialog::Runs) => lazy!(lessons: Code = components(dialogs::runs)),
+        Part::Dialog(Dialog::Find) => lazy!(find: Code = both::<Find>(dialogs::find)),
+        Part::Dialog(Dialog::Help) => lazy!(help: Code = components(dialogs::help)),
+        Part::Panel(panel) => load_panel(panel),
+        Part::Lens(lens) => load_lens(lens),
+    }
+}
+
+fn load_panel(panel: SidePanel) -> Loading<Code> {
+    match panel {
+        SidePanel::Request => lazy!(request: Code = components(panels::request)),
+        SidePanel::Operation => lazy!(operation: Code = both::<Explanations>(panels::operation)),
+        SidePanel::Promises => lazy!(promises: Code = components(panels::promises)),
+        SidePanel::Objectives => lazy!(objectives: Code = components(panels::objectives)),
+        SidePanel::Log => lazy!(log: Code = components(panels::log)),
+        SidePanel::Faults => lazy!(faults: Code = components(panels::faults)),
+        SidePanel::Load => lazy!(workload: Code = components(panels::workload)),
+        SidePanel::Network => lazy!(network: Code = components(panels::network)),
+        SidePanel::Mechanisms => lazy!(mechanisms: Code = components(panels::mechanisms)),
+        SidePanel::Time => lazy!(time: Code = components(panels::time)),
+        SidePanel::Run => lazy!(run: Code = components(panels::run)),
+        SidePanel::Checklist => lazy!(checklist: Code = components(panels::checklist)),
+    }
+}
+
+fn load_lens(lens: Lens) -> Loading<Code> {
+    match lens {
+        Lens::Ring => unreachable!("the ring is a part of the first screen"),
+        Lens::Diagram => lazy!(diagram: Code = both::<Diagram>(lenses::diagram)),
+        Lens::Versions => lazy!(versions: Code = both::<Versions>(lenses::versions)),
+        Lens::Merkle => lazy!(merkle: Code = both::<Merkle>(lenses::merkle)),
+        Lens::Gossip => lazy!(gossip: Code = both::<Gossip>(lenses::gossip)),
+        Lens::Twins => lazy!(twins: Code = both::<Twins>(lenses::twins)),
+        Lens::Ranges => lazy!(ranges: Code = both::<Ranges>(lenses::ranges)),
+        Lens::Staleness => lazy!(staleness: Code = components(lenses::staleness)),
+        Lens::Compare => lazy!(staleness: Code = components(lenses::compare)),
+    }
+}
+
+fn feature<F: Feature + Default>() -> Code {
+    Code { feature: Some(Box::new(F::default())), render: None }
+}
+
+fn components(render: Render) -> Code {
+    Code { feature: None, render: Some(render) }
+}
+
+fn both<F: Feature + Default>(render: Render) -> Code {
+    Code { render: Some(render), ..feature::<F>() }
+}

@@ -1,0 +1,135 @@
+//! Web workers, and the channel of bytes between the app and each of them.
+//!
+//! A worker runs the app's own program, which the browser has already, without a window.
+
+use std::cell::Cell;
+
+use gloo::timers::callback::Timeout;
+use gloo::worker::{Codec, HandlerId, Spawnable, WorkerBridge, WorkerScope};
+use js_sys::{JsString, Reflect, Uint8Array};
+use ringside_viewer::workers::{Worker, WorkerKind};
+use serde::{Deserialize, Serialize};
+use wasm_bindgen::prelude::*;
+
+use crate::lazy::file_address;
+use crate::translations::Source;
+
+/// The script that starts a worker: see `static/worker.js`.
+const SCRIPT: &str = "worker.js";
+
+/// The time after which a worker looks for newer orders, in milliseconds.
+const SLICE_MS: f64 = 25.0;
+
+#[wasm_bindgen]
+extern "C" {
+    /// The `import.meta` of the program's script.
+    type ImportMeta;
+
+    #[wasm_bindgen(method, getter)]
+    fn url(this: &ImportMeta) -> JsString;
+
+    #[wasm_bindgen(thread_local_v2, js_namespace = import, js_name = meta)]
+    static META: ImportMeta;
+}
+
+/// The app's end of the channel to a worker. Dropping it ends the worker.
+pub(crate) type Bridge = WorkerBridge<Host>;
+
+/// Starts a worker.
+pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> Bridge {
+    let program = META.with(|meta| String::from(meta.url()));
+    let wasm = format!("{}_bg.wasm", program.strip_suffix(".js").unwrap_or(&program));
+    let mut arguments = vec![program, wasm];
+    if let Some(language) = Source::loaded() {
+        arguments.extend([language.tag, language.address]);
+    }
+    let script = file_address(SCRIPT).unwrap_or_else(|| SCRIPT.to_owned());
+    let mut address = format!("{script}#{}", kind.name());
+    for argument in arguments {
+        address.push('&');
+        address.push_str(&String::from(js_sys::encode_uri_component(&argument)));
+    }
+    Host::spawner().encoding::<Postcard>().callback(on_answer).spawn_with_loader(&address)
+}
+
+/// In a worker, returns what [`start`] has written into its address: its kind, and its language unless that is English.
+pub(crate) fn own_task() -> Option<(WorkerKind, Option<Source>)> {
+    let location = Reflect::get(&js_sys::global(), &"location".into()).ok()?;
+    let fragment = Reflect::get(&location, &"hash".into()).ok()?.as_string()?;
+    let mut arguments = fragment.strip_prefix('#')?.split('&');
+    let name = arguments.next()?;
+    let kind = WorkerKind::ALL.into_iter().find(|kind| kind.name() == name)?;
+    let mut language = arguments.skip(2).filter_map(|text| js_sys::decode_uri_component(text).ok());
+    let language = language.next().zip(language.next());
+    Some((kind, language.map(|(tag, address)| Source { tag: tag.into(), address: address.into() })))
+}
+
+thread_local! {
+    /// The worker on its way from [`Host::install`] to the host. Gloo creates the host without arguments.
+    static INSTALLED: Cell<Option<Box<dyn Worker>>> = const { Cell::new(None) };
+}
+
+/// The worker's end of the channel.
+pub(crate) struct Host {
+    worker: Box<dyn Worker>,
+    app: Option<HandlerId>,
+    /// The timer of the next slice. It lets the worker first receive the orders that have arrived.
+    next_slice: Option<Timeout>,
+}
+
+impl Host {
+    /// Sets the worker that the host runs. Call it before the host is registered.
+    pub(crate) fn install(worker: Box<dyn Worker>) {
+        INSTALLED.set(Some(worker));
+    }
+
+    fn schedule(&mut self, scope: &WorkerScope<Self>) {
+        let scope = scope.clone();
+        self.next_slice =
+            self.worker.is_busy().then(|| Timeout::new(0, move || scope.send_message(())));
+    }
+}
+
+impl gloo::worker::Worker for Host {
+    type Message = ();
+    type Input = Vec<u8>;
+    type Output = Vec<u8>;
+
+    fn create(_scope: &WorkerScope<Self>) -> Self {
+        let worker =
+            INSTALLED.take().expect_throw("a worker is installed before its host is registered");
+        Self { worker, app: None, next_slice: None }
+    }
+
+    fn received(&mut self, scope: &WorkerScope<Self>, order: Vec<u8>, app: HandlerId) {
+        self.app = Some(app);
+        self.worker.receive(&order);
+        self.schedule(scope);
+    }
+
+    fn update(&mut self, scope: &WorkerScope<Self>, (): ()) {
+        let end_ms = js_sys::Date::now() + SLICE_MS;
+        while self.worker.is_busy() && js_sys::Date::now() < end_ms {
+            if let (Some(answer), Some(app)) = (self.worker.work(), self.app) {
+                scope.respond(app, answer);
+            }
+        }
+        self.schedule(scope);
+    }
+}
+
+/// The encoding of gloo's own messages around the orders and answers.
+#[derive(Debug)]
+pub(crate) struct Postcard;
+
+impl Codec for Postcard {
+    fn encode<I: Serialize>(input: I) -> JsValue {
+        let bytes = postcard::to_allocvec(&input).expect_throw("a message can be written");
+        Uint8Array::from(bytes.as_slice()).into()
+    }
+
+    fn decode<O: for<'de> Deserialize<'de>>(input: JsValue) -> O {
+        let bytes = Uint8Array::new(&input).to_vec();
+        postcard::from_bytes(&bytes).expect_throw("the app and its workers are one build")
+    }
+}

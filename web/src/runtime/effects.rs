@@ -1,0 +1,100 @@
+//! Carrying out the viewer's effects in the browser.
+
+use gloo::timers::callback::Timeout;
+use ringside_viewer::features::second_window::WindowMessage;
+use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::{BrowserMessage, Effect, Message, Part};
+use wasm_bindgen::JsCast;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen_futures::spawn_local;
+
+use super::{Code, Runtime};
+use crate::browser::windows::{self, Channel};
+use crate::browser::{address, history, storage, workers};
+
+/// The budget of the simulation in one frame, in milliseconds.
+const FRAME_BUDGET_MS: f64 = 8.0;
+
+impl Runtime {
+    pub(super) fn carry_out(&self, effect: Effect) {
+        let runtime = self.clone();
+        match effect {
+            Effect::RequestFrame => self.request_frame(),
+            Effect::Paint => self.paint(),
+            Effect::SetTimer(timer, after_ms) => {
+                let timeout =
+                    Timeout::new(after_ms, move || runtime.send(BrowserMessage::Timer(timer)));
+                self.0.timers.borrow_mut()[timer as usize] = Some(timeout);
+            }
+            Effect::Load(part) => spawn_local(async move {
+                match (runtime.0.load)(part).await {
+                    Ok(code) => runtime.install(part, code),
+                    Err(_) => runtime.send(BrowserMessage::PartMissing(part)),
+                }
+            }),
+            Effect::History(effect) => {
+                if history::change(&effect).is_err() {
+                    self.send(BrowserMessage::AddressRefused);
+                }
+            }
+            Effect::Reload => _ = gloo::utils::window().location().reload(),
+            Effect::Store(key, text) => storage::save(key, &text),
+            Effect::Copy { text, done, refused } => spawn_local(async move {
+                runtime.send(if address::copy(&text).await { done } else { refused });
+            }),
+            Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
+            Effect::StopWorker(kind) => self.0.workers.borrow_mut()[kind as usize] = None,
+            Effect::OpenSecondWindow(address) => {
+                if self.channel().is_none() || !windows::open(&address) {
+                    self.send(WindowMessage::Blocked);
+                }
+            }
+            Effect::PostToWindow(texts) => {
+                if let Some(channel) = self.channel() {
+                    channel.post(&texts);
+                }
+            }
+        }
+    }
+
+    pub(super) fn install(&self, part: Part, code: Code) {
+        self.0.renderers.borrow_mut().extend(code.render.map(|render| (part, render)));
+        self.0.viewer.borrow_mut().install(part, code.feature);
+        self.flush();
+    }
+
+    /// Requests an animation frame. The browser holds it back while the tab is hidden.
+    fn request_frame(&self) {
+        let on_frame = self.0.on_frame.get_or_init(|| {
+            let runtime = self.clone();
+            Closure::new(move |now_ms| {
+                let mut viewer = runtime.0.viewer.borrow_mut();
+                viewer.note_paint_time(runtime.0.paint_ms.take());
+                viewer.tick(now_ms, FRAME_BUDGET_MS);
+                drop(viewer);
+                runtime.flush();
+            })
+        });
+        _ = gloo::utils::window().request_animation_frame(on_frame.as_ref().unchecked_ref());
+    }
+
+    fn send_to_worker(&self, kind: WorkerKind, order: Vec<u8>) {
+        let mut bridges = self.0.workers.borrow_mut();
+        let bridge = bridges[kind as usize].get_or_insert_with(|| {
+            let runtime = self.clone();
+            workers::start(kind, move |answer| {
+                let runtime = runtime.clone();
+                // An answer can stop its worker, which gloo does not allow while it delivers that answer.
+                spawn_local(async move { runtime.send(Message::WorkerAnswer(kind, answer)) });
+            })
+        });
+        bridge.send(order);
+    }
+
+    /// Returns the channel to the other window, which is opened at its first use.
+    fn channel(&self) -> Option<&Channel> {
+        let runtime = self.clone();
+        let open = || Channel::open(move |texts| runtime.send(WindowMessage::Received(texts)));
+        self.0.channel.get_or_init(open).as_ref()
+    }
+}

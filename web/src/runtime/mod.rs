@@ -1,0 +1,171 @@
+//! The runtime: it passes messages to the viewer, carries out the viewer's effects, and hands each new view to Yew.
+
+mod effects;
+mod start;
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::rc::{Rc, Weak};
+
+use gloo::timers::callback::Timeout;
+use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::{Feature, Message, Part, Timer, View, Viewer};
+use wasm_bindgen::closure::Closure;
+use yew::{Callback, Html, hook, use_context};
+
+use crate::browser::windows::Channel;
+use crate::browser::workers::Bridge;
+use crate::lazy::Loading;
+
+/// The components of a part, as a function of the view.
+pub(crate) type Render = fn(&Runtime, &View) -> Html;
+
+/// The code of a part: a feature for the viewer, components, or both.
+pub(crate) struct Code {
+    pub(crate) feature: Option<Box<dyn Feature>>,
+    pub(crate) render: Option<Render>,
+}
+
+/// Something that is painted in every frame, between two views.
+pub(crate) trait Painter {
+    /// Paints the run as it is now.
+    fn paint(&self, viewer: &Viewer);
+
+    /// Reads the colours again, because the theme or the layout has changed.
+    fn read_colours(&self) {}
+}
+
+/// A handle to the runtime. It lives as long as the page, and clones share it.
+#[derive(Clone)]
+pub(crate) struct Runtime(Rc<Shared>);
+
+struct Shared {
+    viewer: RefCell<Viewer>,
+    load: fn(Part) -> Loading<Code>,
+    renderers: RefCell<Vec<(Part, Render)>>,
+    /// The last view that Yew was given, and the way to give it the next one.
+    published: RefCell<Option<(Rc<View>, Callback<Rc<View>>)>>,
+    painters: RefCell<Vec<Weak<dyn Painter>>>,
+    on_frame: OnceCell<Closure<dyn FnMut(f64)>>,
+    /// The time that painting has taken since the beginning of the last frame, in milliseconds.
+    paint_ms: Cell<f64>,
+    timers: RefCell<[Option<Timeout>; Timer::COUNT]>,
+    workers: RefCell<[Option<Bridge>; WorkerKind::ALL.len()]>,
+    channel: OnceCell<Option<Channel>>,
+}
+
+impl PartialEq for Runtime {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// Returns the runtime, which `App` provides to all components.
+#[hook]
+pub(crate) fn use_runtime() -> Runtime {
+    use_context().unwrap_or_else(|| unreachable!("App provides the runtime to all components"))
+}
+
+impl Runtime {
+    /// Sends a message to the viewer.
+    pub(crate) fn send(&self, message: impl Into<Message>) {
+        self.handle(message.into());
+    }
+
+    fn handle(&self, message: Message) {
+        self.0.viewer.borrow_mut().handle(message);
+        self.flush();
+    }
+
+    /// Returns a callback that sends a message, whatever its event is.
+    pub(crate) fn sends<E>(&self, message: impl Into<Message>) -> Callback<E> {
+        self.sends_message(message.into())
+    }
+
+    fn sends_message<E>(&self, message: Message) -> Callback<E> {
+        let runtime = self.clone();
+        Callback::from(move |_| runtime.handle(message.clone()))
+    }
+
+    /// Returns a callback that calls a function with the runtime, whatever its event is.
+    pub(crate) fn on<E>(&self, act: impl Fn(&Self) + 'static) -> Callback<E> {
+        let runtime = self.clone();
+        Callback::from(move |_| act(&runtime))
+    }
+
+    /// Returns the latest view, which Yew may not have rendered yet.
+    pub(crate) fn view(&self) -> Rc<View> {
+        self.0.viewer.borrow().view()
+    }
+
+    /// Asks the viewer for something that is too large or too short-lived for the view.
+    pub(crate) fn read<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
+        read(&self.0.viewer.borrow())
+    }
+
+    /// Like [`Runtime::read`], but completes a seek and all background work first.
+    pub(crate) fn export<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
+        self.0.viewer.borrow_mut().finish_work();
+        self.flush();
+        self.read(read)
+    }
+
+    /// Renders a part, or returns `None` if it is not loaded.
+    pub(crate) fn render(&self, part: Part, view: &View) -> Option<Html> {
+        let renderers = self.0.renderers.borrow();
+        let (_, render) = renderers.iter().find(|(other, _)| *other == part)?;
+        Some(render(self, view))
+    }
+
+    /// Passes the latest view and every later one to a callback. `rendered` is the view that the caller has already.
+    pub(crate) fn subscribe(&self, rendered: Rc<View>, on_view: Callback<Rc<View>>) {
+        self.0.published.replace(Some((rendered, on_view)));
+        self.flush();
+    }
+
+    /// Has a painter paint now and in every frame, for as long as the caller keeps it.
+    pub(crate) fn add_painter(&self, painter: &Rc<dyn Painter>) {
+        self.0.painters.borrow_mut().push(Rc::downgrade(painter));
+        self.paint();
+    }
+
+    /// Has all painters read their colours again, and paint.
+    pub(crate) fn read_colours(&self) {
+        for painter in self.0.painters.borrow().iter().filter_map(Weak::upgrade) {
+            painter.read_colours();
+        }
+        self.paint();
+    }
+
+    /// Has all painters paint.
+    pub(crate) fn paint(&self) {
+        let began_ms = clock_ms();
+        self.0.painters.borrow_mut().retain(|painter| painter.strong_count() > 0);
+        let viewer = self.0.viewer.borrow();
+        for painter in self.0.painters.borrow().iter().filter_map(Weak::upgrade) {
+            painter.paint(&viewer);
+        }
+        self.0.paint_ms.set(self.0.paint_ms.get() + clock_ms() - began_ms);
+    }
+
+    /// Carries out the viewer's effects, and publishes its view if that is new.
+    fn flush(&self) {
+        loop {
+            // An effect can send a message, so the viewer must not stay borrowed.
+            let effect = self.0.viewer.borrow_mut().poll_effect();
+            let Some(effect) = effect else { break };
+            self.carry_out(effect);
+        }
+        let view = self.view();
+        if let Some((published, on_view)) = &mut *self.0.published.borrow_mut()
+            && !Rc::ptr_eq(published, &view)
+        {
+            *published = view.clone();
+            on_view.emit(view);
+        }
+    }
+}
+
+/// Reads the browser's clock, in milliseconds.
+fn clock_ms() -> f64 {
+    gloo::utils::window().performance().map_or(0.0, |performance| performance.now())
+}

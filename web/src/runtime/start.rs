@@ -1,0 +1,134 @@
+//! The start of the app: reading the browser's state, and listening to its events.
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use ringside_viewer::features::address::AddressMessage;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::second_window::WindowMessage;
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::language::Language;
+use ringside_viewer::state::storage::Storage;
+use ringside_viewer::{BrowserMessage, Environment, Part, Viewer};
+use wasm_bindgen_futures::spawn_local;
+use web_sys::MediaQueryList;
+
+use super::{Code, Runtime, Shared, clock_ms};
+use crate::browser::{address, history, storage};
+use crate::lazy::{Loading, Missing};
+use crate::translations::Source;
+
+const PREFERS_DARK: &str = "(prefers-color-scheme: dark)";
+const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
+
+/// The events that count as the user's first input.
+const INPUTS: [&str; 5] = ["pointermove", "pointerdown", "keydown", "focusin", "dragenter"];
+
+impl Runtime {
+    /// Loads the language and what the address needs, and starts the viewer. `load` loads the code of a part.
+    ///
+    /// # Errors
+    ///
+    /// The address holds a run, and the code that opens it did not arrive.
+    pub(crate) async fn start(load: fn(Part) -> Loading<Code>) -> Result<Self, Missing> {
+        let mut environment = environment();
+        let has_run = environment.first_fragment().is_some();
+        if has_run {
+            // This only fetches the file while the language is loading. No text is read before that.
+            spawn_local(async move { _ = load(Part::Navigation).await });
+        }
+        load_language(&mut environment).await;
+        let navigation = if has_run { Some(load(Part::Navigation).await?) } else { None };
+        let runtime = Self(Rc::new(Shared {
+            viewer: RefCell::new(Viewer::new(environment, Rc::new(clock_ms))),
+            load,
+            renderers: RefCell::default(),
+            published: RefCell::default(),
+            painters: RefCell::default(),
+            on_frame: OnceCell::new(),
+            paint_ms: Cell::default(),
+            timers: RefCell::default(),
+            workers: RefCell::default(),
+            channel: OnceCell::new(),
+        }));
+        if let Some(navigation) = navigation {
+            runtime.install(Part::Navigation, navigation);
+        }
+        runtime.listen();
+        Ok(runtime)
+    }
+
+    fn listen(&self) {
+        let window = gloo::utils::window();
+        let on = |name: &'static str, handle: fn(&Self)| {
+            let runtime = self.clone();
+            EventListener::new(&window, name, move |_| handle(&runtime)).forget();
+        };
+        // Not every browser has both events for a link that is entered into the address bar.
+        on("popstate", Self::report_address);
+        on("hashchange", Self::report_address);
+        on("pagehide", |runtime| match runtime.view().embedding {
+            Some(Embedding::Screen) => runtime.send(WindowMessage::Closing),
+            _ => runtime.send(AddressMessage::LeavePage),
+        });
+        for name in INPUTS {
+            let runtime = self.clone();
+            EventListener::once(&window, name, move |_| runtime.send(BrowserMessage::FirstInput))
+                .forget();
+        }
+        if let Some(query) = media_query(REDUCED_MOTION) {
+            let runtime = self.clone();
+            let on_change =
+                move |_: &_| runtime.send(BrowserMessage::ReducedMotion(matches(REDUCED_MOTION)));
+            EventListener::new(&query, "change", on_change).forget();
+        }
+    }
+
+    fn report_address(&self) {
+        let fragment = address::fragment();
+        let entry = history::current();
+        if entry.is_none() && fragment.as_deref().is_some_and(address::names_an_element) {
+            self.send(RunMessage::AnchorFollowed);
+        } else {
+            self.send(RunMessage::AddressChanged { fragment, entry });
+        }
+    }
+}
+
+fn environment() -> Environment {
+    Environment {
+        page: address::page(),
+        parameters: address::parameters(),
+        fragment: address::fragment(),
+        entry: history::current(),
+        storage: Storage::read(storage::load),
+        started_ms: (js_sys::Date::now() - clock_ms()) as u64,
+        language: Language::English,
+        missing_language: None,
+        prefers_dark: matches(PREFERS_DARK),
+        reduced_motion: matches(REDUCED_MOTION),
+    }
+}
+
+/// Loads the texts of the language that the app should be in. If they do not arrive, the app is in English.
+async fn load_language(environment: &mut Environment) {
+    let language = environment.wanted_language();
+    if language == Language::English {
+        return;
+    }
+    if Source::of(language.tag()).load().await.is_ok() {
+        environment.language = language;
+        _ = gloo::utils::document_element().set_attribute("lang", language.tag());
+    } else {
+        environment.missing_language = Some(language);
+    }
+}
+
+fn media_query(query: &str) -> Option<MediaQueryList> {
+    gloo::utils::window().match_media(query).ok().flatten()
+}
+
+fn matches(query: &str) -> bool {
+    media_query(query).is_some_and(|list| list.matches())
+}

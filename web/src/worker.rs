@@ -1,0 +1,37 @@
+//! The program as a web worker: it loads one of the viewer's workers and runs it.
+
+use gloo::worker::Registrable;
+use ringside_viewer::workers::advisor::AdvisorWorker;
+use ringside_viewer::workers::finder::Finder;
+use ringside_viewer::workers::predictor::Predictor;
+use ringside_viewer::workers::prover::Prover;
+use ringside_viewer::workers::{Worker, WorkerKind};
+
+use crate::browser::workers::{self, Host, Postcard};
+use crate::lazy::{Loading, lazy};
+
+/// Runs the worker that the address of the script names.
+pub(crate) async fn run() {
+    let Some((kind, language)) = workers::own_task() else { return };
+    let loading = load(kind);
+    if let Some(language) = language {
+        // Without the texts, the answers are English.
+        _ = language.load().await;
+    }
+    // If the code does not arrive, the app goes on without this worker.
+    if let Ok(worker) = loading.await {
+        Host::install(worker);
+        Host::registrar().encoding::<Postcard>().register();
+    }
+}
+
+fn load(kind: WorkerKind) -> Loading<Box<dyn Worker>> {
+    match kind {
+        WorkerKind::Predictor => lazy!(predictor: Box<dyn Worker> = Box::new(Predictor::default())),
+        WorkerKind::Finder => lazy!(finder: Box<dyn Worker> = Box::new(Finder::default())),
+        WorkerKind::Advisor => {
+            lazy!(advisor_worker: Box<dyn Worker> = Box::new(AdvisorWorker::default()))
+        }
+        WorkerKind::Prover => lazy!(prover: Box<dyn Worker> = Box::new(Prover::default())),
+    }
+}
