@@ -4,10 +4,14 @@
 //! ringside-bundler PAGE.wasm FOLDER [--whole]
 //! ```
 //!
-//! `cargo xtask build` runs it. The folder then has `main.js` and `main_bg.wasm`, with which the page starts, and a file
-//! for each other part, which `__wasm_split.js` loads when the part is first needed. With `--whole`, the page was compiled
-//! without parts, and stays in one piece.
+//! `cargo xtask build` runs it. The folder then has `main.js` and `main_bg.wasm`, with which the page starts, a file
+//! for each other part, and a few files with the code that parts share. `__wasm_split.js` loads them when a part is first
+//! needed. With `--whole`, the page was compiled without parts, and stays in one piece.
 
+mod packs;
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
@@ -16,8 +20,13 @@ use walrus::ModuleConfig;
 use wasm_bindgen_cli_support::Bindgen;
 use wasm_split_cli_support::{Options, transform};
 
+use packs::Pack;
+
 /// The name of the files with which the page starts.
 const MAIN: &str = "main";
+
+/// The script that loads the parts, without its list of them.
+const LOADER: &str = include_str!("loader.js");
 
 fn main() -> Result<()> {
     let arguments: Vec<_> = std::env::args_os().skip(1).collect();
@@ -35,13 +44,46 @@ fn split(page: &Path, folder: &Path) -> Result<()> {
     let main = folder.join(MAIN).with_extension("wasm");
     let mut options = Options::new(&compiled);
     (options.output_dir, options.main_out_path) = (folder, &main);
+    let loader = folder.join(options.link_name);
     let split = transform(options).map_err(|error| anyhow!("the page can't be split: {error}"))?;
     bind(&main, folder)?;
     fs::remove_file(&main)?;
-    for part in split.split_modules {
-        shrink(&part)?;
+    for module in split.split_modules {
+        shrink(&module)?;
     }
-    Ok(())
+    let files = pack_shared_modules(split.prefetch_map.into_iter().collect(), folder)?;
+    let mut script = LOADER.to_owned();
+    for (part, files) in files {
+        writeln!(script, "export const __wasm_split_load_{part} = part(...{files:?});")?;
+    }
+    Ok(fs::write(loader, script)?)
+}
+
+/// The names of the files that each part needs, without the ending.
+type Needs = BTreeMap<String, Vec<String>>;
+
+/// Replaces the files of shared modules by packs, and returns what each part needs then.
+fn pack_shared_modules(mut needs: Needs, folder: &Path) -> Result<Needs> {
+    let mut shared: BTreeMap<String, Pack> = BTreeMap::new();
+    for (part, files) in &mut needs {
+        for file in files.extract_if(.., |file| file.starts_with("chunk_")) {
+            shared.entry(file).or_default().parts.insert(part.clone());
+        }
+    }
+    for (name, pack) in &mut shared {
+        let file = folder.join(name).with_extension("wasm");
+        pack.modules.push(fs::read(&file)?);
+        fs::remove_file(file)?;
+    }
+    for (number, pack) in packs::merge_small(shared.into_values().collect()).into_iter().enumerate()
+    {
+        let name = format!("shared_{number}");
+        for part in &pack.parts {
+            needs.entry(part.clone()).or_default().push(name.clone());
+        }
+        fs::write(folder.join(name).with_extension("wasm"), pack.into_file())?;
+    }
+    Ok(needs)
 }
 
 /// Makes the JavaScript of a program, and writes both into a folder.

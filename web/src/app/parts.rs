@@ -63,15 +63,16 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
     }
 }
 
+/// The lenses that a lecture rarely opens share a file, in which they compress better.
 fn load_lens(lens: Lens) -> Loading<Code> {
     match lens {
         Lens::Ring => unreachable!("the ring is a part of the first screen"),
-        Lens::Diagram => lazy!(diagram: Code = both::<Diagram>(lenses::diagram)),
+        Lens::Diagram => lazy!(lenses: Code = both::<Diagram>(lenses::diagram)),
         Lens::Versions => lazy!(versions: Code = both::<Versions>(lenses::versions)),
-        Lens::Merkle => lazy!(merkle: Code = both::<Merkle>(lenses::merkle)),
-        Lens::Gossip => lazy!(gossip: Code = both::<Gossip>(lenses::gossip)),
-        Lens::Twins => lazy!(twins: Code = both::<Twins>(lenses::twins)),
-        Lens::Ranges => lazy!(ranges: Code = both::<Ranges>(lenses::ranges)),
+        Lens::Merkle => lazy!(lenses: Code = both::<Merkle>(lenses::merkle)),
+        Lens::Gossip => lazy!(lenses: Code = both::<Gossip>(lenses::gossip)),
+        Lens::Twins => lazy!(lenses: Code = both::<Twins>(lenses::twins)),
+        Lens::Ranges => lazy!(lenses: Code = both::<Ranges>(lenses::ranges)),
         Lens::Staleness => lazy!(staleness: Code = components(lenses::staleness)),
         Lens::Compare => lazy!(staleness: Code = components(lenses::compare)),
     }

@@ -1,0 +1,94 @@
+//! Groups the modules that several parts share into a few files.
+//!
+//! Splitting makes one module for each set of parts that share code. There are hundreds, and most are smaller than the
+//! headers of a request. Packed together they also compress much better.
+
+use std::collections::BTreeSet;
+
+/// The size in bytes below which a pack is merged into another one.
+const SMALLEST_PACK: usize = 100_000;
+
+/// The parts that nearly every visit loads.
+const COMMON_PARTS: [&str; 2] = ["input", "prover"];
+
+/// How much more it matters if a common part loads a byte that it does not need.
+const COMMON_WEIGHT: usize = 100;
+
+/// Modules that are loaded together.
+#[derive(Debug, Default)]
+pub(crate) struct Pack {
+    /// The parts that need at least one of the modules.
+    pub(crate) parts: BTreeSet<String>,
+    pub(crate) modules: Vec<Vec<u8>>,
+}
+
+impl Pack {
+    fn size(&self) -> usize {
+        self.modules.iter().map(Vec::len).sum()
+    }
+
+    /// Returns the bytes of this pack that the parts of another pack would load in vain if the two were merged.
+    fn waste_for(&self, other: &Self) -> usize {
+        let weight =
+            |part: &String| if COMMON_PARTS.contains(&part.as_str()) { COMMON_WEIGHT } else { 1 };
+        self.size() * other.parts.difference(&self.parts).map(weight).sum::<usize>()
+    }
+
+    /// Returns a WebAssembly file that has each module as a custom section named `module`.
+    pub(crate) fn into_file(self) -> Vec<u8> {
+        let mut config = walrus::ModuleConfig::new();
+        config.generate_name_section(false).generate_producers_section(false);
+        let mut file = walrus::Module::with_config(config);
+        for data in self.modules {
+            file.customs.add(walrus::RawCustomSection { name: "module".to_owned(), data });
+        }
+        file.emit_wasm()
+    }
+}
+
+/// Merges the smallest pack into the one with which it wastes least, until no pack is small.
+pub(crate) fn merge_small(mut packs: Vec<Pack>) -> Vec<Pack> {
+    loop {
+        packs.sort_by_cached_key(Pack::size);
+        if packs.len() < 2 || packs[0].size() >= SMALLEST_PACK {
+            return packs;
+        }
+        let small = packs.remove(0);
+        let waste = |other: &&mut Pack| small.waste_for(other) + other.waste_for(&small);
+        let partner = packs.iter_mut().min_by_key(waste).expect("there is another pack");
+        partner.parts.extend(small.parts);
+        partner.modules.extend(small.modules);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn pack(parts: &[&str], size: usize) -> Pack {
+        Pack {
+            parts: parts.iter().map(|part| (*part).to_owned()).collect(),
+            modules: vec![vec![0; size]],
+        }
+    }
+
+    #[test]
+    fn a_small_module_joins_the_pack_that_its_parts_load_anyway() {
+        let packs = merge_small(vec![
+            pack(&["log", "run"], 120_000),
+            pack(&["merkle", "gossip"], 300),
+            pack(&["merkle", "gossip", "twins"], 140_000),
+        ]);
+        assert_eq!(packs.iter().map(Pack::size).collect::<Vec<_>>(), [120_000, 140_300]);
+    }
+
+    #[test]
+    fn a_common_part_is_spared_what_it_does_not_need() {
+        let packs = merge_small(vec![
+            pack(&["input", "log", "run"], 120_000),
+            pack(&["log", "run"], 30_000),
+            pack(&["merkle", "run"], 140_000),
+        ]);
+        assert_eq!(packs.iter().map(Pack::size).collect::<Vec<_>>(), [120_000, 170_000]);
+    }
+}
