@@ -109,9 +109,9 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     let n = arguments.n.clone().unwrap_or(1..=most);
     let objective = objective(&arguments.slo)?;
     let advisor = Advisor::new(deployment, objective, n, arguments.down, arguments.seed);
-    let advisor = advisor.map_err(|error| match error.path.as_str() {
-        "" => format!("--latency {}: {error}", latencies.name),
-        path => format!("--{}: {}", path.replace('_', "-"), error.reason),
+    let advisor = advisor.map_err(|error| match error.field() {
+        None => format!("--latency {}: {error}", latencies.name),
+        Some(path) => format!("--{}: {}", path.replace('_', "-"), error.reason),
     })?;
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let advisor = predict::run(advisor, arguments.trials, threads)?;

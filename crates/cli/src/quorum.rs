@@ -87,8 +87,7 @@ struct Summary {
 /// Prints what N, R and W buy.
 pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     let (n, r, w) = (arguments.n, arguments.r, arguments.w);
-    let facts =
-        QuorumFacts::new(n, r, w).map_err(|error| format!("--{}: {}", error.path, error.reason))?;
+    let facts = QuorumFacts::new(n, r, w).map_err(|error| format!("--{error}"))?;
     arguments.cluster.check(n)?;
     if arguments.link {
         return print_link(scenario(&facts, &arguments.settings)?);

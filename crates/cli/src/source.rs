@@ -78,18 +78,16 @@ impl<'a> Source<'a> {
     /// Returns an error of the scenario with its place: the file, the line and the field.
     pub(crate) fn problem(&self, error: &ScenarioError) -> Problem {
         let name = &self.name;
-        let path = error.path.replace('[', ".").replace(']', "");
+        let path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
         // The text of a field that was set is not in the file.
         let is_set = self.settings.iter().filter_map(|it| it.split_once('=')).any(|(set, _)| {
             let set = set.trim();
             path.starts_with(set) || set.starts_with(&path)
         });
-        let line = error.line(&self.text).filter(|_| BuiltIn::find(name).is_none() && !is_set);
-        match line {
-            Some(line) if !error.path.starts_with("line ") => {
-                format!("{name}: line {line}: {error}")
-            }
-            _ => format!("{name}: {error}"),
+        if is_set || BuiltIn::find(name).is_some() {
+            format!("{name}: {error}")
+        } else {
+            format!("{name}: {}", error.with_line(&self.text))
         }
     }
 }

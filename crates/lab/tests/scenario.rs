@@ -571,5 +571,5 @@ fn a_custom_slo_is_read_from_a_file_and_its_invalid_field_is_named() {
     assert_eq!(board.objectives[1].objective.target.to_bits(), 0.25_f64.to_bits());
     scenario.slo.objectives[2].page.above = -1.0;
     let error = scenario.check().expect_err("nothing takes less than no time");
-    assert_eq!(error.path, "slo.objectives[2].page.above");
+    assert_eq!(error.field(), Some("slo.objectives[2].page.above"));
 }

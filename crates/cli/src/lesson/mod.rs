@@ -145,10 +145,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
 
 /// Returns an error of a lesson with its line.
 fn problem(name: &str, text: &str, error: &ScenarioError) -> Problem {
-    match error.line(text) {
-        Some(line) if !error.path.starts_with("line ") => format!("{name}: line {line}: {error}"),
-        _ => format!("{name}: {error}"),
-    }
+    format!("{name}: {}", error.with_line(text))
 }
 
 fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {

@@ -1,11 +1,12 @@
 //! Errors of links and commands.
 
-use ringside_language::text;
+use ringside_language::{count, number, text};
 use ringside_sim::ClusterError;
+use ringside_store::Instant;
 use thiserror::Error;
 
 use super::LINK_FORMAT;
-use crate::scenario::ScenarioError;
+use crate::scenario::{MOST_EVENTS, ScenarioError};
 use crate::words::Reason;
 
 /// A link that can't be opened.
@@ -53,14 +54,62 @@ impl From<ScenarioError> for LinkError {
 }
 
 /// A command that is refused. Nothing has changed then.
+///
+/// What depends on the state of the run has a variant without text, so that its reason can be written in any language.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
+#[error("{}", self.reason())]
 pub enum CommandError {
-    /// One of its values is impossible.
-    #[error(transparent)]
-    Value(#[from] ScenarioError),
+    /// One of its values is impossible. The commands of scenarios and links are checked for that when they are opened.
+    Value(ScenarioError),
     /// The cluster's state does not allow it.
-    #[error("{}", .0.reason())]
     Cluster(ClusterError),
+    /// The regions differ from the data centres, of which there are this many.
+    RegionsAreCentres(usize),
+    /// It plans a command for a moment that is not in the future.
+    PlanInThePast {
+        /// The moment of the plan.
+        at: Instant,
+        /// The present moment.
+        now: Instant,
+    },
+    /// It plans a command, and the schedule is full.
+    ScheduleFull,
+    /// It cancels a command by a number that is not in the schedule.
+    NotPlanned(u32),
+}
+
+impl Reason for CommandError {
+    fn reason(&self) -> String {
+        let (field, reason) = match *self {
+            Self::Value(ref error) => return error.to_string(),
+            Self::Cluster(ref error) => return error.reason(),
+            Self::RegionsAreCentres(centres) => (
+                "regions.count",
+                count!(
+                    centres as u64,
+                    "there is # data centre, and it is the only region",
+                    "there are # data centres, and they are the regions"
+                ),
+            ),
+            Self::PlanInThePast { at, now } => {
+                let [at, now] = [at, now].map(|instant| number(&instant.to_string()));
+                ("plan.at", text!("{at} is not ahead: the clock stands at {now}"))
+            }
+            Self::ScheduleFull => {
+                ("plan", text!("{MOST_EVENTS} are planned already, and that is the most"))
+            }
+            Self::NotPlanned(number) => {
+                ("cancel", text!("nothing is planned under the number {number}, or no longer"))
+            }
+        };
+        format!("{field}: {reason}")
+    }
+}
+
+impl From<ScenarioError> for CommandError {
+    fn from(error: ScenarioError) -> Self {
+        Self::Value(error)
+    }
 }
 
 impl From<ClusterError> for CommandError {

@@ -1,6 +1,5 @@
 //! The execution of commands.
 
-use ringside_language::{count, number, text};
 use ringside_sim::Regions;
 use ringside_store::{Instant, Key, Levels, RequestId, Value};
 
@@ -123,12 +122,7 @@ impl Run {
         let count = regions.map_or(1, |regions| regions.count);
         match centres {
             Some(centres) if count > 1 && usize::from(count) != centres => {
-                let reason = count!(
-                    centres as u64,
-                    "there is # data centre, and it is the only region",
-                    "there are # data centres, and they are the regions"
-                );
-                Err(ScenarioError::new("regions.count", reason).into())
+                Err(CommandError::RegionsAreCentres(centres))
             }
             _ => Ok(()),
         }
@@ -142,13 +136,10 @@ impl Run {
     fn plan(&mut self, planned: &Planned) -> Result<(), CommandError> {
         let (at, now) = (Instant::ZERO + planned.at, self.now());
         if at <= now {
-            let [at, now] = [at, now].map(|it| number(&it.to_string()));
-            let reason = text!("{at} is not ahead: the clock stands at {now}");
-            return Err(ScenarioError::new("plan.at", reason).into());
+            return Err(CommandError::PlanInThePast { at, now });
         }
         if self.schedule.iter().len() >= MOST_EVENTS {
-            let reason = text!("{MOST_EVENTS} are planned already, and that is the most");
-            return Err(ScenarioError::new("plan", reason).into());
+            return Err(CommandError::ScheduleFull);
         }
         self.schedule.add(at, (*planned.command).clone());
         self.cluster.note_plan(at, &self.journal_words.write(|| planned.command.words()));
@@ -161,9 +152,7 @@ impl Run {
     ///
     /// Refuses a number that was never given, or whose command was executed or cancelled.
     fn cancel(&mut self, number: u32) -> Result<(), CommandError> {
-        let reason = || text!("nothing is planned under the number {number}, or no longer");
-        let due = self.schedule.take(number);
-        let due = due.ok_or_else(|| ScenarioError::new("cancel", reason()))?;
+        let due = self.schedule.take(number).ok_or(CommandError::NotPlanned(number))?;
         self.cluster.note_cancelled(&self.journal_words.write(|| due.command.words()));
         Ok(())
     }

@@ -12,11 +12,8 @@ pub(crate) struct JournalWords(SortedMap<String, String>);
 impl JournalWords {
     /// Returns words for the journal.
     pub(crate) fn write(&mut self, words: impl Fn() -> String) -> String {
-        self.add(in_english(&words), words())
-    }
-
-    /// Returns words for the journal, given the same in English and in the language of the reader.
-    pub(crate) fn add(&mut self, english: String, own: String) -> String {
+        let english = in_english(&words);
+        let own = words();
         if english != own {
             self.0.insert(english.clone(), own);
         }

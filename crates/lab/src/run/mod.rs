@@ -17,7 +17,6 @@ pub use link::{address, clean_link};
 pub(crate) use schedule::Due;
 pub use schedule::Refusal;
 
-use ringside_language::in_english;
 use ringside_sim::{Cluster, Regions};
 use ringside_store::{Instant, RequestId};
 
@@ -210,18 +209,16 @@ impl Run {
         match self.execute(&command) {
             Ok(request) => (!is_scheduled).then_some(ByHand { command, request }),
             Err(error) => {
-                self.note_refusal(&command, error.to_string());
+                self.note_refusal(&command, &error);
                 None
             }
         }
     }
 
-    /// Writes into the journal that a command was refused. The reason is in the reader's language.
-    fn note_refusal(&mut self, command: &Command, reason: String) {
-        // A refused command has changed nothing, so it is refused again, for the reason in English.
-        let english = in_english(|| self.execute(command).err().map(|error| error.to_string()));
-        let english = english.unwrap_or_else(|| reason.clone());
-        self.cluster.note_refusal(&self.journal_words.add(english, reason.clone()));
+    /// Writes into the journal that a command was refused.
+    fn note_refusal(&mut self, command: &Command, error: &CommandError) {
+        self.cluster.note_refusal(&self.journal_words.write(|| error.to_string()));
+        let reason = error.to_string();
         let (at, command) = (self.now(), command.words());
         self.schedule.note_refusal(Refusal { at, command, reason });
     }

@@ -1,45 +1,78 @@
 //! Errors of scenarios and of values in commands.
 
-use std::fmt::Display;
+use std::fmt::{self, Display};
 
 use ringside_language::text;
-use thiserror::Error;
 
 /// A scenario that can't be run.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[error("{}{reason}", place(path))]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScenarioError {
-    /// The impossible field, as `cluster.r` or `events[2].do.crash`; empty when it is the file itself.
-    pub path: String,
+    /// Where the error is.
+    pub place: ErrorPlace,
     /// The reason, as a clause.
     pub reason: String,
 }
 
+/// The place of a [`ScenarioError`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ErrorPlace {
+    /// The file as a whole.
+    File,
+    /// A field, such as `cluster.r` or `events[2].do.crash`.
+    Field(String),
+    /// A position in a text that is not JSON.
+    Position {
+        /// The line, counted from 1.
+        line: usize,
+        /// The column, counted from 1.
+        column: usize,
+    },
+}
+
 impl ScenarioError {
-    /// Makes an error of the field at `path`, with its reason as a clause.
+    /// Makes an error of the field at `path`, or of the whole file if the path is empty.
     pub fn new(path: impl Into<String>, reason: impl Display) -> Self {
-        Self { path: path.into(), reason: reason.to_string() }
+        Self { place: ErrorPlace::of_path(path.into()), reason: reason.to_string() }
     }
 
-    /// Prepends the place of the part that was checked to the place inside it.
+    /// Returns the path of the field at fault, or `None` if the error is not about a field.
+    pub fn field(&self) -> Option<&str> {
+        match &self.place {
+            ErrorPlace::Field(path) => Some(path),
+            ErrorPlace::File | ErrorPlace::Position { .. } => None,
+        }
+    }
+
+    /// Prepends the path of the part that was checked to the path inside it.
     #[must_use]
     pub fn within(self, outer: impl Display) -> Self {
-        let path = match self.path.as_str() {
-            "" => outer.to_string(),
-            inner if inner.starts_with('[') => format!("{outer}{inner}"),
-            inner => format!("{outer}.{inner}"),
+        let path = match &self.place {
+            ErrorPlace::File => outer.to_string(),
+            ErrorPlace::Field(inner) if inner.starts_with('[') => format!("{outer}{inner}"),
+            ErrorPlace::Field(inner) => format!("{outer}.{inner}"),
+            ErrorPlace::Position { .. } => return self,
         };
-        Self { path, ..self }
+        Self { place: ErrorPlace::of_path(path), ..self }
     }
 }
 
-/// Returns the place of an error as the beginning of its text: the field or, in a text that is no JSON, the line.
-fn place(path: &str) -> String {
-    let position = path.strip_prefix("line ").and_then(|it| it.split_once(", column "));
-    let place = match position {
-        Some((line, column)) => text!("line {line}, column {column}"),
-        None if path.is_empty() => return String::new(),
-        None => path.to_owned(),
-    };
-    format!("{place}: ")
+impl ErrorPlace {
+    fn of_path(path: String) -> Self {
+        if path.is_empty() { Self::File } else { Self::Field(path) }
+    }
 }
+
+impl Display for ScenarioError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.place {
+            ErrorPlace::File => {}
+            ErrorPlace::Field(path) => write!(formatter, "{path}: ")?,
+            ErrorPlace::Position { line, column } => {
+                write!(formatter, "{}: ", text!("line {line}, column {column}"))?;
+            }
+        }
+        formatter.write_str(&self.reason)
+    }
+}
+
+impl std::error::Error for ScenarioError {}

@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
+use ringside_language::text;
 use serde_json::Value;
 
-use crate::scenario::ScenarioError;
+use crate::scenario::{ErrorPlace, ScenarioError};
 
 /// A step of a path, from a value to a value inside it.
 #[derive(Debug, PartialEq)]
@@ -219,18 +220,29 @@ impl ScenarioError {
     /// the field or, if the field is missing, of the innermost value around it. `None` if the error is about
     /// the whole file.
     pub fn line(&self, text: &str) -> Option<usize> {
-        if let Some(place) = self.path.strip_prefix("line ") {
-            return place.split(',').next()?.parse().ok();
-        }
+        let path = match &self.place {
+            ErrorPlace::File => return None,
+            ErrorPlace::Field(path) => path,
+            ErrorPlace::Position { line, .. } => return Some(*line),
+        };
         let mut walk = Walk { text: text.as_bytes(), at: 0 };
         walk.skip_space();
         let mut found = None;
-        for step in steps(&self.path) {
+        for step in steps(path) {
             let Some(begins) = walk.enter(&step) else { break };
             found = Some(begins);
         }
         let before = text.get(..found?)?;
         Some(before.matches('\n').count() + 1)
+    }
+
+    /// Returns the message with the line that the error has in the text of its file.
+    pub fn with_line(&self, text: &str) -> String {
+        let error = self;
+        match (&self.place, self.line(text)) {
+            (ErrorPlace::Field(_), Some(line)) => text!("line {line}: {error}"),
+            _ => self.to_string(),
+        }
     }
 }
 

@@ -26,7 +26,7 @@ pub(crate) use check::MOST_EVENTS;
 pub use clock::{Clock, Skew};
 pub(crate) use command::pairs;
 pub use command::{Command, DirectedLink};
-pub use error::ScenarioError;
+pub use error::{ErrorPlace, ScenarioError};
 pub use latency::{LatencyModel, Part, PartModel};
 pub use legs::{LegModels, Legs};
 pub use load::{Distribution, Load, MOST_CLIENTS, MOST_RATE};

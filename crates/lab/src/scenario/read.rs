@@ -7,6 +7,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::ErrorPlace;
 use super::Scenario;
 use super::locate::path_at;
 use super::migrate::migrate;
@@ -106,7 +107,7 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
         return Err(ScenarioError::new("", text!("there is no text in it")));
     }
     serde_json::from_str(text).map_err(|error| {
-        let place = format!("line {}, column {}", error.line(), error.column());
+        let place = ErrorPlace::Position { line: error.line(), column: error.column() };
         let reason = error.to_string();
         let reason = match reason.split(" at line ").next().unwrap_or_default() {
             "trailing characters" => {
@@ -115,7 +116,7 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
             reason if error.is_eof() => text!("not JSON: the text ends too early ({reason})"),
             reason => text!("not JSON: {reason}"),
         };
-        ScenarioError::new(place, reason)
+        ScenarioError { place, reason }
     })
 }
 

@@ -172,12 +172,7 @@ fn is_json(text: &str) -> bool {
 
 /// Reads JSON: an answer of Prometheus, legs, or a scenario, whose network has the delays.
 fn read_value(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
-    let with_line = |error: ScenarioError| {
-        Unread::new(match error.line(text) {
-            Some(line) if !error.path.starts_with("line ") => text!("line {line}: {error}"),
-            _ => error.to_string(),
-        })
-    };
+    let with_line = |error: ScenarioError| Unread::new(error.with_line(text));
     let json = read_json(text).map_err(with_line)?;
     if prometheus::is_answer(&json) {
         return prometheus::read_api(name, &json, options);

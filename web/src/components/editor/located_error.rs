@@ -16,8 +16,8 @@ impl LocatedError {
     /// Finds the line of an error in the text that was read.
     pub(super) fn new(error: &ScenarioError, text: &str) -> Self {
         let line = error.line(text);
-        let says_line = error.path.starts_with("line ");
-        let words = match line.filter(|_| !says_line) {
+
+        let words = match line.filter(|_| error.field().is_some()) {
             Some(line) => text!("Line {line}, {error}."),
             None => format!("{error}."),
         };

@@ -103,7 +103,7 @@ mod tests {
         assert!((facts(10, 1, 8).p_miss - 0.2).abs() < 1e-12);
         assert_eq!((facts(10, 1, 8).overlap, facts(5, 3, 3).reads_survive), (-1, 2));
         assert!(facts(5, 3, 3).writes_overlap && !facts(4, 3, 2).writes_overlap);
-        assert_eq!(QuorumFacts::new(3, 4, 1).expect_err("r is too large").path, "r");
+        assert_eq!(QuorumFacts::new(3, 4, 1).expect_err("r is too large").field(), Some("r"));
     }
 
     #[test]

@@ -101,12 +101,7 @@ impl Lessons {
                 self.known.push(Arc::new(lesson));
                 self.go_to(session, Some(place));
             }
-            Err(error) => {
-                let line = error.line(text).filter(|_| !error.path.starts_with("line "));
-                let reason =
-                    line.map_or_else(|| error.to_string(), |line| text!("line {line}: {error}"));
-                session.refuse_file(file, &reason);
-            }
+            Err(error) => session.refuse_file(file, &error.with_line(text)),
         }
     }
 
