@@ -9,6 +9,7 @@ use ringside_checker::{
     Call, Completion, Event, Operation as RegisterOperation, OperationId, Phase, json_line,
 };
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention, Outcome};
+use ringside_sorted::SortedMap;
 use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{Event as Step, Key, Operation, RequestId, Response};
 use serde::Serialize;
@@ -35,7 +36,7 @@ const STORE: u64 = 1 << 16;
 #[derive(Clone, Debug)]
 pub struct Transcript {
     operations: u32,
-    open: BTreeMap<RequestId, Open>,
+    open: SortedMap<RequestId, Open>,
     /// The number of puts by hand.
     by_hand: u64,
     /// The names of the values of puts by hand, by request and, once a write has a dot, by key and dot.
@@ -76,7 +77,7 @@ impl Transcript {
     pub fn new(lab: &Lab) -> Self {
         Self {
             operations: 0,
-            open: BTreeMap::new(),
+            open: SortedMap::new(),
             by_hand: 0,
             requests: BTreeMap::new(),
             values: BTreeMap::new(),
@@ -240,6 +241,7 @@ impl Transcript {
             is_put && open.expiry.is_none()
         });
         let written = puts.try_for_each(|open| self.expire(open, file));
+        drop(puts);
         self.open = open;
         written
     }

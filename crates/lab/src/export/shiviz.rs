@@ -9,12 +9,13 @@ use std::fmt::Write as _;
 
 use ringside_language::in_english;
 use ringside_sim::{ClientId, Endpoint, Entry, EntryKind, Envelope, MessageId};
+use ringside_sorted::SortedMap;
 
 use crate::lenses::frame::log;
 use crate::words;
 
 /// A vector clock: the number of known events of each host.
-type Clock = BTreeMap<Endpoint, u64>;
+type Clock = SortedMap<Endpoint, u64>;
 
 /// Writes a journal as a ShiViz log, entry by entry.
 ///
@@ -23,7 +24,7 @@ type Clock = BTreeMap<Endpoint, u64>;
 #[derive(Clone, Debug, Default)]
 pub struct Shiviz {
     background: bool,
-    clocks: BTreeMap<Endpoint, Clock>,
+    clocks: SortedMap<Endpoint, Clock>,
     sent: BTreeMap<MessageId, Clock>,
 }
 

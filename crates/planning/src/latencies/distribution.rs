@@ -62,7 +62,7 @@ impl Distribution {
     pub(super) fn new(mut buckets: Vec<Bucket>, is_counted: bool) -> Option<Self> {
         buckets.retain(|bucket| bucket.weight > 0.0);
         let ends = |it: &Bucket| (it.from_ms, -it.to_ms);
-        buckets.sort_by(|one, other| {
+        ringside_sorted::sort_by(&mut buckets, |one, other| {
             let (one, other) = (ends(one), ends(other));
             one.0.total_cmp(&other.0).then(one.1.total_cmp(&other.1))
         });

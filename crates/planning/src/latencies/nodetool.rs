@@ -256,7 +256,7 @@ Max             3.00         464228.84          74975.55               258      
         let new_table = OLD_TABLE.lines().map(moved).collect::<Vec<_>>().join("\r\n");
         for text in [OLD_TABLE, &new_table, &new_table.replace('.', ",")] {
             let mut table = series(text).expect("a table");
-            table.sort_by_key(|it| it.what);
+            ringside_sorted::sort_by_key(&mut table, |it| it.what);
             assert_eq!([What::LocalRead, What::LocalWrite], [table[0].what, table[1].what]);
             let median = |at: usize| table[at].distribution.quantile(0.5).expect("known").1;
             assert!((median(0) - 0.06121).abs() < 1e-9 && (median(1) - 0.01186).abs() < 1e-9);

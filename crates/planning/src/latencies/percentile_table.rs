@@ -88,7 +88,7 @@ pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Laten
         Some(header) if is_wide(&header.names) => by_rows(header, &rows),
         header => by_columns(header.as_ref().map_or(&[], |it| &it.names), &rows)?,
     };
-    let columns: std::collections::BTreeSet<usize> =
+    let columns: ringside_sorted::SortedSet<usize> =
         all.iter().flat_map(|it| &it.1).map(|it| it.2).collect();
     let mark = sheet::decimal_mark(sheet.rows().skip(above), |column| columns.contains(&column))?;
     let selection = Selection::new(options.tag.as_deref(), all.iter().map(|it| &*it.0))?;

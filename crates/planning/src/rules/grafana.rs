@@ -70,7 +70,7 @@ fn share_panel(plan: &Plan, goal: &Goal, id: usize, top: u32) -> Value {
     });
     let mut steps = vec![json!({ "color": "green", "value": null })];
     let mut by_limit: Vec<&Condition> = goal.conditions.iter().collect();
-    by_limit.sort_by(|one, other| one.allowed.total_cmp(&other.allowed));
+    ringside_sorted::sort_by(&mut by_limit, |one, other| one.allowed.total_cmp(&other.allowed));
     for condition in by_limit {
         let color = if condition.severity == Severity::Page { "red" } else { "orange" };
         steps.push(json!({ "color": color, "value": condition.allowed }));

@@ -4,10 +4,9 @@
 //! in a comment, as Cassandra's own example does. The commands `read`, `write` and `mixed` need no profile. Of the YAML
 //! this reads the names of the queries and the first word of their CQL, and nothing else.
 
-use std::collections::BTreeMap;
-
 use ringside_language::text;
 use ringside_random::Popularity;
+use ringside_sorted::SortedMap;
 
 use super::{Given, Workload, WorkloadError, limited};
 use ringside_lab::scenario::{Distribution, Load, MOST_CLIENTS, MOST_RATE};
@@ -103,7 +102,7 @@ pub(super) fn read(
 /// Returns the statement of an operation in the ratios.
 fn statement(
     operation: &str,
-    queries: &BTreeMap<&str, Query<'_>>,
+    queries: &SortedMap<&str, Query<'_>>,
     line: u32,
 ) -> Result<Statement, WorkloadError> {
     match operation {
@@ -132,8 +131,8 @@ fn statement(
 }
 
 /// Reads the section `queries` of a profile: each query is a name with its CQL below.
-fn queries(text: &str) -> Result<BTreeMap<&str, Query<'_>>, WorkloadError> {
-    let mut queries: BTreeMap<&str, Query<'_>> = BTreeMap::new();
+fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
+    let mut queries: SortedMap<&str, Query<'_>> = SortedMap::new();
     let mut is_inside = false;
     // The indentation of the names, and the latest one.
     let (mut column, mut latest) = (None, "");

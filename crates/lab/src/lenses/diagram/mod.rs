@@ -14,10 +14,10 @@ pub use causes::Causality;
 pub use fault_spans::{FaultKind, FaultSpan};
 pub use message::{Fate, Hold, Message, PathPoint};
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ringside_sim::{ClientId, Endpoint};
+use ringside_sorted::SortedSet;
 use ringside_store::{Instant, RequestId};
 
 use crate::lab::Lab;
@@ -139,7 +139,7 @@ impl Diagram {
             Endpoint::Node(_) => None,
         };
         let events = self.events[self.between(from, to)].iter();
-        let mut clients: BTreeSet<ClientId> =
+        let mut clients: SortedSet<ClientId> =
             events.filter_map(|event| event.host.and_then(client)).collect();
         let bars = self
             .bars

@@ -1,10 +1,9 @@
 //! The evidence of an explanation: journal entries of an operation and of its key.
 
-use std::collections::BTreeSet;
-
 use ringside_sim::{
     ClientId, Endpoint, Entry, EntryKind, Envelope, Intervention, MessageKind, Outcome,
 };
+use ringside_sorted::SortedSet;
 use ringside_store::version::{Dot, Version};
 use ringside_store::{Event, NodeId, RequestId, Response};
 
@@ -70,7 +69,7 @@ impl<'lab> Evidence<'lab> {
     pub(super) fn newest_before(&self) -> Option<(&'lab Entry, &'lab Version)> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
         let before = self.invoked().number;
-        let mut asked = BTreeSet::new();
+        let mut asked = SortedSet::new();
         let mut newest = None;
         for entry in self.all.iter().take_while(|entry| entry.number < before) {
             match &entry.kind {
@@ -96,7 +95,7 @@ impl<'lab> Evidence<'lab> {
     pub(super) fn known_before(&self) -> Vec<Known<'lab>> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return Vec::new() };
         let (before, client) = (self.invoked().number, ClientId::of(self.request));
-        let (mut asked, mut known) = (BTreeSet::new(), Vec::new());
+        let (mut asked, mut known) = (SortedSet::new(), Vec::new());
         for &entry in self.all.iter().take_while(|entry| entry.number < before) {
             match &entry.kind {
                 EntryKind::Invoked { request, key: other, .. }

@@ -1,11 +1,10 @@
 //! The state of an operation, built from its journal entries.
 
-use std::collections::BTreeMap;
-
 use ringside_language::{count, text};
 use ringside_sim::{
     ClientId, Endpoint, Entry, EntryKind, Envelope, Loss, MessageId, MessageKind, Outcome,
 };
+use ringside_sorted::SortedMap;
 use ringside_store::version::Siblings;
 use ringside_store::{
     Event, HintCause, Instant, Level, NodeId, Operation, Response, UnavailableReason,
@@ -61,7 +60,7 @@ pub(crate) fn operation_frame<'a>(
         time_limit: None,
     };
     // The messages in flight that can still bring a vote, each with the replica that votes.
-    let mut open: BTreeMap<MessageId, NodeId> = BTreeMap::new();
+    let mut open: SortedMap<MessageId, NodeId> = SortedMap::new();
     for entry in entries {
         match &entry.kind {
             EntryKind::Sent { message, .. } => {

@@ -1,10 +1,9 @@
 //! Parameters of a run for predictions by the PBS model.
 
-use std::collections::BTreeMap;
-
 use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
 use ringside_sim::{Channels, CoordinatorChoice, Load as SimLoad, NodeView, Regions};
+use ringside_sorted::SortedMap;
 use ringside_staleness::pbs::{Coordinator, Delay, Layout, Legs, ReadsTo, Wars};
 use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
 use ringside_store::{Duration, Level, Node, NodeId, PreferenceList, Quorum, Range, Status};
@@ -97,7 +96,7 @@ impl Lab {
     /// more replicas, whatever N a playbook tries.
     fn layouts(&self, regions: Regions) -> Vec<Layout> {
         let distinct = usize::from(self.run.cluster.quorum().n()).max(PLACES);
-        let mut weights: BTreeMap<Vec<u16>, f64> = BTreeMap::new();
+        let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
         for (weight, nodes) in self.around_keys() {
             let mut around: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
             if let Some(others) = around.get_mut(distinct..) {

@@ -1,7 +1,6 @@
 //! Comparison of two hash trees: the compared nodes, with the number of keys under each.
 
-use std::collections::BTreeMap;
-
+use ringside_sorted::SortedMap;
 use ringside_store::merkle::Tree;
 use ringside_store::{BucketSize, HashPair, Instant, NodeId, Range};
 
@@ -52,7 +51,7 @@ pub struct TreeNode {
 
 /// The compared nodes by number: the hash at each end and, in an exchange, the time of the comparison and the
 /// node that made it.
-pub(super) type Compared = BTreeMap<u32, ([u64; 2], Option<(Instant, NodeId)>)>;
+pub(super) type Compared = SortedMap<u32, ([u64; 2], Option<(Instant, NodeId)>)>;
 
 impl TreeNode {
     /// Whether the hashes of both ends differ.

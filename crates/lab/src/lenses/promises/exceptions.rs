@@ -1,8 +1,7 @@
 //! The reasons why a read can miss the last write although R + W > N.
 
-use std::collections::BTreeSet;
-
 use ringside_sim::NodeView;
+use ringside_sorted::SortedSet;
 use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 use ringside_store::{Needed, Node, NodeId, PreferenceList, Quorum, Status};
@@ -102,7 +101,7 @@ impl Lab {
 
     /// Whether some node does not know of a removal that another one knows of.
     fn rings_differ(&self) -> bool {
-        let removed = |node: &Node| -> BTreeSet<NodeId> {
+        let removed = |node: &Node| -> SortedSet<NodeId> {
             let members = node.members().filter(|member| member.status == Status::Removed);
             members.map(|member| member.node).collect()
         };

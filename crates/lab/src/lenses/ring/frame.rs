@@ -1,9 +1,9 @@
 //! The ring as plain data for display: agreement of replicas, repair debt, range transfers.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use ringside_sim::NodeView;
+use ringside_sorted::SortedMap;
 pub use ringside_staleness::oracle::Agreement;
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Fetch, Instant, Node, NodeId, Position, Status};
@@ -103,8 +103,8 @@ impl Lab {
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
     pub fn ring_frame(&self, most: usize) -> RingFrame {
         let (mut held, mut disagreeing) = (0, 0);
-        let mut debts: BTreeMap<NodeId, (u32, u32)> = BTreeMap::new();
-let mut keys = Vec::new();
+        let mut debts: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
+        let mut keys = Vec::new();
         for status in self.judge.instruments.key_statuses() {
             for (node, since) in status.debtors() {
                 let debt = debts.entry(node).or_default();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ringside_sorted::SortedMap;
 use ringside_store::version::{Actor, Context, Dot, LastWriteRank, Version};
 use ringside_store::{Duration, Instant};
 
@@ -87,7 +88,7 @@ impl<'log> Seen<'log> {
 
 /// The latest timestamp among each actor's writes up to a counter.
 #[derive(Default)]
-struct Latest(BTreeMap<Actor, BTreeMap<u64, Instant>>);
+struct Latest(SortedMap<Actor, BTreeMap<u64, Instant>>);
 
 impl Latest {
     fn add(&mut self, dot: Dot, stamp: Instant) {

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use ringside_sim::ClientId;
+use ringside_sorted::SortedSet;
 use ringside_store::settings::Order;
 use ringside_store::version::{Actor, Context, Dot, Siblings, Version};
 use ringside_store::{Instant, Key, NodeId, RequestId};
@@ -225,7 +226,7 @@ fn nodes(all: &All, dots: &[Dot]) -> Vec<graph::Node> {
 
 /// Lists the actors that the clocks of versions name, in order.
 fn actors(all: &All, dots: &[Dot]) -> Vec<Actor> {
-    let mut actors: BTreeSet<Actor> = dots.iter().map(|dot| dot.actor).collect();
+    let mut actors: SortedSet<Actor> = dots.iter().map(|dot| dot.actor).collect();
     for version in dots.iter().filter_map(|dot| all.known[dot].version.as_ref()) {
         actors.extend(version.past.actors());
     }

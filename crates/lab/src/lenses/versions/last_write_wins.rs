@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_sorted::SortedMap;
 use ringside_store::settings::Order;
 use ringside_store::version::{Dot, Siblings};
 use ringside_store::{Instant, NodeId};
@@ -106,7 +107,7 @@ fn conflicts(all: &All) -> Vec<Conflict> {
 /// A write is dropped if a copy of it was replaced by a write whose writer had not seen it, no node holds it
 /// any more, and no writer has seen it.
 fn replaced_unseen(all: &All, happened: &[&TimedEvent]) -> BTreeMap<Dot, Dot> {
-    let mut held: BTreeMap<NodeId, Siblings> = BTreeMap::new();
+    let mut held: SortedMap<NodeId, Siblings> = SortedMap::new();
     let mut replaced: BTreeMap<Dot, Dot> = BTreeMap::new();
     // A copy may have the clock of its sibling set. The version that its writer received has the context of
     // the write.

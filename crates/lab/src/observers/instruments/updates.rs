@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use ringside_sim::{ClientId, EntryKind, Outcome};
+use ringside_sorted::SortedMap;
 use ringside_store::version::{Dot, LastWriteRank, Siblings};
 use ringside_store::{Key, Operation, RequestId, Response};
 use serde::Serialize;
@@ -39,7 +40,7 @@ pub(crate) struct UpdateMeter {
     /// The read that ended last. The put of a read-modify-write follows at once.
     last_read: Option<(RequestId, Siblings)>,
     /// The keys and the versions that were read, by the puts in progress.
-    open: BTreeMap<RequestId, (Key, Siblings)>,
+    open: SortedMap<RequestId, (Key, Siblings)>,
     /// For each replaced version, the update with the highest rank among those that replaced it.
     replaced: BTreeMap<Replaced, (RequestId, LastWriteRank)>,
     /// The replaced versions in the order of their replacement.

@@ -59,7 +59,7 @@ impl Histogram {
     /// Returns the buckets, with bounds in the unit of the file.
     fn buckets(&self) -> Result<Vec<Bucket>, String> {
         let mut classic = self.classic.clone();
-        classic.sort_by(|one, other| one.0.total_cmp(&other.0));
+        ringside_sorted::sort_by(&mut classic, |one, other| one.0.total_cmp(&other.0));
         let is_cut = classic.last().is_some_and(|(bound, _)| bound.is_finite());
         if is_cut {
             return Err(text!("the bucket le=\"+Inf\" is missing").to_owned());

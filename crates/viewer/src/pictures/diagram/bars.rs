@@ -1,9 +1,8 @@
 //! Operations as bars on the lanes of clients and coordinators.
 
-use std::collections::BTreeMap;
-
 use ringside_lab::Endpoint;
 use ringside_lab::diagram::{Bar, BarEnd};
+use ringside_sorted::SortedMap;
 
 use super::highlight::Emphasis;
 use super::picture::{Align, Paint, Picture, Stroke, Words};
@@ -15,9 +14,9 @@ use crate::format;
 #[derive(Default)]
 struct Gathered {
     grounds: Vec<[f64; 4]>,
-    fills: BTreeMap<Emphasis, Vec<[f64; 4]>>,
-    edges: BTreeMap<Emphasis, Vec<[f64; 4]>>,
-    crosses: BTreeMap<Emphasis, Vec<[f64; 4]>>,
+    fills: SortedMap<Emphasis, Vec<[f64; 4]>>,
+    edges: SortedMap<Emphasis, Vec<[f64; 4]>>,
+    crosses: SortedMap<Emphasis, Vec<[f64; 4]>>,
     words: Vec<Words>,
 }
 

@@ -1,7 +1,7 @@
 //! Messages as lines, bundled if there are too many.
 
 use ringside_lab::sorted::{sort_by, sort_by_key};
-use std::collections::BTreeMap;
+use ringside_sorted::SortedMap;
 
 use ringside_lab::diagram::{Fate, Message, PathPoint};
 use ringside_lab::{MessageKind, Operation};
@@ -169,16 +169,16 @@ pub(super) fn path(
 /// The shapes of all messages, grouped by how they are drawn.
 #[derive(Default)]
 struct Gathered {
-    strokes: BTreeMap<(Emphasis, u8, u8), Vec<[f64; 4]>>,
+    strokes: SortedMap<(Emphasis, u8, u8), Vec<[f64; 4]>>,
     /// Arrowheads: solid, whatever their lines are.
-    solid: BTreeMap<Emphasis, Vec<[f64; 4]>>,
-    waits: BTreeMap<(Emphasis, u8), Vec<[f64; 4]>>,
+    solid: SortedMap<Emphasis, Vec<[f64; 4]>>,
+    waits: SortedMap<(Emphasis, u8), Vec<[f64; 4]>>,
     marks: Vec<Item>,
-    crosses: BTreeMap<Emphasis, Vec<[f64; 4]>>,
-    open: BTreeMap<Emphasis, Vec<[f64; 2]>>,
+    crosses: SortedMap<Emphasis, Vec<[f64; 4]>>,
+    open: SortedMap<Emphasis, Vec<[f64; 2]>>,
     /// The ends of messages in flight if lines have no arrowheads: small squares.
-    ends: BTreeMap<Emphasis, Vec<[f64; 4]>>,
-    pauses: BTreeMap<Emphasis, Vec<[f64; 4]>>,
+    ends: SortedMap<Emphasis, Vec<[f64; 4]>>,
+    pauses: SortedMap<Emphasis, Vec<[f64; 4]>>,
 }
 
 /// Draws the messages.
