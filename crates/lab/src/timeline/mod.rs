@@ -253,6 +253,8 @@ impl Timeline {
                 Some(last) => _ = self.seek_entry(last),
                 None => self.go_back(|lab| lab.written() == 0),
             }
+            // Steps that write nothing may have led from that entry to the instant.
+            while self.now() < at && self.lab.written() == written && self.step() {}
         }
     }
 
