@@ -217,7 +217,7 @@ pub enum SelectionMessage {
 }
 
 /// A change of what is open, or of a preference.
-#[derive(Clone, Debug)]
+#[derive(Clone, Copy, Debug)]
 pub enum LayoutMessage {
     /// Opens a lens.
     ShowLens(Lens),

@@ -8,7 +8,7 @@ use ringside_lab::copies::ShownMessage;
 use ringside_language::text;
 
 use crate::part::Loading;
-use crate::session::Cause;
+use crate::session::{Cause, Playback};
 use crate::snapshot_rate::SnapshotRate;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
@@ -224,12 +224,17 @@ impl Viewer {
         }
     }
 
-    /// Drops the messages that wait for a part that did not arrive, and tells the user that they had no effect.
+    /// Drops whatever waits for a part that did not arrive, and tells the user so.
     fn drop_waiting(&mut self, part: Part) {
         let before = self.waiting.len();
         self.waiting.retain(|message| message.part() != Some(part));
+        let is_story_waiting = part == Part::Navigation
+            && matches!(self.session.playback, Playback::PreparingStory(..));
+        if is_story_waiting {
+            self.session.close_story();
+        }
         // The user did not ask for the address, and the next change tries again.
-        if self.waiting.len() < before && part != Part::Address {
+        if is_story_waiting || (self.waiting.len() < before && part != Part::Address) {
             let text = text!("A part of the page did not arrive. Check the network and try again.");
             self.session.notify_while(Notice::refused(text), Cause::MissingPart(part));
         }

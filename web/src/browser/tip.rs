@@ -91,8 +91,8 @@ impl Tip {
         else {
             return;
         };
-        let (about, tip) =
-            (self.about.get_bounding_client_rect(), self.shown.get_bounding_client_rect());
+        let about = self.about.get_bounding_client_rect();
+        let tip = self.shown.get_bounding_client_rect();
         let [left, top] = corner(
             [about.left(), about.top(), about.right(), about.bottom()],
             [tip.width(), tip.height()],
@@ -122,7 +122,8 @@ impl Drop for Tip {
 /// Returns the upper left corner of a tip of this size about an element with these edges: left, top, right, bottom.
 fn corner(about: [f64; 4], [wide, high]: [f64; 2], window: [f64; 2]) -> [f64; 2] {
     let [left, top, _, bottom] = about;
-    let (below, above) = (bottom + GAP_PX, top - GAP_PX - high);
+    let below = bottom + GAP_PX;
+    let above = top - GAP_PX - high;
     let fits_below = below + high + GAP_PX <= window[1];
     let top = if fits_below || top < window[1] - bottom { below } else { above };
     let within = |at: f64, size: f64, room: f64| at.min(room - size - GAP_PX).max(GAP_PX);

@@ -38,12 +38,15 @@ pub(crate) trait Painter {
 #[derive(Clone)]
 pub(crate) struct Runtime(Rc<Shared>);
 
+/// The view that was drawn last, and the callback that draws the next one.
+type Published = (Rc<View>, Callback<Rc<View>>);
+
 struct Shared {
     viewer: RefCell<Viewer>,
     load: fn(Part) -> Loading<Code>,
     renderers: RefCell<Vec<(Part, Render)>>,
     /// The last view that Yew was given, and the way to give it the next one.
-    published: RefCell<Option<(Rc<View>, Callback<Rc<View>>)>>,
+    published: RefCell<Option<Published>>,
     painters: RefCell<Vec<Weak<dyn Painter>>>,
     on_frame: OnceCell<Closure<dyn FnMut(f64)>>,
     /// The time that painting has taken since the beginning of the last frame, in milliseconds.

@@ -65,7 +65,7 @@ impl Session {
 
     /// Whether the run has reached the moment that is shown, and differs from what an empty address opens.
     fn can_save(&self) -> bool {
-        !self.is_seeking() && !self.is_replaying() && !self.is_untouched_opening()
+        !self.is_seeking() && !self.is_replaying() && !self.is_in_empty_address()
     }
 
     pub(crate) fn replace_address(&mut self, fragment: String) {

@@ -34,7 +34,7 @@ impl Feature for Files {
         match message {
             Message::File(FileMessage::Open(name, bytes)) => open(session, name, bytes),
             Message::File(FileMessage::Unreadable(name, reason)) => {
-                session.refuse_file(&name, &reason)
+                session.refuse_file(&name, &reason);
             }
             _ => unreachable!("the viewer routes each message to its feature"),
         }

@@ -158,7 +158,7 @@ impl Feature for Find {
                 session.layout.dialog = Some(Dialog::Find);
             }
             FindMessage::Choose(index) => {
-                self.state.chosen = index.min(self.state.conditions.len() - 1)
+                self.state.chosen = index.min(self.state.conditions.len() - 1);
             }
             FindMessage::OnlyKey(only) => self.state.only_key = only,
             FindMessage::Start => self.start(session),

@@ -192,7 +192,7 @@ impl Feature for Versions {
             VersionsMessage::Resolve(value) => self.resolve(session, value),
             VersionsMessage::ReadAgain => self.proceed(|resolution| Some(resolution.read(session))),
             VersionsMessage::WriteAnyway => {
-                self.proceed(|resolution| Some(resolution.write(session)))
+                self.proceed(|resolution| Some(resolution.write(session)));
             }
             VersionsMessage::CloseResolution => self.state.resolution = None,
         }

@@ -9,6 +9,7 @@ use Hue::{Blue, Green, Orange, Pink, Red, Teal, Violet, Yellow};
 
 /// The colour of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "each variant is the name of a colour")]
 pub enum Hue {
     Blue,
     Red,
@@ -22,6 +23,7 @@ pub enum Hue {
 
 /// The outline of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "each variant is the name of a shape")]
 pub enum Outline {
     Square,
     Triangle,
@@ -61,10 +63,12 @@ const SYNONYMS: [(&str, Hue); 12] = [
     ("turquoise", Teal),
 ];
 
+/// The way in which a value is drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ValueMark {
     /// Its colour.
     pub hue: Hue,
+    /// Its shape.
     pub outline: Outline,
     /// The letters that stand for the text where there is no room for it: the first one, and the last digit of a
     /// number at the end.
@@ -111,24 +115,27 @@ impl ValueMark {
     pub fn of(value: &str) -> Self {
         let lower = value.trim().to_lowercase();
         let (word, number) = split_number(&lower);
-        let letters = value.trim().chars().find(|it| it.is_alphanumeric()).into_iter();
-        let digit = if word.is_empty() { None } else { number.and_then(|it| it.chars().last()) };
+        let letters = value.trim().chars().find(|letter| letter.is_alphanumeric()).into_iter();
+        let digit =
+            if word.is_empty() { None } else { number.and_then(|digits| digits.chars().last()) };
         let letters = letters.chain(digit).collect();
-        if let Some((_, hue, outline)) = NAMED.into_iter().find(|it| it.0 == word) {
+        if let Some((_, hue, outline)) = NAMED.into_iter().find(|named| named.0 == word) {
             return Self { hue, outline, letters };
         }
         let mixed = mix(&lower);
         // Red warns, so only the word gets it.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
-        let (hue, outline) = (hues[mixed % hues.len()], NAMED[mixed / 8 % 8].2);
-        let hue = SYNONYMS.into_iter().find(|it| it.0 == word).map_or(hue, |it| it.1);
+        let hue = hues[mixed % hues.len()];
+        let outline = NAMED[mixed / 8 % 8].2;
+        let hue =
+            SYNONYMS.into_iter().find(|synonym| synonym.0 == word).map_or(hue, |synonym| synonym.1);
         Self { hue, outline, letters }
     }
 }
 
 /// Returns the value that is proposed after another one.
 pub fn proposed_after(value: &str) -> String {
-    let next = VALUES.iter().position(|it| *it == value).map_or(0, |place| place + 1);
+    let next = VALUES.iter().position(|other| *other == value).map_or(0, |place| place + 1);
     VALUES[next % VALUES.len()].to_owned()
 }
 
@@ -141,7 +148,7 @@ pub fn first_proposed() -> String {
 fn split_number(text: &str) -> (&str, Option<&str>) {
     let word = text.trim_end_matches(|it: char| it.is_ascii_digit());
     let number = &text[word.len()..];
-    (word.trim_end(), Some(number).filter(|it| !it.is_empty()))
+    (word.trim_end(), Some(number).filter(|digits| !digits.is_empty()))
 }
 
 /// Returns a number that depends on every byte of a text (FNV-1a, with its high bits folded into the low ones).
@@ -168,7 +175,8 @@ mod tests {
     fn proposed_values_differ_in_colour_in_outline_and_in_letter() {
         for (place, (one, ..)) in NAMED.into_iter().enumerate() {
             for (other, ..) in NAMED.into_iter().skip(place + 1) {
-                let (one, other) = (ValueMark::of(one), ValueMark::of(other));
+                let one = ValueMark::of(one);
+                let other = ValueMark::of(other);
                 assert!(one.hue != other.hue && one.outline != other.outline);
                 assert_ne!(one.letters, other.letters);
             }
@@ -185,13 +193,14 @@ mod tests {
         );
         assert_eq!(ValueMark::of("purple").hue, Violet);
         let looks = |texts: &mut dyn Iterator<Item = String>| {
-            let looks =
-                texts.map(|it| ValueMark::of(&it)).map(|it| (it.hue as u8, it.outline as u8));
+            let looks = texts
+                .map(|text| ValueMark::of(&text))
+                .map(|mark| (mark.hue as u8, mark.outline as u8));
             looks.collect::<BTreeSet<_>>().len()
         };
-        assert!((0..100).all(|it| ValueMark::of(&format!("v{it}")).hue != Red));
+        assert!((0..100).all(|number| ValueMark::of(&format!("v{number}")).hue != Red));
         // Values of the load are numbered.
-        assert!(looks(&mut (100..200).map(|it| format!("v{it}"))) > 40);
+        assert!(looks(&mut (100..200).map(|number| format!("v{number}"))) > 40);
         for odd in ["", "   ", "\u{1f511}", "42", "a\u{301}1", "\u{5d0}\u{5d1}7"] {
             assert!(ValueMark::of(odd).letters.chars().count() <= 2, "{odd:?}");
         }

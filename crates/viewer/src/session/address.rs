@@ -128,9 +128,14 @@ impl Session {
         self.address.saved = Some((view, self.run.timeline.furthest()));
     }
 
+    /// Whether the address is empty, and opens this run as it is.
+    pub(crate) fn is_in_empty_address(&self) -> bool {
+        self.address.fragment.is_none() && self.is_untouched_opening()
+    }
+
     /// Whether the address has to be written again. The passing of time counts only once time has stopped.
     pub(crate) fn is_address_outdated(&self) -> bool {
-        if self.is_untouched_opening() || self.embedding() == Some(Embedding::Screen) {
+        if self.is_in_empty_address() || self.embedding() == Some(Embedding::Screen) {
             return false;
         }
         let Some((view, furthest)) = &self.address.saved else { return true };

@@ -64,8 +64,7 @@ impl Session {
 
     /// Sends the request of the form, through the form's coordinator or another one.
     pub(super) fn request(&mut self, verb: Verb, through: Option<NodeId>) {
-        // The sides of a partition are those of the moment that the request is made at.
-        self.complete_seek();
+        self.complete_instant();
         let mut form = self.request_form();
         form.through = through.or(form.through);
         let Some(command) = form.command(verb) else {
@@ -75,6 +74,13 @@ impl Session {
         if self.act(command).is_ok() && self.speed.is_automatic {
             self.set_playing(true);
         }
+    }
+
+    /// Lets everything happen that is due at the present instant. A new command comes after all of that, so a partition
+    /// of this instant applies to a request even if the user has stepped back to just before it.
+    fn complete_instant(&mut self) {
+        self.complete_seek();
+        self.run.timeline.advance_to(self.run.timeline.now());
     }
 
     pub(super) fn plan(&mut self, command: Command, delay: Duration) {
@@ -110,6 +116,7 @@ impl Session {
         self.end_replay();
         self.leave_story();
         if let Command::Ask { person, key, through, .. } = &mut command {
+            self.complete_instant();
             (*person, *through) = self.seat(key, *person, *through);
         }
         let overlap = self.overlap_with_own_write(&command);

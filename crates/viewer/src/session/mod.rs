@@ -189,7 +189,7 @@ impl Session {
             }
             BrowserMessage::AddressRefused => self.address.note_refusal(),
             BrowserMessage::ReducedMotion(is_reduced) => {
-                self.environment.reduced_motion = is_reduced
+                self.environment.reduced_motion = is_reduced;
             }
         }
     }

@@ -34,7 +34,10 @@ impl Session {
 
     /// Whether this is the run that an empty address opens, with no command of the user.
     pub(crate) fn is_untouched_opening(&self) -> bool {
-        let is_scripted = |command: &Command| matches!(command, Command::Plan(planned) if planned.command.request().is_some());
+        let is_scripted = |command: &Command| match command {
+            Command::Plan(planned) => planned.command.request().is_some(),
+            _ => false,
+        };
         self.run.opening.is_some()
             && self.lab().commands().iter().all(|(_, command)| is_scripted(command))
     }

@@ -46,7 +46,7 @@ impl Session {
             Shortcut::Faster => self.set_speed(self.speed.beside(true)),
             Shortcut::Slower => self.set_speed(self.speed.beside(false)),
             Shortcut::ShowLens(other) => {
-                self.show_lens(if other == lens { Lens::Ring } else { other })
+                self.show_lens(if other == lens { Lens::Ring } else { other });
             }
             Shortcut::Zoom { nearer: true } => {
                 if lens == Lens::Ring {

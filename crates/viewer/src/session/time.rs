@@ -35,7 +35,7 @@ impl Session {
             }
             TimeMessage::ReleaseScrubber => self.release_scrubber(),
             TimeMessage::ToStart => {
-                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::Summary)
+                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::Summary);
             }
             TimeMessage::ToEnd => {
                 self.seek_for_user(Goal::Moment(self.run.timeline.furthest()), Arrival::Summary);
@@ -57,7 +57,7 @@ impl Session {
                 self.seek_for_user(Goal::Moment(at), Arrival::Operation(request));
             }
             TimeMessage::ToEvidence(invariant, evidence) => {
-                self.seek_evidence(invariant, &evidence)
+                self.seek_evidence(invariant, &evidence);
             }
             TimeMessage::ExplainAt(mark) => self.seek_mark(mark, Arrival::Explain(mark)),
             TimeMessage::SwitchBranch(index) => self.switch_branch(index),

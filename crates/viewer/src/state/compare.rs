@@ -16,7 +16,9 @@ pub fn rows(in_force: Quorum) -> Vec<Quorum> {
 
 /// Names the levels of reads and writes, such as `ONE / QUORUM`, or returns `None` if R or W is no level.
 pub fn level_names(quorum: Quorum) -> Option<String> {
-    let name = |size| levels(quorum.n()).into_iter().find(|it| it.1 == size).map(|it| it.0.name());
+    let name = |size| {
+        levels(quorum.n()).into_iter().find(|level| level.1 == size).map(|level| level.0.name())
+    };
     Some(format!("{} / {}", name(quorum.r())?, name(quorum.w())?))
 }
 

@@ -53,11 +53,13 @@ impl Disclosure {
 pub struct Disclosures(u16);
 
 impl Disclosures {
+    /// Whether a section is open.
     pub const fn is_open(self, disclosure: Disclosure) -> bool {
         self.0 & disclosure.bit() != 0
     }
 
     /// Returns the set with one disclosure toggled.
+    #[must_use]
     pub const fn toggled(self, disclosure: Disclosure) -> Self {
         Self(self.0 ^ disclosure.bit())
     }

@@ -16,7 +16,9 @@ impl Embedding {
     pub fn read(search: &str) -> Option<Self> {
         let has = |name: &str| {
             let mut parameters = search.trim_start_matches('?').split('&');
-            parameters.any(|it| it.split_once('=').map_or((it, "1"), |it| it) == (name, "1"))
+            parameters.any(|parameter| {
+                parameter.split_once('=').unwrap_or((parameter, "1")) == (name, "1")
+            })
         };
         let way = if has("readonly") { Self::ReadOnly } else { Self::Acting };
         let is_screen = has("screen").then_some(Self::Screen);

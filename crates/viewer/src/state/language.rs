@@ -43,7 +43,7 @@ impl Language {
     /// Returns a fragment that names this language, in place of another one if it names one.
     pub fn written_into(self, fragment: &str) -> String {
         let new = format!("{}={}", Self::PARAMETER, self.tag());
-        match parameters(fragment).find(|it| tag_of(it).is_some()) {
+        match parameters(fragment).find(|parameter| tag_of(parameter).is_some()) {
             Some(old) => fragment.replacen(old, &new, 1),
             None if fragment.contains('?') => format!("{fragment}&{new}"),
             None => format!("{fragment}?{new}"),

@@ -130,6 +130,7 @@ impl Lens {
     }
 
     /// Returns the next or the previous lens; the list wraps around.
+    #[must_use]
     pub fn beside(self, forward: bool) -> Self {
         let here = Self::ALL.iter().position(|lens| *lens == self).unwrap_or_default();
         let step = if forward { 1 } else { Self::ALL.len() - 1 };

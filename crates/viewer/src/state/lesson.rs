@@ -33,6 +33,7 @@ impl LessonPlace {
     }
 
     /// Returns the same lesson at another section.
+    #[must_use]
     pub fn at(&self, section: Section) -> Self {
         Self { name: self.name.clone(), section }
     }

@@ -14,7 +14,9 @@ pub enum Tone {
 /// A message to the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
+    /// The kind of notice.
     pub tone: Tone,
+    /// One or two sentences.
     pub text: String,
     /// Whether the run that was left can be brought back.
     pub can_undo: bool,

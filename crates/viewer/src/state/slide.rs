@@ -3,6 +3,7 @@
 /// A sentence or a question, with its choices if they are shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Slide {
+    /// The sentence or the question.
     pub sentence: String,
     /// The choices, each with the number of hands that were raised for it.
     pub choices: Vec<(String, u32)>,
@@ -26,7 +27,8 @@ impl Slide {
         let (sentence, choices) =
             texts.split_first().map_or((String::new(), texts), |(it, rest)| (it.clone(), rest));
         let pairs = choices.chunks_exact(2);
-        let choices = pairs.map(|it| (it[0].clone(), it[1].parse().unwrap_or_default())).collect();
+        let choices =
+            pairs.map(|pair| (pair[0].clone(), pair[1].parse().unwrap_or_default())).collect();
         Self { sentence, choices }
     }
 }

@@ -47,6 +47,7 @@ impl Speed {
     /// second: slow enough to follow with the eye, quick enough that something soon moves.
     pub const DEFAULT: Self = Self(6);
 
+    /// The number of the fastest speed.
     pub const LAST: u8 = DETENTS.len() as u8 - 1;
 
     /// Returns the detent of this number, or the last one.
@@ -60,11 +61,13 @@ impl Speed {
     }
 
     /// Returns the next faster speed, or the same at the end.
+    #[must_use]
     pub fn faster(self) -> Self {
         Self::detent(self.0 + 1)
     }
 
     /// Returns the next slower speed, or the same at the end.
+    #[must_use]
     pub const fn slower(self) -> Self {
         Self(self.0.saturating_sub(1))
     }
@@ -140,10 +143,12 @@ impl Tempo {
     }
 
     /// Returns the next higher or lower factor, or the same at the end.
+    #[must_use]
     pub fn beside(self, faster: bool) -> Self {
         Self::detent(if faster { self.0 + 1 } else { self.0.saturating_sub(1) })
     }
 
+    /// Returns the factor by which the automatic pace is sped up.
     pub fn factor(self) -> f64 {
         TEMPI[usize::from(self.0)].2
     }
@@ -161,6 +166,7 @@ pub struct SpeedChoice {
     pub is_automatic: bool,
     /// The factor of the automatic pace.
     pub tempo: Tempo,
+    /// The fixed speed.
     pub fixed: Speed,
 }
 
@@ -176,6 +182,7 @@ const FACTOR: char = '~';
 
 impl SpeedChoice {
     /// Returns the next faster or slower speed of the same kind, or the same at the end.
+    #[must_use]
     pub fn beside(self, faster: bool) -> Self {
         if self.is_automatic {
             Self { tempo: self.tempo.beside(faster), ..self }
@@ -192,6 +199,7 @@ impl SpeedChoice {
     }
 
     /// Returns the speed of the same kind with this number.
+    #[must_use]
     pub fn at(self, number: u8) -> Self {
         if self.is_automatic {
             Self { tempo: Tempo::detent(number), ..self }
@@ -285,7 +293,8 @@ mod tests {
 
     #[test]
     fn detents_span_a_thousandth_to_a_thousand_times() {
-        let (slowest, fastest) = (Speed::detent(0), Speed::detent(u8::MAX));
+        let slowest = Speed::detent(0);
+        let fastest = Speed::detent(u8::MAX);
         assert_eq!((slowest.short(), fastest.short()), ("1/1000×".into(), "1000×".into()));
         assert_eq!((slowest.slower(), fastest.faster()), (slowest, fastest));
         assert_eq!((slowest.written(), fastest.written()), ("1-1000".into(), "1000".into()));

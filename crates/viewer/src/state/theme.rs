@@ -19,6 +19,7 @@ impl Theme {
     }
 
     /// Returns the other theme.
+    #[must_use]
     pub const fn other(self) -> Self {
         match self {
             Self::Light => Self::Dark,

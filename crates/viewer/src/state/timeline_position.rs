@@ -56,7 +56,8 @@ impl RunName {
     pub fn long(self) -> String {
         match self.forked_at {
             Some(at) => {
-                let (run, at) = (self.short(), format::seconds(at));
+                let run = self.short();
+                let at = format::seconds(at);
                 text!("{run} (forked at {at})")
             }
             None => self.short(),
@@ -87,6 +88,7 @@ impl Ticks {
         ticks
     }
 
+    /// Counts the marks of one kind, or of all kinds.
     pub fn total(&self, kind: Option<MarkKind>) -> u64 {
         let of = |counts: &Vec<u32>| counts.iter().map(|count| u64::from(*count)).sum::<u64>();
         match kind {
@@ -152,7 +154,8 @@ mod tests {
     #[test]
     fn a_run_that_has_not_begun_is_at_its_end() {
         assert_eq!(part_of(Instant::ZERO, Instant::ZERO).to_bits(), 1.0_f64.to_bits());
-        let (now, furthest) = (Instant::from_us(5), Instant::from_us(20));
+        let now = Instant::from_us(5);
+        let furthest = Instant::from_us(20);
         assert_eq!(part_of(now, furthest).to_bits(), 0.25_f64.to_bits());
         let fork = RunName { number: 2, forked_at: Some(Instant::from_us(12_000_000)) };
         assert_eq!([fork.long(), RunName::FIRST.long()], ["Run 2 (forked at 12.0 s)", "Run 1"]);

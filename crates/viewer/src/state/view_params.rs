@@ -57,7 +57,7 @@ impl ViewParams {
     pub fn read(fragment: &str) -> Self {
         let mut params = Self::default();
         let Some((run, behind)) = fragment.split_once('?') else { return params };
-        for (name, value) in behind.split('&').filter_map(|it| it.split_once('=')) {
+        for (name, value) in behind.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = plain(value) else { continue };
             if !matches!(name, "key" | "twin") {
                 // Only keys and knobs have spaces of their own: others come from lines that a mail has broken.
@@ -99,7 +99,9 @@ impl ViewParams {
             "at",
         ];
         let parameters = fragment.split_once('?')?.1.split('&');
-        parameters.filter_map(|it| Some(it.split_once('=')?.0)).find(|name| !KNOWN.contains(name))
+        parameters
+            .filter_map(|parameter| Some(parameter.split_once('=')?.0))
+            .find(|name| !KNOWN.contains(name))
     }
 
     /// Appends the parameters to a run.
@@ -108,11 +110,14 @@ impl ViewParams {
         let lens = self.lens.map(|lens| ("lens", lens.name().to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
-        let twin = self.twin.map(|it| ("twin", format!("{}{IS}{}", it.name(), it.value())));
+        let twin = self.twin.map(|knob| ("twin", format!("{}{IS}{}", knob.name(), knob.value())));
         let speed = self.speed.map(|speed| ("speed", speed.written()));
-        let at = self.position.map(|it| ("at", format!("{}{IS}{}", it.at.as_us(), it.written)));
+        let at = self
+            .position
+            .map(|position| ("at", format!("{}{IS}{}", position.at.as_us(), position.written)));
         let lesson = self.lesson.as_ref().map(|place| ("lesson", place.written()));
-        let language = self.language.map(|it| (Language::PARAMETER, it.tag().to_owned()));
+        let language =
+            self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
         let parts = [scenario, lens, key, operation, twin, speed, at, lesson, language];
         let parts = parts.into_iter().flatten();
         let parts: Vec<String> =
@@ -174,8 +179,10 @@ mod tests {
     fn view_parameters_round_trip_for_any_key() {
         for key in ["colour", "a b&c=d?e#f%20", "schlüssel \u{1f511}", ""] {
             for lens in Lens::ALL {
-                let (lens, key) = (Some(lens), Some(key.to_owned()));
-                let (operation, twin) = (Some(RequestId(7)), Some(Knob::Loss(0.05)));
+                let lens = Some(lens);
+                let key = Some(key.to_owned());
+                let operation = Some(RequestId(7));
+                let twin = Some(Knob::Loss(0.05));
                 let lesson = Some(LessonPlace::read("hints~01ab23cd"));
                 let speed = SpeedChoice::read("1-200");
                 let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });

@@ -103,15 +103,20 @@ impl FileContent {
 
     /// Whether a question or a note is about a setting.
     pub fn asks(&self, setting: Setting) -> bool {
-        let question = self.models.as_ref().err().map(|it| it.setting);
-        self.notes.iter().map(|it| it.setting).chain(question).any(|it| it == Some(setting))
+        let question = self.models.as_ref().err().map(|error| error.setting);
+        self.notes
+            .iter()
+            .map(|note| note.setting)
+            .chain(question)
+            .any(|asked| asked == Some(setting))
     }
 }
 
 impl FileJob {
     fn read(&self) -> Result<FileContent, String> {
-        let (format, unit) = (Format::find(&self.format), Unit::find(&self.unit));
-        let tag = Some(self.tag.clone()).filter(|it| !it.is_empty());
+        let format = Format::find(&self.format);
+        let unit = Unit::find(&self.unit);
+        let tag = Some(self.tag.clone()).filter(|tag| !tag.is_empty());
         let options = Options { format, unit, tag, ..Options::default() };
         match latencies::read(&self.name, &self.bytes, &options) {
             Ok(latencies) => Ok(FileContent {
@@ -236,15 +241,17 @@ mod tests {
 
     #[test]
     fn a_file_is_named_or_asked_about_or_refused() {
-        let raw: String =
-            (1..2_000).map(|it| format!("READ,1700000000000,{it}")).collect::<Vec<_>>().join("\n");
+        let raw: String = (1..2_000)
+            .map(|latency| format!("READ,1700000000000,{latency}"))
+            .collect::<Vec<_>>()
+            .join("\n");
         let content = file(&raw).read().expect("raw data of YCSB");
         assert!(content.found.starts_with("raw data of YCSB"), "{content:?}");
         assert_eq!(content.tags, ["READ"]);
         let bytes = postcard::to_allocvec(&content).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes).as_ref(), Ok(&content));
         assert!(content.models.expect("halves").all.len() > 1);
-        assert!(file("latency\n1").read().is_ok_and(|it| it.asks(Setting::Unit)));
+        assert!(file("latency\n1").read().is_ok_and(|content| content.asks(Setting::Unit)));
         let error = file("hello").read().expect_err("no latencies");
         assert!(error.starts_with("line 1: "), "{error}");
     }

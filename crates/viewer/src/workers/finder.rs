@@ -147,7 +147,8 @@ mod tests {
 
     /// Runs a job to its end, and returns the last answer with the progress before.
     fn answers(job: FindJob) -> (FindAnswer, Vec<u32>) {
-        let (mut work, mut progress) = (FindWork::new(job), Vec::new());
+        let mut work = FindWork::new(job);
+        let mut progress = Vec::new();
         loop {
             match work.slice() {
                 None => {}

@@ -189,7 +189,7 @@ mod tests {
         let job = job();
         let wars = Wars::new(3, 1, 1, ReadsTo::All, Preset::LnkdDisk.legs()).expect("a model");
         let wars = wars.with_coordinator(Coordinator::Replica);
-        assert_eq!(job.prediction().map(|it| it.wars().clone()), Ok(wars));
+        assert_eq!(job.prediction().map(|prediction| prediction.wars().clone()), Ok(wars));
     }
 
     #[test]

@@ -15,7 +15,7 @@ use ringside_viewer::{
     BrowserMessage, Effect, FormMessage, Guide, HistoryEffect, LensFrame, TimeMessage,
 };
 
-use crate::harness::{B, Browser, C, Tab, assert_says, at_ms};
+use crate::harness::{B, Browser, C, PAGE, Tab, assert_says, at_ms};
 
 /// Returns a tab in which the user has written the key `note` and crashed B.
 fn run_by_hand() -> Tab {

@@ -154,7 +154,7 @@ fn next_exchange_runs_until_one_begins() {
     tab.send(Message::SwitchOn(Mechanism::AntiEntropy));
     tab.send(MerkleMessage::ToNextExchange);
     assert!(!tab.view().playing && tab.now() > Instant::ZERO);
-    assert_eq!(merkle(&tab.view()).lines.len(), 1);
+    assert_eq!(merkle(&tab.view()).lines[0].began, tab.now());
 }
 
 #[test]

@@ -5,7 +5,7 @@ use ringside_teaching::lesson::LESSONS;
 use ringside_viewer::features::lessons::{LessonMessage, Stage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::{Shortcut, TimeMessage, View};
+use ringside_viewer::{Part, Shortcut, TimeMessage, View};
 
 use crate::harness::{A, Browser, D, Tab, assert_says, at_ms};
 
@@ -127,4 +127,22 @@ fn an_unknown_lesson_is_reported_and_can_be_closed() {
     tab.send(LessonMessage::Next);
     tab.send(LessonMessage::Close);
     assert!(tab.view().lesson.is_none());
+}
+
+#[test]
+fn a_lesson_that_is_chosen_on_a_first_visit_leads_to_its_challenge() {
+    let mut tab = Tab::first_visit();
+    tab.send(LessonMessage::Open("stale".to_owned()));
+    assert!(go_to_challenge(&mut tab) > 0);
+}
+
+#[test]
+fn a_lesson_does_not_wait_for_code_that_did_not_arrive() {
+    let mut tab = Tab::first_visit();
+    tab.browser.missing = vec![Part::Navigation];
+    tab.send(LessonMessage::Open("stale".to_owned()));
+    tab.send(LessonMessage::Next);
+    assert_says(tab.notice(), "did not arrive");
+    tab.browser.missing.clear();
+    assert!(go_to_challenge(&mut tab) > 0);
 }

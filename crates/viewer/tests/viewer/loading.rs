@@ -78,8 +78,11 @@ fn without_the_code_for_the_address_only_a_change_tries_again() {
     tab.pause();
     tab.click_write();
     tab.wait_ms(10_000);
-    assert_eq!(
-        (loaded(&tab).iter().filter(|part| **part == Part::Address).count(), tab.notice()),
-        (2, String::new())
-    );
+    let tries = |tab: &Tab| loaded(tab).iter().filter(|part| **part == Part::Address).count();
+    let before = tries(&tab);
+    tab.wait_ms(10_000);
+    assert_eq!((tries(&tab), tab.notice()), (before, String::new()));
+    tab.click_read();
+    tab.wait_ms(10_000);
+    assert!(tries(&tab) > before);
 }

@@ -61,9 +61,9 @@ fn another_key_has_its_own_replicas() {
     let replicas = |tab: &Tab| -> Vec<NodeId> {
         tab.view().snapshot.copies.copies.iter().map(|copy| copy.node).collect()
     };
-    assert_eq!(replicas(&tab), [C, E, A]);
-    tab.type_key("cart");
-    assert_ne!(replicas(&tab), [C, E, A]);
+    assert_eq!(replicas(&tab), [A, C, E]);
+    tab.type_key("basket");
+    assert_ne!(replicas(&tab), [A, C, E]);
 }
 
 #[test]

@@ -7,14 +7,14 @@ use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::state::layout::Presentation;
 use ringside_viewer::state::lens::Lens;
 
-use crate::harness::{B, Browser, C, D, Tab, assert_says, at_ms};
+use crate::harness::{B, Browser, C, D, PAGE, Tab, assert_says, at_ms};
 
 fn presented() -> (Tab, Tab) {
     let mut teacher = Tab::scenario("healthy");
     teacher.send(WindowMessage::Open);
     assert!(teacher.effects.contains(&Effect::OpenSecondWindow(format!("{PAGE}?screen=1"))));
     let mut browser = Browser::default();
-    browser.parameters = "?screen=1".to_owned();
+    "?screen=1".clone_into(&mut browser.parameters);
     let mut room = browser.open("");
     room.pass_posts_to(&mut teacher);
     (teacher, room)

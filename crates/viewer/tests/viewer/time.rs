@@ -122,7 +122,7 @@ fn jumps_lead_from_mark_to_mark_of_a_kind() {
 fn a_jump_to_an_operation_says_that_it_selected_another_key() {
     let mut tab = played("partition", 6_000);
     tab.type_key("own");
-    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Failed)));
+    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Failure)));
     tab.send(TimeMessage::ToPreviousMark);
     assert!(!tab.outcome().ok);
     let view = tab.view();

@@ -11,7 +11,6 @@ use ringside_viewer::features::find::{FindMessage, FindPhase};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::CompareWith;
 use ringside_viewer::state::lens::Lens;
-use ringside_viewer::state::story::Phase;
 use ringside_viewer::workers::WorkerKind;
 use ringside_viewer::{LayoutMessage, LensFrame, View};
 
@@ -48,8 +47,14 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_wat
     let answer = wait_for_proof(&mut tab, Question::StaleRead);
     let Answer::Possible { run, .. } = &*answer else { panic!("{answer:?}") };
     tab.send(RunMessage::OpenShortest(Question::StaleRead, Rc::new((**run).clone())));
-    tab.wait_until(|view| view.story.as_ref().is_some_and(|story| story.phase == Phase::Over));
-    assert_eq!(tab.view().snapshot.reads, (1, 1));
+    tab.wait_until(|view| view.playing);
+    tab.wait_until(|view| !view.playing);
+    let story = tab.view().story.clone().expect("the run is told");
+    assert_eq!(
+        story.step().expect("a step is shown").step.caption,
+        "A read misses the last write."
+    );
+    assert_eq!(tab.view().snapshot.reads.0, 1, "one read is stale");
 }
 
 #[test]

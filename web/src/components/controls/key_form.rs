@@ -131,7 +131,7 @@ fn person(runtime: &Runtime, props: &Props) -> Html {
 fn coordinator(runtime: &Runtime, props: &Props) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
-        runtime.send(FormMessage::SetThrough(text.parse().ok()))
+        runtime.send(FormMessage::SetThrough(text.parse().ok()));
     });
     let mut choices = vec![Choice::new(AUTOMATIC, text!("Automatic"))];
     choices.extend((0..props.nodes).map(|node| {

@@ -34,10 +34,10 @@ pub(crate) fn Lists(props: &Props) -> Html {
     let runtime = use_runtime();
     let Props { snapshot, tab, picked, playing } = props;
     let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
-        runtime.send(SelectionMessage::SelectOperation(request))
+        runtime.send(SelectionMessage::SelectOperation(request));
     });
     let on_why = use_callback(runtime.clone(), |request: RequestId, runtime| {
-        runtime.send(Message::Explain(request))
+        runtime.send(Message::Explain(request));
     });
     let on_more = use_callback(runtime.clone(), |number: u64, runtime| {
         runtime.read(|viewer| log_up_to(viewer, number))

@@ -128,7 +128,7 @@ fn neighbours(runtime: &Runtime, operation: &OperationFrame) -> Html {
     let button = |to: Option<RequestId>, name: &'static str, picture: Picture| {
         let runtime = runtime.clone();
         let on_click = Callback::from(move |_: MouseEvent| {
-            to.into_iter().for_each(|it| runtime.send(SelectionMessage::SelectOperation(it)))
+            to.into_iter().for_each(|it| runtime.send(SelectionMessage::SelectOperation(it)));
         });
         html! {
             <button type="button" class="icon-button operation-step" aria-label={name} title={name}

@@ -238,7 +238,7 @@ impl Painter for RefCell<Option<MessageCanvas>> {
     fn paint(&self, viewer: &Viewer) {
         match (&*self.borrow(), ranges::painting(viewer)) {
             (Some(canvas), Some((scene, Some(streams)))) => {
-                canvas.paint_flow(viewer.lab(), &scene, streams)
+                canvas.paint_flow(viewer.lab(), &scene, streams);
             }
             (Some(canvas), Some((scene, None))) => canvas.paint(viewer.lab(), &scene),
             _ => {}

@@ -34,7 +34,7 @@ pub(crate) fn Scrubber(props: &Props) -> Html {
         }
     });
     let on_change = use_callback(runtime.clone(), |_: Event, runtime| {
-        runtime.send(TimeMessage::ReleaseScrubber)
+        runtime.send(TimeMessage::ReleaseScrubber);
     });
     let shown = seeking.and_then(|seeking| seeking.to).unwrap_or(*now);
     let part = part_of(shown, position.furthest);

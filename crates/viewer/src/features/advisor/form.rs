@@ -155,17 +155,21 @@ impl AdvisorState {
     }
 
     fn level(&self) -> Result<Option<MeasuredLevel>, String> {
-        Some(self.text(Field::Level).trim()).filter(|it| !it.is_empty()).map(str::parse).transpose()
+        Some(self.text(Field::Level).trim())
+            .filter(|text| !text.is_empty())
+            .map(str::parse)
+            .transpose()
     }
 
     fn reads_to(&self) -> Option<ReadsTo> {
         let all = [("all", ReadsTo::All), ("quorum", ReadsTo::Quorum)];
-        all.into_iter().find(|it| it.0 == self.text(Field::ReadsTo)).map(|it| it.1)
+        all.into_iter().find(|choice| choice.0 == self.text(Field::ReadsTo)).map(|choice| choice.1)
     }
 
     /// Returns the circumstances of the measurement, or `None` with an impossible field.
     pub fn setup(&self) -> Option<Setup> {
-        let (rtt, level) = (self.round_trip().ok()?, self.level().ok()?);
+        let rtt = self.round_trip().ok()?;
+        let level = self.level().ok()?;
         Some(Setup {
             rtt,
             place: Place::find(self.text(Field::Place)),
@@ -211,7 +215,8 @@ impl AdvisorState {
         // A cluster of three nodes has no choice of five replicas.
         let most = deployment.most_replicas();
         let [one, other] = [number(Field::Least)?.min(most), number(Field::Greatest)?.min(most)];
-        let (n, down) = ([one.min(other), one.max(other)], number(Field::Down)?);
+        let n = [one.min(other), one.max(other)];
+        let down = number(Field::Down)?;
         Some(AdviceJob { deployment, objective: self.objective().ok()?, n, down })
     }
 
@@ -225,9 +230,9 @@ impl AdvisorState {
             return None;
         }
         let [format, unit, tag] =
-            [Field::Format, Field::Unit, Field::Tag].map(|it| self.text(it).to_owned());
+            [Field::Format, Field::Unit, Field::Tag].map(|field| self.text(field).to_owned());
         let is_same = (&job.format, &job.unit, &job.tag) == (&format, &unit, &tag);
-        let setup = self.setup().filter(|it| !is_same || *it != job.setup)?;
+        let setup = self.setup().filter(|setup| !is_same || *setup != job.setup)?;
         Some(FileJob { format, unit, tag, setup, ..job.clone() })
     }
 
@@ -236,13 +241,15 @@ impl AdvisorState {
             Edit::Use(source, legs) => self.take(source, legs.into()),
             Edit::UseFile => self.take_file(),
             Edit::Read(job, content) => {
-                if self.file.as_ref().is_none_or(|it| !Rc::ptr_eq(&it.job.bytes, &job.bytes)) {
+                if self.file.as_ref().is_none_or(|file| !Rc::ptr_eq(&file.job.bytes, &job.bytes)) {
                     self.fields[Field::Place as usize].clear();
                     self.fields[Field::Level as usize].clear();
                 }
-                let before =
-                    self.file.take().filter(|it| !job.tag.is_empty() && it.job.name == job.name);
-                let tags = before.map_or_else(|| content.tags.clone(), |it| it.tags);
+                let before = self
+                    .file
+                    .take()
+                    .filter(|file| !job.tag.is_empty() && file.job.name == job.name);
+                let tags = before.map_or_else(|| content.tags.clone(), |file| file.tags);
                 self.fields[Field::Format as usize].clone_from(&job.format);
                 self.fields[Field::Unit as usize].clone_from(&job.unit);
                 self.fields[Field::Tag as usize].clone_from(&job.tag);
@@ -292,7 +299,7 @@ impl AdvisorState {
 
     /// Whether a scenario is one of the runs with these latencies.
     pub fn has_opened(&self, scenario: &Scenario) -> bool {
-        self.opened.iter().any(|it| **it == *scenario)
+        self.opened.iter().any(|opened| **opened == *scenario)
     }
 
     /// Notes the measurements of a run with these latencies, if they are still in force.
@@ -303,14 +310,14 @@ impl AdvisorState {
         for figures in
             lab.by_quorum().into_iter().filter(|figures| figures.reads + figures.writes > 0)
         {
-            self.measured.retain(|it| it.quorum != figures.quorum);
+            self.measured.retain(|measured| measured.quorum != figures.quorum);
             self.measured.push(figures);
         }
     }
 
     /// Returns the measurements of a choice, or `None` if it has not run.
     pub fn measured(&self, quorum: Quorum) -> Option<&QuorumFigures> {
-        self.measured.iter().find(|it| it.quorum == quorum)
+        self.measured.iter().find(|measured| measured.quorum == quorum)
     }
 
     /// Returns the selected row, or the best one.
@@ -342,7 +349,7 @@ mod tests {
         let mut state = with_latencies();
         assert_eq!(state.advice_job().expect("all fields are possible").n, [1, 5]);
         state.apply(Edit::Set(Field::Objective, "quick".to_owned()));
-        assert!(state.problem(Field::Objective).is_some_and(|it| it.contains("quick")));
+        assert!(state.problem(Field::Objective).is_some_and(|problem| problem.contains("quick")));
         assert_eq!(state.advice_job(), None);
     }
 

@@ -152,7 +152,7 @@ impl Advisor {
             Some(knob) if has_latencies => session.twin = Some(CompareWith::Knob(knob)),
             _ => match Lab::open(scenario) {
                 Ok(lab) => {
-                    session.post(TwinsMessage::CompareAdvised(wanted, Rc::new(Timeline::new(lab))))
+                    session.post(TwinsMessage::CompareAdvised(wanted, Rc::new(Timeline::new(lab))));
                 }
                 Err(error) => return session.refuse(error.to_string()),
             },
@@ -178,7 +178,7 @@ impl Feature for Advisor {
             }
             AdvisorMessage::Set(field, text) => self.edit(session, Edit::Set(field, text)),
             AdvisorMessage::Select(quorum) => {
-                Rc::make_mut(self.state(session)).apply(Edit::Select(quorum))
+                Rc::make_mut(self.state(session)).apply(Edit::Select(quorum));
             }
             AdvisorMessage::RunSelected => self.run_selected(session),
             AdvisorMessage::CompareSelected => self.compare_selected(session),

@@ -252,10 +252,10 @@ impl Feature for Diagram {
         match message {
             DiagramMessage::Resize(room) => self.room = room,
             DiagramMessage::Widen => {
-                self.state.width = state.width.beside(true).unwrap_or(state.width)
+                self.state.width = state.width.beside(true).unwrap_or(state.width);
             }
             DiagramMessage::Narrow => {
-                self.state.width = state.width.beside(false).unwrap_or(state.width)
+                self.state.width = state.width.beside(false).unwrap_or(state.width);
             }
             DiagramMessage::MoveLater | DiagramMessage::MoveEarlier => {
                 stop_time(session);

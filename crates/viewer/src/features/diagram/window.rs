@@ -65,6 +65,7 @@ const BEHIND_NOW: f64 = 0.94;
 
 impl DiagramState {
     /// Returns the settings that outlive the run.
+    #[must_use]
     pub const fn reset(self) -> Self {
         Self { pan: None, chosen: None, ..self }
     }

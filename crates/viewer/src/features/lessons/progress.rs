@@ -134,7 +134,7 @@ mod tests {
             (Event::GoOn, None),
         ];
         for end in 1..=acts.len() {
-            let made: Vec<Event> = acts[..end].iter().map(|it| it.0).collect();
+            let made: Vec<Event> = acts[..end].iter().map(|act| act.0).collect();
             assert_eq!(after(&made).stage, acts[end - 1].1, "after {end}");
         }
     }

@@ -58,7 +58,10 @@ impl Session {
         let replay = link.replay();
         self.replace_run(Run::new(link.lab, origin), replay);
         self.show_linked_view(link.view, replay);
-        self.mark_address_saved();
+        // After a reload, the run comes from the tab's storage, and the address may be older.
+        if self.address.fragment.as_deref() == Some(fragment) {
+            self.mark_address_saved();
+        }
         self.report_start();
     }
 

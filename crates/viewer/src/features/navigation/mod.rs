@@ -237,7 +237,7 @@ impl Session {
         match self.address.previous.take_if(|previous| !previous.is_behind) {
             Some(previous) => self.restore(*previous, self.address.entry),
             None if self.address.previous.is_some() => {
-                self.emit(Effect::History(HistoryEffect::Back))
+                self.emit(Effect::History(HistoryEffect::Back));
             }
             None => {}
         }

@@ -10,7 +10,7 @@ use super::StoryMessage;
 use crate::session::Playback;
 use crate::state::notice::Notice;
 use crate::state::story::{Phase, Place, Told, story_of};
-use crate::{Deadline, Session};
+use crate::{Deadline, Part, Session};
 
 impl Session {
     pub(super) fn handle_story(&mut self, message: StoryMessage) {
@@ -42,6 +42,8 @@ impl Session {
                 self.reset(text!("The run was reset."));
                 self.set_playback(Playback::PreparingStory(story, Box::new(search)));
                 self.begin_story(None);
+                // That feature prepares the story, and a lesson or a search can come here without it.
+                self.load(Part::Navigation);
             }
             Ok(None) => unreachable!("the scenario has a story"),
             Err(error) => self.refuse(error.to_string()),

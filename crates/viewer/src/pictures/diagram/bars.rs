@@ -56,7 +56,8 @@ pub(super) fn area(subject: &Subject<'_>, bar: &Bar, lane: usize) -> Option<[f64
     let middle = scale.y(lane);
     let away = f64::from(bar.row.div_ceil(2)) * (height + 2.0);
     let middle = if bar.row % 2 == 1 { middle - away } else { middle + away };
-    let (top, bottom) = (middle - height / 2.0, middle + height / 2.0);
+    let top = middle - height / 2.0;
+    let bottom = middle + height / 2.0;
     let is_seen = right >= scale.left && left <= scale.room.width && scale.sees(top, bottom);
     is_seen.then(|| {
         let left = left.max(scale.left - 4.0);
@@ -77,7 +78,8 @@ impl Gathered {
         let [left, top, width, height] = area;
         self.grounds.push(area);
         self.fills.entry(emphasis).or_default().push(area);
-        let (right, bottom) = (left + width, top + height);
+        let right = left + width;
+        let bottom = top + height;
         let edges = self.edges.entry(emphasis).or_default();
         edges.extend([
             [left, top, right, top],
@@ -98,7 +100,9 @@ impl Gathered {
         let size = (height - 1.0).min(subject.size_px);
         let start = left.max(subject.scale.left) + 4.0;
         let mut text = format!("{} {}", bar.operation, format::client_text(&bar.key));
-        text.extend(bar.value.as_ref().map(|it| format!(": {}", format::client_text(it.as_str()))));
+        text.extend(
+            bar.value.as_ref().map(|value| format!(": {}", format::client_text(value.as_str()))),
+        );
         let letters = text.chars().count();
         // Beside much larger letters nobody could read them.
         let least = (subject.size_px * 0.6).max(8.5);

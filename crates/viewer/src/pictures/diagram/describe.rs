@@ -131,7 +131,9 @@ impl Row {
                 Some(Causality::Consequence) => text!("after" in "order"),
                 Some(Causality::Unrelated) => text!("concurrent"),
             },
-            operation: event.request.map_or_else(String::new, |it| operation(diagram, it)),
+            operation: event
+                .request
+                .map_or_else(String::new, |request| operation(diagram, request)),
         })
     }
 }

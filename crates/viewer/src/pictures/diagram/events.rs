@@ -27,7 +27,8 @@ pub(super) fn events(picture: &mut Picture, subject: &Subject<'_>) {
         if !event.is_on_lane() || !is_shown(subject, event) {
             continue;
         }
-        let (x, y) = (subject.scale.x(event.at), subject.scale.y(lane));
+        let x = subject.scale.x(event.at);
+        let y = subject.scale.y(lane);
         let emphasis = subject.highlight.event(diagram, place);
         let (layer, half) = match emphasis {
             Emphasis::Dim => (0, 1.1),

@@ -40,11 +40,14 @@ fn one(picture: &mut Picture, subject: &Subject<'_>, shade: &FaultSpan) -> Optio
     let highlighted = subject.highlight.shade(shade);
     let is_plain = matches!(subject.highlight, Highlight::Nothing);
     let alpha = if is_plain || highlighted { alpha } else { alpha * 0.4 };
-    let (mut fills, mut lines, mut edges) = (Vec::new(), Vec::new(), Vec::new());
+    let mut fills = Vec::new();
+    let mut lines = Vec::new();
+    let mut edges = Vec::new();
     let mut words = None;
     for node in &shade.nodes {
         let Some(lane) = subject.lanes.place(ringside_lab::Endpoint::Node(*node)) else { continue };
-        let (top, bottom) = (scale.y(lane) - scale.lane / 2.0, scale.y(lane) + scale.lane / 2.0);
+        let top = scale.y(lane) - scale.lane / 2.0;
+        let bottom = scale.y(lane) + scale.lane / 2.0;
         if !scale.sees(top, bottom) {
             continue;
         }
@@ -126,7 +129,8 @@ fn slanted(
     while foot < right {
         let start = foot.max(left);
         let end = (foot + high).min(right);
-        let (before, after) = (start - foot, end - foot);
+        let before = start - foot;
+        let after = end - foot;
         if falls {
             lines.push([start, top + before, end, top + after]);
         } else {

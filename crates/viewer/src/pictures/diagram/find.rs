@@ -57,7 +57,8 @@ fn nearest(found: impl Iterator<Item = (f64, usize)>) -> Option<usize> {
 
 /// Returns the distance of a place from the straight segment between two others.
 fn distance(place: [f64; 2], from: [f64; 2], to: [f64; 2]) -> f64 {
-    let (right, down) = (to[0] - from[0], to[1] - from[1]);
+    let right = to[0] - from[0];
+    let down = to[1] - from[1];
     let square = right * right + down * down;
     let part = if square > 0.0 {
         (((place[0] - from[0]) * right + (place[1] - from[1]) * down) / square).clamp(0.0, 1.0)

@@ -48,7 +48,8 @@ impl Evidence {
     /// Gathers the entries of all sentences, and the operations that the entries belong to.
     pub fn new(explanation: &Explanation, diagram: &Diagram) -> Self {
         let sentences = explanation.sentences.iter();
-        let entries: SortedSet<u64> = sentences.flat_map(|it| it.entries.iter().copied()).collect();
+        let entries: SortedSet<u64> =
+            sentences.flat_map(|sentence| sentence.entries.iter().copied()).collect();
         let events = entries.iter().filter_map(|number| diagram.find(*number));
         let mut requests: SortedSet<RequestId> =
             events.filter_map(|place| diagram.events[place].request).collect();
@@ -94,7 +95,7 @@ impl Highlight<'_> {
                 if message.events().any(|place| place == chosen) {
                     return Emphasis::Strong;
                 }
-                let part = |place: Option<usize>| place.and_then(|it| parts.get(it)).copied();
+                let part = |place: Option<usize>| place.and_then(|place| parts.get(place)).copied();
                 let sent = part(message.sent_event());
                 let ended = part(message.end_event());
                 let leads_to = matches!(sent, None | Some(Causality::Cause))

@@ -27,7 +27,7 @@ impl Lanes {
     }
 
     /// Returns the number of lanes.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.clients.len() + self.nodes
     }
 

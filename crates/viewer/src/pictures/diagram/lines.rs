@@ -374,9 +374,11 @@ fn pause([x, y]: [f64; 2]) -> [[f64; 4]; 2] {
 fn head(from: [f64; 2], to: [f64; 2]) -> [[f64; 4]; 2] {
     const LONG: f64 = 6.5;
     const WIDE: f64 = 2.9;
-    let (right, down) = (to[0] - from[0], to[1] - from[1]);
+    let right = to[0] - from[0];
+    let down = to[1] - from[1];
     let length = libm::hypot(right, down).max(1e-9);
-    let (right, down) = (right / length, down / length);
+    let right = right / length;
+    let down = down / length;
     let back = [to[0] - right * LONG, to[1] - down * LONG];
     [
         [to[0], to[1], back[0] - down * WIDE, back[1] + right * WIDE],

@@ -60,6 +60,7 @@ pub enum Align {
 /// Words at a place, which is at half their height.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Words {
+    /// The text.
     pub text: String,
     /// The place from left to right, in CSS pixels.
     pub x: f64,
@@ -92,6 +93,7 @@ pub enum Item {
     Words(Words),
 }
 
+/// The space-time diagram as shapes that any canvas can paint.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Picture {
     /// The width and the height.

@@ -5,7 +5,9 @@ use ringside_lab::Instant;
 /// The room for the picture, in CSS pixels.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Room {
+    /// The width.
     pub width: f64,
+    /// The height.
     pub height: f64,
     /// The distance by which the lanes are scrolled down.
     pub scrolled: f64,
@@ -23,6 +25,7 @@ const NARROW: f64 = 480.0;
 /// The mapping from times and lanes to places in the picture.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Scale {
+    /// The room for the picture.
     pub room: Room,
     /// The beginning of the window, in microseconds.
     pub from_us: f64,

@@ -39,6 +39,7 @@ pub struct Subject<'a> {
 impl<'a> Subject<'a> {
     /// Highlights the causes and consequences of the chosen event or, if none is chosen, an explanation's
     /// evidence.
+    #[must_use]
     pub fn highlight(
         mut self,
         parts: Option<&'a [ringside_lab::diagram::Causality]>,
@@ -59,7 +60,9 @@ impl<'a> Subject<'a> {
         scale: Scale,
         hidden: FamilySet,
     ) -> Self {
-        let (selected, chosen, highlight) = (None, None, Highlight::Nothing);
+        let selected = None;
+        let chosen = None;
+        let highlight = Highlight::Nothing;
         Self {
             diagram,
             lanes,
@@ -95,6 +98,7 @@ impl<'a> Subject<'a> {
     }
 }
 
+/// Lays out the diagram of a subject.
 pub fn draw(subject: &Subject<'_>) -> Picture {
     let room = subject.scale.room;
     let mut picture = Picture { size: (room.width, room.height), ..Picture::default() };
@@ -141,7 +145,8 @@ fn title(subject: &Subject<'_>, messages: usize) -> String {
 fn tracks(picture: &mut Picture, subject: &Subject<'_>) {
     let scale = &subject.scale;
     let end = scale.x(subject.diagram.now).clamp(scale.left, scale.room.width);
-    let (mut past, mut ahead) = (Vec::new(), Vec::new());
+    let mut past = Vec::new();
+    let mut ahead = Vec::new();
     for lane in 0..subject.lanes.len() {
         let y = scale.y(lane);
         if scale.sees(y, y) {
@@ -228,7 +233,8 @@ fn names(picture: &mut Picture, subject: &Subject<'_>) {
         });
     }
     let edges = frames.iter().flat_map(|[left, top, width, height]| {
-        let (right, bottom) = (left + width, top + height);
+        let right = left + width;
+        let bottom = top + height;
         [
             [*left, *top, right, *top],
             [*left, bottom, right, bottom],
@@ -241,7 +247,8 @@ fn names(picture: &mut Picture, subject: &Subject<'_>) {
 
 /// Draws the axis, with a flag at each intervention.
 fn axis(picture: &mut Picture, subject: &Subject<'_>) {
-    let (scale, size) = (&subject.scale, subject.size_px * 0.88);
+    let scale = &subject.scale;
+    let size = subject.size_px * 0.88;
     picture.fill(Paint::Ground, 1.0, vec![[0.0, 0.0, scale.room.width, scale.top - 1.0]]);
     picture.lines(
         Stroke::solid(Paint::Rule, 1.0),

@@ -42,7 +42,8 @@ fn write_item(text: &mut String, item: &Item, palette: &Palette) {
         Item::Fill(paint, alpha, areas) => {
             let mut d = String::with_capacity(areas.len() * 24);
             for [left, top, width, height] in areas {
-                let (width, height) = (round(*width), round(*height));
+                let width = round(*width);
+                let height = round(*height);
                 _ = write!(d, "M{} {}h{width}v{height}h{}z", round(*left), round(*top), -width);
             }
             let colour = escaped(palette.colour(*paint));
@@ -62,7 +63,9 @@ fn write_item(text: &mut String, item: &Item, palette: &Palette) {
             );
             for [x, y] in places {
                 if let Some(radius) = style.shape.radius() {
-                    let (x, y, radius) = (round(*x), round(*y), round(radius * half));
+                    let x = round(*x);
+                    let y = round(*y);
+                    let radius = round(radius * half);
                     _ = writeln!(
                         text,
                         "<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\" {attributes}/>"
@@ -78,14 +81,16 @@ fn write_item(text: &mut String, item: &Item, palette: &Palette) {
         }
         Item::Rings(stroke, radius, places) => {
             for [x, y] in places {
-                let (x, y, radius) = (round(*x), round(*y), round(*radius));
+                let x = round(*x);
+                let y = round(*y);
+                let radius = round(*radius);
                 let stroke = stroked(*stroke, palette);
                 _ = writeln!(text, "<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"{stroke}/>");
             }
         }
         Item::Value(hue, outline, size, [x, y]) => {
             let [fill, edge] =
-                [Paint::Value(*hue), Paint::Ink].map(|it| escaped(palette.colour(it)));
+                [Paint::Value(*hue), Paint::Ink].map(|paint| escaped(palette.colour(paint)));
             let [left, top, scale] = [x - size / 2.0, y - size / 2.0, size / 16.0].map(round);
             let d = outline.path();
             _ = writeln!(

@@ -64,7 +64,8 @@ fn a_point_on_a_line_finds_a_message_there() {
     let mut found = 0;
     for line in &shown {
         let path = path(&subject, line, &mut Vec::new());
-        let (first, last) = (path[0], path[path.len() - 1]);
+        let first = path[0];
+        let last = path[path.len() - 1];
         let middle = [f64::midpoint(first[0], last[0]), f64::midpoint(first[1], last[1])];
         if path.len() != 2 || middle[0] < scale.left || (first[1] - last[1]).abs() < 30.0 {
             continue;
@@ -73,8 +74,9 @@ fn a_point_on_a_line_finds_a_message_there() {
         let event = diagram.events[place];
         let own = event.message == Some(line.place as u32);
         // At a crossing, the other line may be as near.
-        let beside =
-            event.message.is_some_and(|other| shown.iter().any(|it| it.place == other as usize));
+        let beside = event
+            .message
+            .is_some_and(|other| shown.iter().any(|message| message.place == other as usize));
         assert!(own || beside || event.is_on_lane(), "{event:?}");
         found += usize::from(own);
     }

@@ -76,6 +76,7 @@ impl FamilySet {
     }
 
     /// Returns the set with a family added, or removed if it was there.
+    #[must_use]
     pub const fn toggled(self, family: Family) -> Self {
         Self(self.0 ^ Self::bit(family))
     }

@@ -115,7 +115,8 @@ mod tests {
         for (place, &one) in MessageKind::ALL.iter().enumerate() {
             for &other in &MessageKind::ALL[..place] {
                 assert_ne!(kind_name(one), kind_name(other));
-                let (one, other) = (MessageStyle::of(one), MessageStyle::of(other));
+                let one = MessageStyle::of(one);
+                let other = MessageStyle::of(other);
                 assert_ne!((one.shape, one.filled), (other.shape, other.filled));
             }
         }
@@ -125,7 +126,8 @@ mod tests {
     fn each_shape_belongs_to_one_family() {
         for &one in &MessageKind::ALL {
             for &other in &MessageKind::ALL {
-                let (one, other) = (MessageStyle::of(one), MessageStyle::of(other));
+                let one = MessageStyle::of(one);
+                let other = MessageStyle::of(other);
                 assert!(one.shape != other.shape || one.family == other.family);
             }
             let shape = MessageStyle::of(one).shape;

@@ -34,7 +34,8 @@ impl Cuts {
         let mut links = Vec::new();
         for one in 0..count {
             for other in one + 1..count {
-                let (low, high) = (members[one], members[other]);
+                let low = members[one];
+                let high = members[other];
                 match (blocked(one, other), blocked(other, one)) {
                     (true, true) => links.push((low, high, true)),
                     (true, false) => links.push((low, high, false)),

@@ -23,6 +23,7 @@ impl Point {
     }
 
     /// Returns the place after a part of the way from this place to another, where 1 is all of it.
+    #[must_use]
     pub fn towards(self, other: Self, part: f64) -> Self {
         Self { x: self.x + (other.x - self.x) * part, y: self.y + (other.y - self.y) * part }
     }
@@ -211,9 +212,11 @@ mod tests {
     #[test]
     fn messages_run_from_edge_to_edge_on_the_right_of_their_direction() {
         let dial = dial(4);
-        let (a, c) = (Endpoint::Node(NodeId(0)), Endpoint::Node(NodeId(2)));
+        let a = Endpoint::Node(NodeId(0));
+        let c = Endpoint::Node(NodeId(2));
         let path = |from, to| dial.curve(from, to).expect("both ends are on the dial");
-        let (there, back) = (path(a, c), path(c, a));
+        let there = path(a, c);
+        let back = path(c, a);
         let place = |node| dial.node(NodeId(node)).expect("on the dial");
         let start = there.at(0.0).distance(place(0));
         let end = there.at(1.0).distance(place(2));

@@ -7,6 +7,7 @@ use ringside_lab::sorted::sort_by;
 use super::Scene;
 use crate::pictures::kinds::{Family, MessageStyle};
 
+/// The totals of the flows of messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct FlowTotals {
     /// The messages per second of virtual time, on all links together.
@@ -25,15 +26,20 @@ const MOST_LINKS: usize = 300;
 /// The messages per second on one link, by family.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strands {
+    /// The sender.
     pub from: Party,
+    /// The receiver.
     pub to: Party,
+    /// The messages per second of all families.
     pub total: f64,
+    /// The messages per second of each family, in the order of [`Family::ALL`].
     pub by_family: [f64; Family::ALL.len()],
 }
 
 /// The flows that are drawn, without hidden families, the busiest links first.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Streams {
+    /// The flow on each link.
     pub links: Vec<Strands>,
     /// The totals of these flows.
     pub totals: FlowTotals,
@@ -95,7 +101,8 @@ mod tests {
 
     #[test]
     fn hidden_families_do_not_count_and_the_busiest_is_first() {
-        let (a, b) = (Some(NodeId(0)), Some(NodeId(1)));
+        let a = Some(NodeId(0));
+        let b = Some(NodeId(1));
         let flows = [flow(a, b, 3.0, 40.0), flow(b, a, 10.0, 0.0), flow(None, a, 0.0, 5.0)];
         let all = Streams::new(&flows, &scene(FamilySet::default()));
         assert_eq!(all.totals.busiest, Some((a, b, 43.0)));
@@ -107,7 +114,9 @@ mod tests {
 
     #[test]
     fn nothing_flows_to_a_node_that_is_not_on_the_dial() {
-        let (a, b, gone) = (Some(NodeId(0)), Some(NodeId(1)), Some(NodeId(7)));
+        let a = Some(NodeId(0));
+        let b = Some(NodeId(1));
+        let gone = Some(NodeId(7));
         let flows = [flow(a, gone, 9.0, 0.0), flow(gone, b, 9.0, 0.0), flow(a, b, 2.0, 0.0)];
         let streams = Streams::new(&flows, &scene(FamilySet::default()));
         assert_eq!(streams.totals.busiest, Some((a, b, 2.0)));

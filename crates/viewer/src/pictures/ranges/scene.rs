@@ -16,6 +16,7 @@ pub struct Scene {
     pub hidden: FamilySet,
     /// The selected request, whose messages stand out.
     pub selected: Option<RequestId>,
+    /// The message that the user has clicked.
     pub picked: Option<MessageId>,
     /// The part of the ring that is in view.
     pub view: Zoom,

@@ -39,11 +39,13 @@ impl Zoom {
     }
 
     /// Zooms in by one step, with the place `at` fixed on the screen.
+    #[must_use]
     pub fn nearer(self, at: Point) -> Self {
         self.stepped((self.step + 1).min(ZOOMS.len() as u8 - 1), at)
     }
 
     /// Zooms in by one step at the place `aim` if it is in view, or else at the window's middle.
+    #[must_use]
     pub fn toward(self, aim: Point) -> Self {
         let Point { x, y } = self.project(aim);
         let nearer = self.nearer(self.centre);
@@ -51,6 +53,7 @@ impl Zoom {
     }
 
     /// Zooms out by one step, with the place `at` fixed on the screen as far as the ring's edges allow.
+    #[must_use]
     pub fn farther(self, at: Point) -> Self {
         self.stepped(self.step.saturating_sub(1), at)
     }
@@ -63,6 +66,7 @@ impl Zoom {
     }
 
     /// Moves the window by parts of half its width.
+    #[must_use]
     pub fn moved(self, right: f64, down: f64) -> Self {
         let Point { x, y } = self.centre;
         let centre = Point { x: x + right / self.zoom(), y: y + down / self.zoom() };
@@ -70,6 +74,7 @@ impl Zoom {
     }
 
     /// Centres the window on a place, unless the place is already well within it.
+    #[must_use]
     pub fn showing(self, place: Point) -> Self {
         let Point { x, y } = self.project(place);
         if x.abs().max(y.abs()) < 0.85 { self } else { Self { centre: place, ..self }.within() }

@@ -174,7 +174,7 @@ impl Tab {
         match effect {
             HistoryEffect::Mark(entry) => history[*index].0 = Some(entry),
             HistoryEffect::Replace(entry, fragment) => {
-                history[*index] = (Some(entry), Some(fragment))
+                history[*index] = (Some(entry), Some(fragment));
             }
             HistoryEffect::Push(entry, fragment) => self.push_entry(Some(entry), fragment),
             HistoryEffect::Back => self.back(),

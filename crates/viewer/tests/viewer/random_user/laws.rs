@@ -60,7 +60,7 @@ impl Laws {
             return;
         }
         // An untouched opening has no address of its own, and an unchanged scenario can go by its name.
-        if fragment.is_empty() || fragment.starts_with('?') || view.snapshot.opening.is_some() {
+        if fragment.is_empty() || fragment.starts_with('?') {
             let mut commands = tab.viewer.lab().commands().iter();
             if commands.all(|(_, command)| matches!(command, Command::Plan(_))) {
                 return;
@@ -85,7 +85,8 @@ impl Laws {
         if notice != self.notice.0 || is_repeatable {
             self.notice = (notice.clone(), position(lab));
         }
-        if view.seeking.is_some() {
+        // While the run moves, the view may be a few frames behind it.
+        if view.seeking.is_some() || (view.playing && view.snapshot.frame.now != lab.now()) {
             return;
         }
         let is_writing = || {
