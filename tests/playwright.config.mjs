@@ -21,6 +21,7 @@ export default defineConfig({
   // engines/ is the smoke test. It has its own drivers for Firefox and WebKit, beside this Chromium.
   projects: [
     { name: 'chromium', testMatch: ['browser/*.spec.mjs', 'engines/*.spec.mjs'] },
+    { name: 'download', testMatch: 'download/*.spec.mjs' },
     { name: 'firefox', testMatch: 'engines/*.spec.mjs' },
     { name: 'webkit', testMatch: 'engines/*.spec.mjs' },
   ],
@@ -58,8 +59,8 @@ export default defineConfig({
     // Each test would keep the whole site; offline.spec.mjs allows it.
     serviceWorkers: 'block',
     screenshot: 'only-on-failure',
-    // Videos and screenshots of every step would make the tests take half as long again.
-    trace: { mode: 'retain-on-failure', screenshots: false, snapshots: false },
+    // Tracing slows every test down. `--trace on` gives the trace of a test that fails.
+    trace: 'on-first-retry',
     launchOptions: {
       executablePath,
       // Chromium's sandbox refuses to run as root; other users keep it.

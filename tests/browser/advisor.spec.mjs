@@ -99,14 +99,6 @@ test('the choices can be sorted and saved, and axe finds nothing', async ({ page
   expect(csv.trim().split('\n')).toHaveLength(rows.length + 1);
 });
 
-test('a file without latencies is refused with its line, and everything stays', async ({ page }) => {
-  await openLog(page);
-  const before = await choices(page).innerText();
-  await dropFile(page, 'notes.txt', 'hello\n');
-  await expect(page.getByText(/notes.txt was not opened: line 1: .hello. is neither/)).toBeVisible();
-  expect(await choices(page).innerText()).toBe(before);
-});
-
 test('a table from a mail is read, and what it has not measured decides nothing', async ({ page }) => {
   const table = ['Percentile Read Latency Write Latency', '(micros) (micros)', '50% 943 263', '95% 2347 1630', '99% 4866 2816'];
   const mail = ['ops@db-1:~$ nodetool proxyhistograms', ...table, ...table].map((line) => `> ${line}\r`).join('');

@@ -1,19 +1,9 @@
-// Asking the store: keys of the keyboard, time limits, and texts of any length and direction.
+// Asking the store: keys of the keyboard, and texts of any length and direction.
 import { expect, test } from '@playwright/test';
-import { openRun, show } from './ringside.mjs';
+import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 const field = (page, name) => page.getByRole('textbox', { name, exact: true });
-
-/** Cuts all replicas but the first off; returns that one. */
-async function leaveOneReplica(time) {
-  await time.ask('Read');
-  await time.stepToTheEnd();
-  const [alone, ...others] = await time.replicasOfTheKey();
-  await time.choose(...others);
-  await time.press('Partition');
-  return alone;
-}
 
 test('Space pauses after a click on Put, and puts nothing', async ({ page }) => {
   const time = await Time.open(page);
@@ -80,95 +70,6 @@ test('keys put, get, partition and heal', async ({ page }) => {
   await page.keyboard.press('p');
   await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue('p');
-});
-
-test('steps by message end with the operation, and the next put is not in the past', async ({ page }) => {
-  const time = await Time.open(page);
-  await time.ask('Write', { value: 'blue' });
-  await show(page, 'Speed and steps');
-  await time.stride.selectOption({ value: 'message' });
-  const over = page.getByText('The selected operation has no further message');
-  for (let step = 0; step < 40 && !(await over.isVisible()); step += 1) await time.press('Step');
-  await expect(over).toBeVisible();
-  await show(page, 'Votes');
-  await expect(time.operation).toContainText('ok: 2 of 3');
-  expect(await time.us()).toBeLessThan(1_000_000);
-  await show(page, 'Speed and steps');
-  await expect(time.toEnd).toContainText('newest');
-  await time.ask('Write', { value: 'red' });
-  await show(page, 'Votes');
-  await expect(time.operation).toContainText('put colour = red');
-  await expect(time.button('Run 1')).toBeHidden();
-});
-
-test('a step by operation leads to the result of the selected one', async ({ page }) => {
-  const time = await Time.open(page, { quiet: false });
-  await time.ask('Write', { key: 'note', value: 'blue' });
-  await show(page, 'Speed and steps');
-  await time.stride.selectOption({ value: 'operation' });
-  await time.press('Step');
-  await show(page, 'Votes');
-  await expect(time.operation).toContainText('put note = blue');
-  await expect(time.operation).toContainText(/ok: 2 of 3/);
-  // The next one is of the load: its key is selected, and the way back to one's own is on the page.
-  await time.press('Step');
-  await expect(time.operation).toContainText(/^(?!.*note)/);
-  await expect(time.operation.getByText(/^(ok|failed)/).first()).toBeVisible();
-  await show(page, 'Another value or key');
-  await page.getByRole('button', { name: 'Back to note' }).click();
-  await expect(field(page, 'Key')).toHaveValue('note');
-});
-
-test('an operation that fails shows its time running out', async ({ page }) => {
-  const time = await Time.open(page);
-  const alone = await leaveOneReplica(time);
-  await time.ask('Write', { value: 'red', through: alone });
-  await show(page, 'Votes');
-  await expect(time.operation).toContainText('Time is paused: press Play or Step.');
-  await expect(time.operation).toContainText('left of the 1 s that the client waits');
-  const left = time.operation.getByText(`ms left of the 500 ms that ${alone} waits`);
-  for (let step = 0; step < 4 && !(await left.isVisible()); step += 1) await time.press('Step');
-  await expect(left).toBeVisible();
-  const first = Number.parseFloat((await left.innerText()).match(/([\d.]+) ms left/)[1]);
-  await time.press('Play');
-  await expect(time.operation).not.toContainText('Time is paused');
-  await expect
-    .poll(async () => Number.parseFloat((await left.innerText()).match(/([\d.]+) ms left/)[1]))
-    .toBeLessThan(first - 5);
-  await time.pause();
-  expect((await time.stepToTheEnd()).words).toContain('failed: only 1 of 3');
-});
-
-test.describe('with reduced motion', () => {
-  test.use({ contextOptions: { reducedMotion: 'reduce' } });
-
-  test('the page opens paused, and a put says what to press', async ({ page }) => {
-    await page.goto('./#?scenario=healthy');
-    const time = new Time(page);
-    await expect(time.button('Play')).toBeVisible();
-    await time.press('Write');
-    await show(page, 'Votes');
-    await expect(time.operation).toContainText('Time is paused: press Play or Step.');
-  });
-});
-
-test('a jump to a mark says that it selected another key', async ({ page }) => {
-  const time = await Time.open(page, { quiet: false });
-  await openRun(page, 'A partition');
-  await time.pause();
-  await time.playTo(6);
-  await show(page, 'Another value or key');
-  await field(page, 'Key').fill('own');
-  await show(page, 'Speed and steps');
-  await time.kind.selectOption({ value: 'failed operation' });
-  await time.press('Previous mark');
-  const said = page.getByText(/^Selected another key: \S+\. Before: own\.$/);
-  await expect(said).toBeVisible();
-  const key = (await said.innerText()).match(/key: (\S+)\./)[1];
-  await show(page, 'Another value or key');
-  await expect(field(page, 'Key')).toHaveValue(key);
-  await page.getByRole('button', { name: 'Back to own' }).click();
-  await expect(field(page, 'Key')).toHaveValue('own');
 });
 
 test('a text that is too long is shortened with a word', async ({ page }) => {

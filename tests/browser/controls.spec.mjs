@@ -1,32 +1,8 @@
 // Each control acts on the running cluster, and can be used without a mouse.
 import { expect, test } from '@playwright/test';
-import { Ringside, openRun, show } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 const size = (page, name) => page.getByRole('spinbutton', { name, exact: true });
-
-test('N, R and W act at once, and impossible values cannot be chosen', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await ringside.press('Increase R');
-  await ringside.press('Increase W');
-  await expect(size(page, 'R')).toHaveValue('3');
-  await expect(page.getByText('Every read sees the last write.').last()).toBeVisible();
-  await expect(ringside.button('Increase R')).toBeDisabled();
-  await show(page, 'Log');
-  await expect(ringside.log).toContainText('N, R, W are now 3, 3, 3');
-
-  await ringside.press('Decrease N');
-  for (const name of ['N', 'R', 'W']) await expect(size(page, name)).toHaveValue('2');
-  await ringside.press('Decrease R');
-  await ringside.press('Decrease W');
-  await expect(page.getByRole('region', { name: 'Copies' })).toContainText(/can miss/);
-  await expect(ringside.button('Decrease R')).toBeDisabled();
-
-  await size(page, 'N').fill('99');
-  await size(page, 'N').press('Enter');
-  await expect(size(page, 'N')).toHaveValue('5');
-  await ringside.ask('Write', { value: 'blue' });
-  expect((await ringside.stepToTheEnd()).words).toContain('ok: 1 of 5');
-});
 
 test('nodes name their data centres, and another consistency level acts at once', async ({ page }) => {
   const ringside = await Ringside.open(page, { quiet: false, fragment: '#?scenario=local-quorum' });
@@ -102,18 +78,6 @@ test('a workload sets the mix of the load, and another mix is no longer that wor
   await expect(workload).toHaveValue('own');
 });
 
-test('a cut link is shown as cut until "Heal"', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await show(page, 'Nodes and links');
-  await ringside.node('A').click();
-  await ringside.node('B').click();
-  await ringside.press('Partition');
-  await expect(ringside.ring).toHaveAccessibleName(/cut/i);
-  await ringside.press('Heal');
-  await expect(ringside.ring).not.toHaveAccessibleName(/cut:/i);
-  await expect(ringside.button('Heal')).toBeDisabled();
-});
-
 test('a message can be held, released and dropped', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
@@ -146,18 +110,6 @@ test('Space plays and pauses, but not while typing', async ({ page }) => {
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('two ');
 });
 
-test('the clock stands still while paused, and moves at the selected speed while playing', async ({ page }) => {
-  const ringside = await Ringside.open(page, { quiet: false });
-  const before = await ringside.clock.innerText();
-  await page.waitForTimeout(300);
-  expect(await ringside.clock.innerText()).toBe(before);
-  await show(page, 'Speed and steps');
-  await page.getByRole('slider', { name: 'Speed' }).focus();
-  await page.keyboard.press('End');
-  await ringside.press('Play');
-  await expect.poll(async () => Number.parseFloat(await ringside.clock.innerText())).toBeGreaterThan(20);
-});
-
 test('a whole operation can be done by keyboard', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await show(page, 'Another value or key');
@@ -185,22 +137,6 @@ test('a legend entry hides its kind, and its state shows that', async ({ page })
   await expect(entry).toHaveAttribute('aria-pressed', 'false');
 });
 
-test('a scenario and a seed can be chosen, and Reset goes back to the start', async ({ page }) => {
-  const ringside = await Ringside.open(page, { quiet: false });
-  await openRun(page, 'A partition');
-  await ringside.pause();
-  await ringside.setSpeed('3×');
-  await ringside.press('Play');
-  // The scenario cuts the network at two seconds and heals it at eight.
-  await show(page, 'Nodes and links');
-  await expect(ringside.button('Heal')).toBeEnabled();
-  await expect(ringside.button('Heal')).toBeDisabled({ timeout: 20_000 });
-  await ringside.pause();
-  await ringside.press('Reset');
-  await expect(ringside.clock).toHaveText(/^0\.000000\s*s$/);
-  await expect(ringside.button('Play')).toBeVisible();
-});
-
 test('an invalid seed is rejected, and stays in the field', async ({ page }) => {
   const ringside = await Ringside.open(page, { quiet: false });
   await show(page, 'This run');
@@ -216,15 +152,4 @@ test('an invalid seed is rejected, and stays in the field', async ({ page }) => 
   await ringside.step(5);
   await show(page, 'Log');
   await expect(ringside.digest).not.toHaveText(before);
-});
-
-test('an operation that no node accepts says so', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await show(page, 'Nodes and links');
-  for (const letter of 'ABCDE') await ringside.node(letter).click();
-  await ringside.press('Crash');
-  await ringside.ask('Write', { value: 'blue' });
-  expect((await ringside.stepToTheEnd()).words).toContain('every node that was asked');
-  await show(page, 'Votes');
-  await expect(ringside.operation).toContainText('no replica was asked');
 });

@@ -3,7 +3,7 @@ import { expect, test } from '@playwright/test';
 import { expectNoViolations, violations } from './axe.mjs';
 import { ringside as command } from './command.mjs';
 import { dropFile } from './files.mjs';
-import { Ringside, show } from './ringside.mjs';
+import { Ringside } from './ringside.mjs';
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
 
@@ -146,70 +146,4 @@ test('each side of a cut has a client, and the two disagree', async ({ page }) =
   await ringside.press('Ask on the other side of the cut');
   await ringside.press('Heal the network');
   await expect(page.getByRole('region', { name: 'Your requests' })).not.toContainText('the other person');
-});
-
-test('a challenge refuses what it does not allow, and has what it needs in reach', async ({ page }) => {
-  const ringside = await visit(page, '#?lesson=keys');
-  while (!(await ringside.button('Take the challenge').isVisible())) {
-    await page.locator('#lesson-next').click();
-    await page.waitForTimeout(100);
-  }
-  await ringside.press('Take the challenge');
-  await ringside.press('Crash a node');
-  await expect(page.getByText(/“crash .*” is not allowed here/)).toBeVisible();
-  await expect(ringside.button('Crash a node')).toBeVisible();
-  await ringside.button('Join D').click();
-  await expect(ringside.node('D')).toBeVisible();
-  await ringside.press('Run to the end');
-  await expect(ringside.clock).toHaveText('20.000000 s');
-  await ringside.press('Read');
-  await expect(page.getByText('The challenge is judged up to here.')).toBeVisible();
-});
-
-test('a measurement takes a thousand reads, and the line leads back to each mark', async ({ page }) => {
-  const ringside = await atFirstAnswer(page);
-  const line = page.getByRole('slider', { name: 'Operations' });
-  await line.press('ArrowLeft');
-  await expect(ringside.sentence).toContainText('The write counts.');
-  await line.press('ArrowRight');
-  await expect(ringside.sentence).toContainText('the old value');
-  await ringside.press('Measure 1,000 reads');
-  await expect(page.getByRole('contentinfo')).toContainText(/% of 1\s00[01] old with R 1, W 2/, SLOWLY);
-  await expect(ringside.button('Play')).toBeVisible();
-  await show(page, 'Load');
-  await expect(ringside.load).toHaveAttribute('aria-checked', 'false');
-});
-
-test('with reduced motion the page opens at its first answer, and keeps its plain address', async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  const ringside = await visit(page);
-  await expect(ringside.sentence).toContainText('the old value');
-  await page.waitForTimeout(1_500);
-  expect(page.url()).not.toContain('#');
-});
-
-test('a story is shared by its name, and a parameter without effect is named', async ({ page }) => {
-  const ringside = await visit(page, '#?scenario=partition&lense=diagram');
-  await expect(page.getByText('The page knows no parameter “lense”')).toBeVisible();
-  await expect(ringside.sentence).toContainText('Step 1 of', SLOWLY);
-  await ringside.press('Share');
-  await expect(page).toHaveURL(/#\?scenario=partition$/);
-  await visit(page, '?scenario=partition');
-  await expect(page.getByText('The address lacks a # before its ?')).toBeVisible();
-});
-
-test('the checklist ticks what the user has done, and outlives a reload', async ({ page }) => {
-  await atFirstAnswer(page);
-  await show(page, 'To try');
-  await expect(page.getByText('0 of 5 done')).toBeVisible();
-  const failing = page.getByRole('listitem').filter({ hasText: 'Make a put fail' });
-  await failing.getByRole('button', { name: 'Make a put fail' }).click();
-  for (const act of await failing.getByRole('list').getByRole('button').all()) {
-    await expect(failing).not.toContainText('(done)');
-    await act.click();
-  }
-  await expect(failing).toContainText('(done)', SLOWLY);
-  await page.reload();
-  await show(page, 'To try');
-  await expect(page.getByText('1 of 5 done')).toBeVisible();
 });

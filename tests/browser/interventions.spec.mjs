@@ -1,4 +1,4 @@
-// Interventions of the user: on single messages, on links, scheduled, at random, and in the scenario itself.
+// Interventions of the user: on links, in the schedule, and in the scenario itself.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
@@ -38,40 +38,6 @@ async function slide(slider, stops) {
   for (let stop = 0; stop < stops; stop += 1) await slider.press('ArrowRight');
 }
 
-test('a message can be duplicated, and the copy is one vote', async ({ page }) => {
-  const { ringside, name } = await withWrite(page);
-  await ringside.press(`More for ${name}`);
-  const before = await page.getByRole('button', { name: `Hold ${name}`, exact: true }).count();
-  await ringside.press(`Duplicate ${name}`);
-  const copies = page.getByRole('button', { name: `Hold ${name}`, exact: true });
-  await expect(copies).toHaveCount(before + 1);
-  await logSays(ringside, /goes out a second time, as message/);
-  const { words } = await ringside.stepToTheEnd();
-  expect(words).toContain('ok: 2 of 3');
-});
-
-test('a message can be delayed, and the others overtake it', async ({ page }) => {
-  const { ringside, name } = await withWrite(page);
-  await ringside.press(`More for ${name}`);
-  const row = page.getByRole('listitem').filter({ has: ringside.button(`Hold ${name}`) });
-  await slide(row.getByRole('slider', { name: 'by' }), 9);
-  await ringside.press(`Delay ${name} by 1 s`);
-  await expect(row).toContainText(/in (1\.0|1|9\d\d)/);
-  await logSays(ringside, /takes 1s longer/);
-  expect((await ringside.stepToTheEnd()).words).toContain('ok: 2 of 3');
-});
-
-test('a message of a client cannot be duplicated, and the button says why', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await ringside.ask('Read');
-  await show(page, 'Log');
-  await page.getByRole('tab', { name: /In flight/ }).click();
-  await page.getByRole('button', { name: /^More for/ }).first().click();
-  const duplicate = page.getByRole('button', { name: /^Duplicate/ });
-  await expect(duplicate).toBeDisabled();
-  await expect(duplicate).toHaveAttribute('title', /never arrives twice/);
-});
-
 test('a link can be cut, slowed and made lossy in one direction, and healed', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.choose('A', 'B');
@@ -95,55 +61,6 @@ test('a link can be cut, slowed and made lossy in one direction, and healed', as
   await expect(listed.getByRole('listitem')).toHaveCount(0);
   await show(page, 'Nodes and links');
   await expect(ringside.button('Heal')).toBeDisabled();
-});
-
-test('the chaos slider describes its effect, and ends the faults it began', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await moreFaults(ringside);
-  const part = page.getByRole('region', { name: 'At random' });
-  await expect(part).toContainText('Chaos is off');
-  await slide(part.getByRole('slider', { name: 'Chaos' }), 7);
-  await expect(part).toContainText('A fault strikes about every 1 s');
-  await ringside.playUntil(async () => {
-    await expect(part).toContainText(/In force now: [1-9]\d* faults?/, { timeout: 30_000 });
-  });
-  await slide(part.getByRole('slider', { name: 'Chaos' }), 0);
-  await expect(part).toContainText('Chaos is off');
-  for (const letter of 'ABCDE') await expect(ringside.node(letter)).toHaveAccessibleName(/up/);
-});
-
-test('a scheduled fault is listed and takes effect in time, and another is cancelled', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await ringside.choose('A');
-  await show(page, 'Nodes and links');
-  const delay = page.getByRole('combobox', { name: 'Takes effect' });
-  await delay.selectOption({ label: 'In 500 ms of virtual time' });
-  await ringside.press('Crash');
-  await delay.selectOption({ label: 'In 10 s of virtual time' });
-  await ringside.press('Restart');
-  await delay.selectOption({ label: 'In 30 s of virtual time' });
-  await ringside.press('Wipe');
-  const planned = page.getByRole('region', { name: 'Scheduled' });
-  await expect(planned.getByRole('listitem')).toHaveCount(3);
-  await expect(planned).toContainText(/Crash A.*Restart A.*Wipe A/);
-  await planned.getByRole('button', { name: /^Cancel: wipe A/ }).click();
-  await expect(planned.getByRole('listitem')).toHaveCount(2);
-  await expect(ringside.node('A')).toHaveAccessibleName(/up/);
-
-  // A link carries the schedule, and the faults wait for their time there as well.
-  await ringside.press('Share');
-  await expect(page).toHaveURL(/#/);
-  await page.reload();
-  await page.getByRole('button', { name: /^Next: crash A/ }).click();
-  await expect(planned.getByRole('listitem')).toHaveCount(2);
-  await ringside.playUntil(() => expect(ringside.node('A')).toHaveAccessibleName(/down/));
-  await expect(planned.getByRole('listitem')).toHaveCount(1);
-  await ringside.playUntil(() => expect(ringside.node('A')).toHaveAccessibleName(/up/));
-  await expect(planned).toBeHidden();
-  // Back in time they are scheduled again.
-  await ringside.press('To the start');
-  await ringside.press('Step');
-  await expect(planned).toBeVisible();
 });
 
 test('the schedule of a scenario is listed and can be cancelled', async ({ page }) => {

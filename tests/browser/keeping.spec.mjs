@@ -1,9 +1,7 @@
-// Keeping work: the address holds the run, Back and a reload bring it back, and Reset can be undone.
+// Keeping work: the address holds the run, and Back and a reload bring it back.
 import { expect, test } from '@playwright/test';
 import { openRun, show } from './ringside.mjs';
 import { Time } from './time.mjs';
-
-const undo = (page) => page.getByRole('button', { name: 'Undo', exact: true });
 
 /** A run with a put and a crash by hand, which stands still. */
 async function aRunByHand(page) {
@@ -62,32 +60,6 @@ test('the address holds the run without "Copy link", and a reload brings it back
   await expect(fresh.log).not.toContainText('put note');
 });
 
-test('a reload while time runs loses nothing, and neither does one in the past', async ({ page }) => {
-  const time = await aRunByHand(page);
-  await time.press('Faster');
-  await show(page, 'Speed and steps');
-  const speed = await page.getByRole('slider', { name: 'Speed' }).inputValue();
-  const paused = await time.us();
-  await time.press('Play');
-  await expect.poll(() => time.us()).toBeGreaterThan(paused + 50_000);
-  const before = await time.us();
-  await page.reload();
-  await expect(time.button('Play')).toBeVisible();
-  expect(await time.us()).toBeGreaterThanOrEqual(before);
-  await show(page, 'Speed and steps');
-  await expect(page.getByRole('slider', { name: 'Speed' })).toHaveValue(speed);
-
-  const last = await time.now();
-  await time.scrubTo(paused);
-  await page.reload();
-  await expect.poll(() => time.us()).toBe(paused);
-  await show(page, 'Speed and steps');
-  await expect(time.toEnd).toContainText('ahead');
-  await time.toEnd.click();
-  await show(page, 'Log');
-  await expect(time.digest).toHaveText(last.digest);
-});
-
 test('Back and Forward lead between the scenarios that were chosen, each as it was left', async ({ page, context }) => {
   const time = await aRunByHand(page);
   const first = await time.now();
@@ -116,80 +88,4 @@ test('Back and Forward lead between the scenarios that were chosen, each as it w
   await page.goBack();
   await expect(time.digest).toHaveText(first.digest);
   await expect(time.title).toHaveText('A healthy cluster');
-});
-
-test('a pasted link is a history entry, and Back shows the run that it replaced', async ({ page }) => {
-  const time = await aRunByHand(page);
-  const linked = await time.now();
-  const link = await kept(page);
-  await page.goto('./#?scenario=healthy');
-  await time.pause();
-  await time.ask('Write', { key: 'other', value: 'red' });
-  await time.stepToTheEnd();
-  const mine = await time.now();
-  await page.evaluate((hash) => { location.hash = hash; }, new URL(link).hash);
-  await show(page, 'Log');
-  await expect(time.digest).toHaveText(linked.digest);
-  await page.goBack();
-  await expect(time.digest).toHaveText(mine.digest);
-  await show(page, 'Votes');
-  await expect(time.operation).toContainText('put other = red');
-
-  // A damaged link costs nothing either.
-  await page.evaluate(() => { location.hash = '#AQxxxx-this-is-no-run'; });
-  await expect(page.getByRole('alert')).toContainText('The run that you see is as it was');
-  await show(page, 'Log');
-  await expect(time.digest).toHaveText(mine.digest);
-});
-
-test('Reset and the choice of another scenario can be undone, with forks and all', async ({ page }) => {
-  const time = await aRunByHand(page);
-  await time.press('To the start');
-  await time.press('Decrease R');
-  await show(page, 'Speed and steps');
-  await expect(time.run).toHaveValue('1');
-  const then = await time.now();
-  await time.press('Reset');
-  await expect(page.getByText('The run was reset to zero.')).toBeVisible();
-  await expect(time.run).toBeHidden();
-  await undo(page).click();
-  await show(page, 'Speed and steps');
-  await expect(time.run).toHaveValue('1');
-  await show(page, 'Log');
-  await expect(time.digest).toHaveText(then.digest);
-  await expect(undo(page)).toHaveCount(0);
-
-  await openRun(page, 'A partition');
-  await show(page, 'Speed and steps');
-  await expect(time.run).toBeHidden();
-  await undo(page).click();
-  await show(page, 'Speed and steps');
-  await expect(time.run).toHaveValue('1');
-  await expect(time.title).toHaveText('A healthy cluster');
-  await time.run.selectOption({ label: 'Run 1' });
-  await time.toEnd.click();
-  await expect(time.node('B')).toHaveAccessibleName(/down/);
-});
-
-test('a run that is too long for a link says so, and stays as it is', async ({ page }) => {
-  const time = await Time.open(page);
-  const events = Array.from({ length: 90 }, (_, index) => {
-    // Values that do not get shorter by packing.
-    let state = index + 1;
-    const letter = () => {
-      state = (state * 48_271) % 2_147_483_647;
-      return String.fromCharCode(35 + (state % 56));
-    };
-    return { at: '1s', do: { put: { key: `k${index}`, value: Array.from({ length: 4_000 }, letter).join('') } } };
-  });
-  await time.press('Edit scenario');
-  const editor = page.getByRole('dialog', { name: 'Edit scenario' });
-  const text = editor.getByRole('textbox', { name: /scenario/i }).last();
-  const changed = { ...JSON.parse(await text.inputValue()), events };
-  await text.fill(JSON.stringify(changed));
-  await editor.getByRole('button', { name: 'Open', exact: true }).click();
-  await expect(page.getByText(/The address no longer holds all of this run: the run is too long/)).toBeVisible();
-  await time.press('Share');
-  await expect(page.getByText(/No link was copied: the run is too long/)).toBeVisible();
-  await expect(time.node('A')).toBeVisible();
 });

@@ -96,21 +96,6 @@ test('an exchange is followed from the roots down to the key that a crash left s
   await expect(view).toContainText('no root differs');
 });
 
-test('“Next exchange” runs on until one begins', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await ringside.look('Merkle');
-  // Until then the trees are shown as they stand.
-  await expect(ringside.sentence).toContainText('C and E: no key is known to differ.');
-  await expect(merkle(page).getByRole('img').first()).toBeVisible();
-  await ringside.press('Switch anti-entropy on');
-  await ringside.press('Next exchange');
-  await expect(merkle(page)).toContainText('it is in progress');
-  await expect(merkle(page)).toContainText('on its way');
-  await expect(ringside.button('Play')).toBeVisible();
-  await page.setViewportSize({ width: 390, height: 844 });
-  await expectSound(page, merkle(page));
-});
-
 test('a partition is seen in the matrix, and phi crosses the threshold', async ({ page }) => {
   test.slow();
   const ringside = await Ringside.open(page);

@@ -25,8 +25,8 @@ test.describe('on a first visit', () => {
     await ringside.press('Write');
     await show(page, 'Votes');
     await expect(ringside.operation).toContainText('put colour');
-    await expect.poll(() => names).toContain('controls');
-    expect(names).not.toContain('lenses');
+    await expect.poll(() => names).toContain('operation');
+    expect(names.filter((name) => !['input', 'prover', 'operation'].includes(name))).toEqual([]);
   });
 });
 

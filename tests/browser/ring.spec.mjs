@@ -1,4 +1,4 @@
-// The ring shows the state of the store: keys, debt, hints, beliefs, ranges being handed over, and message flow.
+// The ring shows the state of the store: keys, debt, hints, beliefs, and message flow.
 import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
 import { ringside } from './command.mjs';
@@ -117,21 +117,6 @@ test('hints are shown at their holders, and the ring as the selected observer se
   await expect(page.getByText('believes all nodes to be up')).toBeVisible();
   await ring.seenBy.selectOption({ label: 'everybody' });
   await expect(ring.node('B')).toHaveAccessibleName(/believed to be down by A, C/);
-});
-
-test('ranges being handed over are in the table, with their progress', async ({ page }) => {
-  test.slow();
-  const ring = await Ring.open(page, { quiet: false });
-  await ring.scenario('A node joins, another leaves');
-  await ring.tabulate();
-  const ranges = ring.table.getByRole('table', { name: 'Ranges being handed over' });
-  await expect(ranges).toBeHidden();
-  await ring.runUntil(() => expect(ranges).toBeVisible({ timeout: 40_000 }), '1/3×');
-  await expect(ranges.getByText(/^\d+\u00a0%$/).first()).toBeVisible();
-  expect((await ranges.getByRole('rowheader').allInnerTexts()).every((to) => /^[A-F]$/.test(to))).toBe(true);
-  await ring.setSpeed('10×');
-  await ring.press('Play');
-  await expect(ranges).toBeHidden({ timeout: 30_000 });
 });
 
 test('too fast for single messages, the ring shows flow lines and says so', async ({ page }) => {

@@ -204,11 +204,6 @@ export class Ringside {
     await this.press(what);
   }
 
-  /** The number of lit lamps of the selected operation. */
-  async litLamps() {
-    return this.operation.getByRole('img', { name: /^lamp \d+ of \d+: lit by/ }).count();
-  }
-
   /** The outcome of the selected operation, or undefined while it is in progress. */
   async outcome() {
     return within(this.page, 'Votes', async () => {

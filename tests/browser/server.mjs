@@ -10,7 +10,8 @@ import { fileURLToPath } from 'node:url';
 /** The second path of the site. It contains `.js`, which must not be taken for the end of a script's name. */
 export const SUB_PATH = '/a/sub.js/path/';
 
-const DIST = process.env.RINGSIDE_DIST ?? fileURLToPath(new URL('../../dist', import.meta.url));
+/** The folder with the site. */
+export const DIST = process.env.RINGSIDE_DIST ?? fileURLToPath(new URL('../../dist', import.meta.url));
 
 const TYPES = {
   '.css': 'text/css',
@@ -39,7 +40,7 @@ export function freePort() {
 }
 
 /** The file of a URL in a folder, or null if there is none. */
-function fileFor(folder, url) {
+export function fileFor(folder, url) {
   let path = decodeURIComponent(new URL(url, 'http://localhost').pathname);
   if (path.startsWith(SUB_PATH)) path = path.slice(SUB_PATH.length - 1);
   if (path.endsWith('/')) path += 'index.html';

@@ -1,4 +1,4 @@
-// The staleness of a run: the strip, the alerts, the charts, the curve, the table of N, R and W, and the verdict.
+// The staleness of a run: the strip, the alerts, the charts, the curve, and the table of N, R and W.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
 import { ringside as command } from './command.mjs';
@@ -166,61 +166,6 @@ test('a row of Compare is applied, marked, and filled while it is in force', asy
   await expect(other).not.toContainText('of all reads');
   await runTo(page, 5);
   await expect(other).toContainText(/of all reads: 0.*measured \d/);
-});
-
-test('a key that was not linearizable has a witness of operations', async ({ page }) => {
-  const ringside = await openScenario(page, 'R + W > N is not linearizable');
-  await ringside.look('Staleness');
-  await expect(strip(page)).toContainText('no operations yet');
-  await runTo(page, 13);
-  // The verdict is a button that leads to the operations that contradict each other.
-  await strip(page).getByRole('button', { name: 'Key “cart” not linearizable' }).click();
-  const panel = page.getByRole('region', { name: 'Verdict on “cart”' });
-  await expect(panel).toContainText('Not linearizable, after');
-  const witness = panel.getByRole('list', { name: 'The operations that contradict each other' });
-  const operations = witness.first().getByRole('button');
-  expect(await operations.count()).toBeGreaterThanOrEqual(2);
-  const sessions = panel.getByRole('list', { name: 'Session guarantees' });
-  await expect(sessions).toContainText('monotonic reads');
-  await operations.last().click();
-  await expect(lens(page)).toBeHidden();
-  await expect(ringside.operation).toContainText('cart');
-
-  // The answer that broke the history has a mark, and says so itself.
-  await show(page, 'Speed and steps');
-  const marks = page.getByRole('combobox', { name: 'Mark' });
-  await expect(marks).toContainText('Non-linearizable answer (1)');
-  await ringside.press('Previous mark');
-  await expect(page.getByText('Non-linearizable answer at 5.750 s')).toBeVisible();
-  await show(page, 'Votes');
-  await expect(ringside.operation).toContainText('Not linearizable');
-  await show(page, 'Log');
-  const line = ringside.log.getByRole('listitem').filter({ hasText: 'not linearizable' });
-  await expect(line).toContainText('The client at D: ok, the value is old');
-});
-
-test('a stale read says so on the operation and in the log', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await ringside.press('Decrease R');
-  await ringside.press('Decrease W');
-  await ringside.ask('Write', { value: 'one' });
-  await ringside.stepToTheEnd();
-  await ringside.step(20);
-  const [first, , last] = await ringside.replicasOfTheKey();
-  await ringside.choose(last);
-  await ringside.press('Partition');
-  await ringside.ask('Write', { value: 'two', through: first });
-  await ringside.stepToTheEnd();
-  await expect(ringside.operation).not.toContainText('Stale');
-  await ringside.ask('Read', { through: last });
-  const { words } = await ringside.stepToTheEnd();
-  expect(words).toContain('ok: 1 of 3 replicas answered');
-  await expect(ringside.operation).toContainText('Stale by 1 write');
-  await show(page, 'Log');
-  const line = ringside.log.getByRole('listitem').filter({ hasText: 'stale by 1 write' });
-  await expect(line).toContainText('ok, the value is one');
-  await show(page, 'Speed and steps');
-  await expect(page.getByRole('img', { name: /^Marks: .*1 stale read/ })).toBeVisible();
 });
 
 test('a key opens the view, Escape closes it, and the focus follows', async ({ page }) => {

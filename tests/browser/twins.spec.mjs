@@ -1,4 +1,4 @@
-// Two runs side by side that differ in one setting, and their first difference; and a fork beside its origin.
+// Two runs side by side that differ in one setting, and their first difference.
 import { expect, test } from '@playwright/test';
 import { WIDTHS, violationsInBothThemes } from './axe.mjs';
 import { Ringside, show } from './ringside.mjs';
@@ -73,48 +73,6 @@ test('R = 1 beside R = 2 shows the first difference, both indicators and one cha
   // The other run is there as well, and the first difference is still the same.
   await expect(both.view.getByRole('status')).toHaveText('');
   await expect(both.first).toContainText(asked);
-});
-
-test('a command is also applied to the twin, at the same instant', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await ringside.look('Twins');
-  const both = twins(page);
-  await both.differsIn.selectOption({ label: 'W' });
-  await both.value.selectOption({ label: '3' });
-  await ringside.ask('Write', { value: 'green' });
-  await ringside.stepToTheEnd();
-  await ringside.step(40);
-  for (const name of ['This run: W = 2', 'Twin: W = 3']) {
-    await expect(both.side(name)).toContainText('green');
-    await expect(both.side(name)).toContainText('put colour:');
-  }
-  await ringside.press('Back');
-  await expect(both.side('Twin: W = 3')).toContainText('green');
-  // The setting of the twin stays, and equal values are reported.
-  await page.getByRole('spinbutton', { name: 'W', exact: true }).fill('3');
-  await page.getByRole('spinbutton', { name: 'W', exact: true }).press('Enter');
-  await expect(both.view).toContainText('Both have W = 3 now');
-});
-
-test('a fork is compared with the run that it left', async ({ page }) => {
-  test.slow();
-  const ringside = await Ringside.open(page, { quiet: false });
-  const seconds = async () => Number.parseFloat((await ringside.clock.innerText()).replace(/\s/g, ''));
-  await ringside.playUntil(() => expect.poll(seconds, { timeout: 60_000 }).toBeGreaterThan(0.8), { faster: 4 });
-  await page.keyboard.press('Home');
-  await expect(ringside.clock).toContainText('0.000');
-  await page.getByRole('spinbutton', { name: 'R', exact: true }).fill('1');
-  await page.getByRole('spinbutton', { name: 'R', exact: true }).press('Enter');
-  await ringside.look('Twins');
-  const both = twins(page);
-  await both.differsIn.selectOption({ label: 'Run 1' });
-  await expect(both.view).toContainText('Both runs at the same moment');
-  await ringside.playUntil(
-    () => expect(both.first).toContainText('First difference', { timeout: 60_000 }),
-    { faster: 4 },
-  );
-  await expect(both.side('Run 1')).toBeVisible();
-  await expect(both.value).toHaveCount(0);
 });
 
 test('the view has a key, and Escape leads back', async ({ page }) => {

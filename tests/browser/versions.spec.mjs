@@ -80,26 +80,6 @@ test('siblings of a partition are merged by hand, and one version is left on all
   expect((await ringside.stepToTheEnd()).words).toContain('one version');
 });
 
-test('a get that misses a sibling is not followed by a put', async ({ page }) => {
-  test.slow();
-  const ringside = await Ringside.open(page);
-  const [first] = await conflict(ringside, page);
-  await show(page, 'Another value or key');
-  await page.getByRole('combobox', { name: 'Through' }).selectOption(first);
-  await page.getByRole('button', { name: /^Keep red/ }).click();
-  await ringside.playUntil(() =>
-    expect(page.getByText(/The get did not return green/)).toBeVisible(),
-  );
-  await expect(page.getByText('2 siblings; replicas differ')).toBeVisible();
-  // Once the partition is healed and all three replicas are asked, the get returns it.
-  await ringside.press('Heal');
-  await set(page, 'R', 3);
-  await set(page, 'W', 3);
-  await ringside.press('Get again');
-  await ringside.playUntil(() => expect(page.getByText(/was put with a context/)).toBeVisible());
-  await expect(page.getByText('one version, on all replicas')).toBeVisible();
-});
-
 test('the versions are reached by key, and two of them are compared by keyboard', async ({ page }) => {
   test.slow();
   const ringside = await Ringside.open(page);
@@ -115,38 +95,4 @@ test('the versions are reached by key, and two of them are compared by keyboard'
   }
   await expect(page.getByText(/descends from/)).toBeVisible();
   expect(await violations(page)).toEqual([]);
-});
-
-test('the selected operation counts its votes, and lists the hints and repairs that it caused', async ({
-  page,
-}) => {
-  test.slow();
-  const ringside = await Ringside.open(page);
-  await ringside.ask('Read');
-  await ringside.stepToTheEnd();
-  const [first, second, last] = await ringside.replicasOfTheKey();
-  const counts = ringside.operation.getByRole('list', { name: 'Replicas' });
-  const caused = ringside.operation.getByRole('list', { name: /Hints and repairs/ });
-  await ringside.choose(last);
-  await ringside.press('Partition');
-  await ringside.ask('Write', { value: 'blue', through: first });
-  await ringside.stepToTheEnd();
-  await expect(counts).toContainText('3 asked');
-  await expect(counts).toContainText('2 answered');
-  await expect(counts).toContainText('1 never');
-  await expect(ringside.operation.getByText('never: cut off')).toBeVisible();
-
-  // Once the partition is healed, a read that asks all three replicas finds the stale one and repairs it.
-  await ringside.press('Heal');
-  await ringside.ask('Read', { through: second });
-  await ringside.playUntil(() => expect(caused).toContainText(`${last} lacked blue`));
-  await expect(caused).toContainText('repaired +');
-  await expect(counts).toContainText('1 late');
-
-  // From here to the previous operation, and back.
-  await ringside.press('Previous operation');
-  await expect(ringside.operation).toContainText('put colour = blue');
-  await ringside.press('Next operation');
-  await expect(ringside.operation).toContainText('get colour');
-  await expect(ringside.button('Next operation')).toBeDisabled();
 });

@@ -1,0 +1,21 @@
+// The same run has the same digest in the built page and in the native program.
+import { expect, test } from '@playwright/test';
+import { ringside as command } from './command.mjs';
+import { Ringside, show } from './ringside.mjs';
+
+test('the page and the command line see the same run, to the last byte', async ({ page }) => {
+  // The command line may have to be compiled first.
+  test.slow();
+  const ringside = await Ringside.open(page, { quiet: false });
+  await ringside.ask('Write', { value: 'blue' });
+  await ringside.step(15);
+  await show(page, 'Nodes and links');
+  await ringside.node('C').click();
+  await ringside.press('Wipe');
+  await ringside.step(15);
+  await ringside.press('Share');
+  await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();
+  const summary = JSON.parse(await command('run', page.url(), '--json'));
+  await show(page, 'Log');
+  await expect(ringside.digest).toHaveText(summary.digest);
+});
