@@ -17,7 +17,7 @@ pub(crate) enum Task {
     Serve(ServeOptions),
     /// Build the static site into dist/.
     Build(BuildOptions),
-    /// Run every check; the last line counts those that passed, failed and were skipped.
+    /// Run the checks; the last line counts those that passed, failed and were skipped.
     Test(TestOptions),
     /// Run random clusters under random faults and check that the invariants hold.
     Swarm(SwarmOptions),
@@ -52,6 +52,9 @@ pub(crate) struct ServeOptions {
 
 #[derive(Args, Debug)]
 pub(crate) struct TestOptions {
+    /// Also run the long checks: other browsers, trunk, the tests in wasm, the docs and more.
+    #[arg(long)]
+    pub(crate) all: bool,
     /// Run only this check and the checks that it needs; may be repeated.
     #[arg(long, value_name = "NAME")]
     pub(crate) only: Vec<String>,

@@ -30,10 +30,9 @@ pub(crate) fn playwright(
         .env(CHROMIUM.variable, chromium)
         // Some tests compare the page with the command line.
         .env("RINGSIDE_COMMAND", checks::program(context, "ringside")?);
-    context.times.test(
-        with(playwright),
-        "The failures are above; traces and screenshots are in tests/results.",
-    )
+    context
+        .times
+        .test(with(playwright), "The failures are above; screenshots are in tests/results.")
 }
 
 /// Runs the smoke test in an engine beside Chromium.

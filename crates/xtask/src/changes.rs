@@ -28,13 +28,27 @@ const HOUSE: [&str; 2] = ["crates/xtask/", "crates/bundler/"];
 /// The translations.
 const LANGUAGES: &str = "static/languages/";
 
-/// What the page consists of beside its packages, and its tests.
-const PAGE: [&str; 6] =
-    ["web/", "static/", "index.html", "tests/browser/", "tests/package", "tests/playwright"];
+/// What the page consists of beside the libraries, and its tests.
+const PAGE: [&str; 8] = [
+    "web/",
+    "crates/viewer/src/",
+    "static/",
+    "index.html",
+    "tests/browser/",
+    "tests/download/",
+    "tests/package",
+    "tests/playwright",
+];
 
 /// What puts the page together, and what other browsers and a single file may take differently.
-const BUILDER: [&str; 5] =
-    ["index.html", "Trunk.toml", "crates/bundler/", "crates/xtask/src/site/", "tests/engines/"];
+const BUILDER: [&str; 6] = [
+    "index.html",
+    "crates/xtask/src/trunk.rs",
+    "Trunk.toml",
+    "crates/bundler/",
+    "crates/xtask/src/site/",
+    "tests/engines/",
+];
 
 /// The changed files.
 #[derive(Debug)]

@@ -1,4 +1,4 @@
-//! `cargo xtask test`: all checks, in an order that fails early.
+//! `cargo xtask test`: the checks, in an order that fails early.
 
 use std::env;
 use std::path::PathBuf;
@@ -20,10 +20,14 @@ use crate::site::{self, Ahead, Profile};
 use crate::swarm;
 use crate::tidy;
 use crate::tools;
+use crate::trunk;
 use crate::wars;
 
 /// The variable from which proptest takes its random seed.
 const PROPERTY_SEED: &str = "PROPTEST_RNG_SEED";
+
+/// The variable with which the viewer's random user makes thousands of visits, and not a few.
+const THOROUGH: &str = "RINGSIDE_THOROUGH";
 
 /// The profile of the native tests.
 pub(crate) const CHECKED: &str = "checked";
@@ -45,7 +49,7 @@ struct Check {
 
 /// All checks, in order. A check needs only earlier ones.
 #[rustfmt::skip]
-const CHECKS: [Check; 18] = [
+const CHECKS: [Check; 19] = [
     Check { name: "tidy", what: "the house rules", needs: &[], programs: &[], broken_by: |_| true, run: check_tidy },
     Check { name: "format", what: "rustfmt", needs: &[], programs: &[], broken_by: Changes::rust, run: check_format },
     Check { name: "clippy", what: "lints, natively", needs: &[], programs: &[], broken_by: Changes::packages, run: check_clippy },
@@ -59,12 +63,30 @@ const CHECKS: [Check; 18] = [
     Check { name: "docs", what: "rustdoc", needs: &[], programs: &[], broken_by: Changes::code, run: check_docs },
     Check { name: "wasm", what: "the tests in wasm, under node", needs: &[], programs: &[], broken_by: Changes::packages, run: check_wasm },
     Check { name: "site", what: "the page in release", needs: &[], programs: &[], broken_by: Changes::site, run: check_site },
-    Check { name: "weight", what: "the size of the page", needs: &["site"], programs: &[], broken_by: Changes::site, run: bench::check_weight },
-    Check { name: "browser", what: "the page in Chromium", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: check_browser },
-    Check { name: "one-piece", what: "the smoke test of the page in one piece, as trunk builds it, and in one file", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_one_piece },
+    Check { name: "weight", what: "what a visitor downloads", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: bench::check_weight },
+    Check { name: "browser", what: "the page in Chromium, and its digests against native ones", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: check_browser },
+    Check { name: "trunk", what: "the smoke test of the page that trunk builds", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: trunk::check },
+    Check { name: "single-file", what: "the smoke test of the page in one file", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_single_file },
     Check { name: "firefox", what: "the smoke test of the page in Firefox", needs: &["site"], programs: &[CHROMIUM, FIREFOX], broken_by: Changes::builder, run: check_firefox },
     Check { name: "webkit", what: "the smoke test of the page in WebKit", needs: &["site"], programs: &[CHROMIUM, WEBKIT], broken_by: Changes::builder, run: check_webkit },
 ];
+
+/// The checks that run only with `--all`, or by name.
+const LONG: [&str; 10] = [
+    "doctests",
+    "wars",
+    "languages",
+    "rules",
+    "docs",
+    "wasm",
+    "trunk",
+    "single-file",
+    "firefox",
+    "webkit",
+];
+
+/// Former names of checks, each with the checks that it stands for.
+const ALIASES: [(&str, &[&str]); 1] = [("one-piece", &["trunk", "single-file"])];
 
 /// Runs the selected checks, and returns whether all of them passed.
 ///
@@ -72,11 +94,12 @@ const CHECKS: [Check; 18] = [
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
-            println!("{:12} {}", check.name, check.what);
+            let when = if LONG.contains(&check.name) { " (with --all)" } else { "" };
+            println!("{:12} {}{when}", check.name, check.what);
         }
         return Ok(true);
     }
-    let mut checks = selected(&options.only)?;
+    let mut checks = selected(&options.only, options.all)?;
     if let Some(base) = &options.changed {
         let changes = Changes::since(&context.project, base)?;
         checks = affected(checks, &changes);
@@ -121,12 +144,18 @@ fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     kept
 }
 
-/// The checks with these names and those that they need, in order; all checks if no name is given.
-fn selected(names: &[String]) -> Result<Vec<Check>> {
+/// The checks with these names and those that they need, in order. Without a name, it is the default checks or all.
+fn selected(names: &[String], all: bool) -> Result<Vec<Check>> {
     if names.is_empty() {
-        return Ok(CHECKS.to_vec());
+        return Ok(CHECKS.into_iter().filter(|check| all || !LONG.contains(&check.name)).collect());
     }
-    let mut wanted: Vec<&str> = names.iter().map(String::as_str).collect();
+    let mut wanted: Vec<&str> = Vec::new();
+    for name in names {
+        match ALIASES.iter().find(|(alias, _)| alias == name) {
+            Some((_, checks)) => wanted.extend(*checks),
+            None => wanted.push(name),
+        }
+    }
     if let Some(unknown) = wanted.iter().find(|name| CHECKS.iter().all(|it| it.name != **name)) {
         let known: Vec<_> = CHECKS.iter().map(|check| check.name).collect();
         let known = known.join(", ");
@@ -193,7 +222,7 @@ fn check_tests(context: &Context) -> Result<()> {
     context.times.compile(cargo().arg("--no-run"), SEE_ABOVE)?;
     let seed = property_seed(context).filter(|_| env::var_os(PROPERTY_SEED).is_none());
     let cargo = seed.iter().fold(cargo(), |cargo, seed| cargo.env(PROPERTY_SEED, seed.to_string()));
-    context.times.test(cargo, SEE_ABOVE)
+    context.times.test(cargo.env(THOROUGH, "1"), SEE_ABOVE)
 }
 
 /// Returns the path of `ringside` or of a program of `tests/src/bin`, compiled with the tests.
@@ -286,14 +315,10 @@ fn check_webkit(context: &Context) -> Result<()> {
     browser::smoke(context, "webkit", &WEBKIT)
 }
 
-fn check_one_piece(context: &Context) -> Result<()> {
-    let folder = context.packages()?.target.join("one-piece");
-    site::build_in(context, Profile::CHECKED, &folder)?;
-    browser::playwright(context, "chromium", |playwright| {
-        playwright.arg("engines/").env("RINGSIDE_DIST", &folder)
-    })?;
-    // The same program as one file, opened from the disk.
-    site::build_single_in(context, Profile::CHECKED, &folder)?;
+fn check_single_file(context: &Context) -> Result<()> {
+    let folder = context.packages()?.target.join("single-file");
+    // Trunk has compiled the libraries in this profile.
+    site::build_single_in(context, Profile::SERVED, &folder)?;
     let page = format!("file://{}", folder.join(site::SINGLE).display());
     browser::playwright(context, "chromium", |playwright| {
         playwright.arg("engines/").env("RINGSIDE_PAGE", page)
@@ -306,7 +331,7 @@ mod tests {
 
     fn names(only: &[&str]) -> Vec<&'static str> {
         let only: Vec<String> = only.iter().map(|&name| name.to_owned()).collect();
-        selected(&only).unwrap().iter().map(|check| check.name).collect()
+        selected(&only, false).unwrap().iter().map(|check| check.name).collect()
     }
 
     #[test]
@@ -322,11 +347,28 @@ mod tests {
     fn a_selected_check_includes_those_that_it_needs() {
         assert_eq!(names(&["browser"]), ["site", "browser"]);
         assert_eq!(names(&["docs", "tidy"]), ["tidy", "docs"]);
-        assert_eq!(names(&[]).len(), CHECKS.len());
+        assert_eq!(names(&["one-piece"]), ["trunk", "single-file"]);
+    }
+
+    #[test]
+    fn the_long_checks_run_only_with_all() {
+        let default = [
+            "tidy",
+            "format",
+            "clippy",
+            "tests",
+            "swarm",
+            "clippy-wasm",
+            "site",
+            "weight",
+            "browser",
+        ];
+        assert_eq!(names(&[]), default);
+        assert_eq!(selected(&[], true).unwrap().len(), CHECKS.len());
     }
 
     #[test]
     fn an_unknown_check_is_refused() {
-        assert!(selected(&["browsers".to_owned()]).is_err());
+        assert!(selected(&["browsers".to_owned()], false).is_err());
     }
 }

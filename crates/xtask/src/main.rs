@@ -12,7 +12,6 @@ mod changes;
 mod checks;
 mod context;
 mod debian;
-
 mod invocation;
 mod licences;
 mod node;
@@ -30,6 +29,7 @@ mod swarm;
 mod tidy;
 mod times;
 mod tools;
+mod trunk;
 mod wars;
 
 use std::process::ExitCode;

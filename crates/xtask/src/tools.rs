@@ -2,9 +2,10 @@
 
 use std::env::consts::EXE_EXTENSION;
 use std::ffi::OsString;
+use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::Result;
+use anyhow::{Result, anyhow};
 
 use crate::context::Context;
 use crate::invocation::Invocation;
@@ -19,6 +20,14 @@ impl Tools {
     /// The command that turns a compiled module into one that JavaScript can load. Arguments follow as for `wasm-bindgen`.
     pub(crate) fn bind(&self, project: &Project) -> Invocation {
         Invocation::new(project, &self.0).arg("bind")
+    }
+
+    /// Copies the program into a folder under the name `wasm-bindgen`, under which it acts as that program.
+    pub(crate) fn copy_as_wasm_bindgen(&self, folder: &Path) -> Result<()> {
+        let copy = folder.join("wasm-bindgen").with_extension(EXE_EXTENSION);
+        let copied = fs::create_dir_all(folder).and_then(|()| fs::copy(&self.0, &copy));
+        copied.map_err(|error| anyhow!("{} can't be written ({error}).", copy.display()))?;
+        Ok(())
     }
 
     /// The setting with which cargo runs a test module under node.

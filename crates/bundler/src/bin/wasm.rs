@@ -4,11 +4,16 @@
 //! ringside-wasm bind PROGRAM.wasm ...     as `wasm-bindgen`
 //! ringside-wasm test TESTS.wasm ...       as `wasm-bindgen-test-runner`
 //! ```
+//!
+//! Under the name `wasm-bindgen`, which trunk looks for, it is that program.
 
 use anyhow::{Result, bail};
 use wasm_bindgen_cli::{wasm_bindgen, wasm_bindgen_test_runner};
 
 fn main() -> Result<()> {
+    if std::env::current_exe()?.file_stem().is_some_and(|name| name == "wasm-bindgen") {
+        return wasm_bindgen::run_cli_with_args(std::env::args_os());
+    }
     let mut arguments = std::env::args_os().skip(1);
     let task = arguments.next().unwrap_or_default();
     // Each program reads its own name first.

@@ -3,6 +3,7 @@
 use anyhow::{Context as _, Result, bail};
 use serde_json::Value;
 
+use crate::browser;
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::node;
@@ -25,11 +26,8 @@ const FIRST: [&str; 7] = [
     "program/main_bg.wasm",
 ];
 
-/// The most that the first screen may weigh, and the whole site, in bytes of brotli. The aims are 400 and 1,100 KB.
-///
-/// The first is low enough to notice a lens that moves into the first screen: the Merkle lens adds 34 KB. Of the second, the
-/// lessons with all their texts are 90 KB, which are loaded with the first lesson, and the advisor with its files of
-/// latencies is as much. Languages do not count: each is loaded by those who read it.
+/// The most that the first screen and the whole site may weigh, in bytes of brotli. The whole site is what an offline copy
+/// downloads. Languages do not count: each is loaded by those who read it.
 const BUDGET: [u64; 2] = [530_000, 1_720_000];
 
 /// The folder of the languages.
@@ -46,7 +44,7 @@ pub(crate) fn weigh(context: &Context) -> Result<()> {
     Ok(())
 }
 
-/// Prints the sizes of the site's files, and fails if they are over budget.
+/// Prints the sizes of the site's files. Fails if they are over budget, or if a first visit downloads too much.
 pub(crate) fn check(context: &Context) -> Result<()> {
     node::ensure()?;
     let weights = weights(context)?;
@@ -66,7 +64,7 @@ pub(crate) fn check(context: &Context) -> Result<()> {
             heavy.join("; ")
         );
     }
-    Ok(())
+    browser::playwright(context, "download", |playwright| playwright)
 }
 
 /// Returns the brotli sizes of the first screen and of the whole site, in bytes.

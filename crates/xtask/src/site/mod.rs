@@ -14,7 +14,6 @@ use std::thread;
 use anyhow::{Result, anyhow};
 use ringside_version::version;
 
-use crate::checks::CHECKED;
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::packages::WASM;
@@ -42,12 +41,10 @@ pub(crate) struct Profile {
 impl Profile {
     /// Small, for the network.
     pub(crate) const SHIPPED: Self = Self { name: "page", is_split: true };
-    /// Small, but in one piece, as trunk builds it.
+    /// Small, but in one piece.
     pub(crate) const WHOLE: Self = Self { name: "page", is_split: false };
     /// As fast as the shipped page and sooner compiled, but large, for a browser on the same machine.
     pub(crate) const SERVED: Self = Self { name: "served", is_split: false };
-    /// With what the tests in wasm have compiled already.
-    pub(crate) const CHECKED: Self = Self { name: CHECKED, is_split: false };
     /// Sooner compiled after a change, but slow.
     pub(crate) const DEV: Self = Self { name: "dev", is_split: false };
 

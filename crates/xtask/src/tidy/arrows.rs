@@ -11,9 +11,9 @@ use crate::project::TextFile;
 ///
 /// `staleness` and `checker` depend on neither `store` nor `sim`, because an instrument that shares code
 /// with the system that it measures inherits its bugs. `lab` may use the crates below `sim` and the
-/// instruments directly; the two front ends, `cli` and `web`, may not. What is below `lab` speaks no `language`: it returns
+/// instruments directly; the front ends, `cli`, `viewer` and `web`, may not. What is below `lab` speaks no `language`: it returns
 /// codes, and `lab` has the words. `version` finds the commit for what is built last.
-const ARROWS: [(&str, &[&str]); 10] = [
+const ARROWS: [(&str, &[&str]); 11] = [
     ("staleness", &["random"]),
     ("sim", &["store", "random"]),
     ("orders", &["store"]),
@@ -21,7 +21,8 @@ const ARROWS: [(&str, &[&str]); 10] = [
     ("planning", &["lab", "sim", "store", "random", "staleness", "checker", "language"]),
     ("teaching", &["lab", "sim", "store", "language"]),
     ("cli", &["lab", "planning", "teaching", "version", "language"]),
-    ("web", &["lab", "planning", "teaching", "language"]),
+    ("viewer", &["lab", "planning", "teaching", "language"]),
+    ("web", &["viewer", "lab", "planning", "teaching", "language"]),
     ("language", &["language-macros"]),
     ("xtask", &["version"]),
 ];

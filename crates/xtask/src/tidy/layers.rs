@@ -29,16 +29,13 @@ const PAGE: Layered = Layered {
     folder: "web/src/",
     root: "main",
     layers: &[
-        &["format", "parts"],
+        &["lazy"],
         &["translations"],
-        &["workers"],
-        &["graphics"],
-        &["state"],
-        &["keys", "browser"],
-        &["engine"],
+        &["keys", "browser", "graphics"],
+        &["runtime"],
         &["components"],
         &["shortcuts"],
-        &["app"],
+        &["app", "worker"],
         &["main"],
     ],
     exceptions: &[],
@@ -94,7 +91,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
 }
 
 impl Layered {
-    /// The path of a file's module, such as `["state", "gossip"]`, or `None` if it is no module of the crate.
+    /// The path of a file's module, such as `["browser", "history"]`, or `None` if it is no module of the crate.
     fn module(&self, file: &TextFile) -> Option<Vec<String>> {
         let path = file.path.strip_prefix(self.folder)?.strip_suffix(".rs")?;
         let mut module: Vec<String> = path.split('/').map(str::to_owned).collect();
@@ -283,9 +280,9 @@ mod tests {
 
     #[test]
     fn a_path_down_passes() {
-        let text = "use crate::{format, state::{self, State}};\nuse crate::workers::Forecast;\n\
+        let text = "use crate::{lazy, browser::{self, State}};\nuse crate::translations::Texts;\n\
                     fn a() -> crate::graphics::Point { crate::keys::table() }\n";
-        assert!(found("web/src/engine/mod.rs", text).is_empty());
+        assert!(found("web/src/runtime/mod.rs", text).is_empty());
         assert!(found("web/src/main.rs", "use crate::app::App;").is_empty());
         assert!(found("web/src/app.rs", "use super::shortcuts;").is_empty());
         assert!(found("crates/lab/src/lab.rs", "use crate::run::Run;").is_empty());
@@ -294,8 +291,8 @@ mod tests {
 
     #[test]
     fn a_path_up_is_found_on_its_line() {
-        let text = "use crate::format;\n\nuse crate::components::Ring;\n";
-        assert_eq!(found("web/src/state/mod.rs", text), one(3, "state may not use components"));
+        let text = "use crate::lazy;\n\nuse crate::components::Ring;\n";
+        assert_eq!(found("web/src/browser/mod.rs", text), one(3, "browser may not use components"));
     }
 
     #[test]
@@ -319,48 +316,49 @@ mod tests {
     fn an_inline_path_is_found_in_code_types_and_macros() {
         let text =
             "fn a(b: crate::app::App) {\n  html! {\n    <crate::components::ring::Ring />\n  }\n}";
-        let expected = [one(1, "state may not use app"), one(3, "state may not use components")];
-        assert_eq!(found("web/src/state/mod.rs", text), expected.concat());
-        let text = "macro_rules! a { () => { $crate::engine::start() } }";
-        assert_eq!(found("web/src/graphics/mod.rs", text), one(1, "graphics may not use engine"));
+        let expected =
+            [one(1, "browser may not use app"), one(3, "browser may not use components")];
+        assert_eq!(found("web/src/browser/mod.rs", text), expected.concat());
+        let text = "macro_rules! a { () => { $crate::runtime::start() } }";
+        assert_eq!(found("web/src/graphics/mod.rs", text), one(1, "graphics may not use runtime"));
     }
 
     #[test]
     fn super_is_resolved_by_the_place_of_the_file() {
-        let up = "use super::engine::Engine;";
-        assert_eq!(found("web/src/state/mod.rs", up), one(1, "state may not use engine"));
-        assert_eq!(found("web/src/keys.rs", up), one(1, "keys may not use engine"));
-        assert!(found("web/src/state/time.rs", up).is_empty());
-        let up = "use super::super::engine::Engine;";
-        assert_eq!(found("web/src/state/time.rs", up), one(1, "state may not use engine"));
-        assert!(found("web/src/state/time/mark.rs", up).is_empty());
-        let up = "use self::super::super::engine::Engine;";
-        assert_eq!(found("web/src/state/time.rs", up), one(1, "state may not use engine"));
+        let up = "use super::runtime::Runtime;";
+        assert_eq!(found("web/src/browser/mod.rs", up), one(1, "browser may not use runtime"));
+        assert_eq!(found("web/src/keys.rs", up), one(1, "keys may not use runtime"));
+        assert!(found("web/src/browser/time.rs", up).is_empty());
+        let up = "use super::super::runtime::Runtime;";
+        assert_eq!(found("web/src/browser/time.rs", up), one(1, "browser may not use runtime"));
+        assert!(found("web/src/browser/time/mark.rs", up).is_empty());
+        let up = "use self::super::super::runtime::Runtime;";
+        assert_eq!(found("web/src/browser/time.rs", up), one(1, "browser may not use runtime"));
     }
 
     #[test]
     fn super_in_an_inline_module_is_the_file_itself() {
-        let text = "fn engine() {}\nmod tests {\n  use super::*;\n  use super::engine;\n}";
+        let text = "fn runtime() {}\nmod tests {\n  use super::*;\n  use super::runtime;\n}";
         assert!(found("web/src/keys.rs", text).is_empty());
-        let text = "mod tests {\n  use super::super::engine;\n}";
-        assert_eq!(found("web/src/keys.rs", text), one(2, "keys may not use engine"));
+        let text = "mod tests {\n  use super::super::runtime;\n}";
+        assert_eq!(found("web/src/keys.rs", text), one(2, "keys may not use runtime"));
     }
 
     #[test]
     fn each_branch_of_a_brace_group_is_a_path() {
-        let text = "use crate::{\n  engine::{Engine as E, Pace},\n  state::Y,\n  app,\n};";
-        let expected = [one(2, "keys may not use engine"), one(4, "keys may not use app")];
+        let text = "use crate::{\n  runtime::{Runtime as E, Pace},\n  browser::Y,\n  app,\n};";
+        let expected = [one(2, "keys may not use runtime"), one(4, "keys may not use app")];
         assert_eq!(found("web/src/keys.rs", text), expected.concat());
-        let text = "use super::{super::engine::{self}, time};";
-        assert_eq!(found("web/src/state/a.rs", text), one(1, "state may not use engine"));
+        let text = "use super::{super::runtime::{self}, time};";
+        assert_eq!(found("web/src/browser/a.rs", text), one(1, "browser may not use runtime"));
     }
 
     #[test]
     fn an_item_or_a_glob_of_the_root_is_a_path_up() {
-        let item = "format may not use Page, an item of main.rs";
-        assert_eq!(found("web/src/format.rs", "use crate::Page;"), one(1, item));
+        let item = "lazy may not use Page, an item of main.rs";
+        assert_eq!(found("web/src/lazy.rs", "use crate::Page;"), one(1, item));
         for text in ["use crate::*;", "use super::{*};"] {
-            assert_eq!(found("web/src/format.rs", text), one(1, "format may not use main"));
+            assert_eq!(found("web/src/lazy.rs", text), one(1, "lazy may not use main"));
         }
     }
 
@@ -369,13 +367,12 @@ mod tests {
         let text = "/// See [`crate::app::App`].\n// use crate::app::App;\n\
                     pub(crate) const A: &str = \"crate::app::App\";\npub(super) fn a(self: &B) {}\n\
                     impl A { fn b(self) { self.b; b(self, crate_::app) } }";
-        assert!(found("web/src/format.rs", text).is_empty());
+        assert!(found("web/src/lazy.rs", text).is_empty());
     }
 
     #[test]
     fn widgets_use_no_other_components() {
-        let text =
-            "use super::button::Button;\nuse crate::components::ring::Ring;\nuse crate::engine::A;";
+        let text = "use super::button::Button;\nuse crate::components::ring::Ring;\nuse crate::runtime::A;";
         assert_eq!(
             found("web/src/components/widgets/select.rs", text),
             one(2, "widgets may not use ring")
