@@ -1,5 +1,6 @@
 // A page object of Ringside: every element is found by its role and its name.
 import { expect } from '@playwright/test';
+import { ringside as command } from './command.mjs';
 
 /** What the speed control shows at its notches, from the slowest one up to ten times real time. */
 const SPEEDS = [
@@ -52,6 +53,14 @@ export async function openRun(page, name) {
   await expect(runs).toBeHidden();
 }
 
+let linkWithoutLoad;
+
+/** Returns the link to the beginning of the healthy scenario without its load. */
+async function quietLink() {
+  linkWithoutLoad ??= await command('run', 'healthy', '--until', '0s', '--set', 'load.on=false', '--link');
+  return linkWithoutLoad.trim();
+}
+
 /** The page, with names for its parts. */
 export class Ringside {
   constructor(page) {
@@ -71,11 +80,12 @@ export class Ringside {
   /** Opens the healthy cluster and pauses it; with `quiet`, the load is off, so that only the test acts. */
   static async open(page, { quiet = true, fragment = '' } = {}) {
     const ringside = new Ringside(page);
-    await page.goto(`./${fragment || '#?scenario=healthy'}`);
+    const isLinked = quiet && !fragment;
+    await page.goto(`./${isLinked ? await quietLink() : fragment || '#?scenario=healthy'}`);
     // The first page of a worker compiles the whole program, which takes long on a busy machine.
     await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
-    if (!fragment) await ringside.pause();
-    if (quiet) {
+    if (!quiet && !fragment) await ringside.pause();
+    if (quiet && fragment) {
       // Operations that the load began earlier must not be mistaken for the test's.
       await ringside.press('Reset');
       await ringside.pause();

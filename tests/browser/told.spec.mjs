@@ -76,7 +76,7 @@ async function compare(page, scenario) {
 
 /**
  * Stories in three views, each with whether it has idle times. That every caption of every story comes at its moment, with
- * its view and its key, is tested natively, in the player.
+ * its view and its key, is tested natively.
  */
 const STORIES = { healthy: false, 'latency-alone': true, partition: false };
 

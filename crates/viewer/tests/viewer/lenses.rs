@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::timeline::MarkKind;
 use ringside_lab::twins::Knob;
 use ringside_lab::{Command, Instant};
 use ringside_viewer::features::diagram::{DiagramMessage, Step};
@@ -54,6 +55,25 @@ fn siblings_are_resolved_by_a_read_and_a_write() {
     for node in [A, C, E] {
         assert_eq!(tab.values_at(node), ["red and green"]);
     }
+}
+
+#[test]
+fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
+    let mut tab = in_conflict();
+    tab.send(Command::Heal);
+    tab.set_quorum(3, 3, 1);
+    tab.read_at(C);
+    let read = tab.operation().request;
+    tab.play_for_ms(1_000);
+    tab.write_at(C, "blue");
+    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Conflict)));
+    tab.send(TimeMessage::ToPreviousMark);
+    assert_eq!(tab.operation().request, read);
+    tab.send(Message::Explain(read));
+    let why = tab.view().time.why.clone().expect("the read is explained");
+    let sentences = why.explanation.iter().flat_map(|explanation| &explanation.sentences);
+    let words: String = sentences.map(|sentence| sentence.text.as_str()).collect();
+    assert_says(words, "each was written by a client that had not read the other");
 }
 
 #[test]

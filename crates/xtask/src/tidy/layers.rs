@@ -346,7 +346,7 @@ mod tests {
 
     #[test]
     fn each_branch_of_a_brace_group_is_a_path() {
-        let text = "use crate::{\n  runtime::{Runtime as E, Pace},\n  browser::Y,\n  app,\n};";
+        let text = "use crate::{\n  runtime::{Runtime as E, Pace},\n  lazy::Y,\n  app,\n};";
         let expected = [one(2, "keys may not use runtime"), one(4, "keys may not use app")];
         assert_eq!(found("web/src/keys.rs", text), expected.concat());
         let text = "use super::{super::runtime::{self}, time};";

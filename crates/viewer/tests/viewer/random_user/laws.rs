@@ -134,7 +134,14 @@ fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
         && is_paused(&tab.view())
     {
         assert_eq!(position(tab.viewer.lab()), before.position, "the reload");
-        assert_eq!(tab.viewer.lab().commands(), before.commands, "the reload");
+        // A command that writes no journal entry is repeated as soon as anything else happens at its instant.
+        let mut lab = tab.viewer.lab().clone();
+        lab.advance_to(lab.now());
+        assert!(lab.commands().starts_with(&before.commands), "the reload has lost a command");
+        assert!(
+            before.commands.starts_with(tab.viewer.lab().commands()),
+            "the reload has added a command"
+        );
     }
 }
 
