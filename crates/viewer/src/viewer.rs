@@ -7,6 +7,7 @@ use ringside_lab::Lab;
 use ringside_lab::copies::ShownMessage;
 use ringside_language::text;
 
+use crate::features::navigation::RunMessage;
 use crate::part::Loading;
 use crate::session::{Cause, Playback};
 use crate::snapshot_rate::SnapshotRate;
@@ -219,6 +220,13 @@ impl Viewer {
         if let Some((_, feature)) = self.features.iter_mut().find(|(other, _)| *other == part) {
             feature.handle(&mut self.session, message);
         } else {
+            if matches!(message, Message::Run(RunMessage::AddressChanged { .. })) {
+                // Runs that were asked for before would push history entries after the browser has moved on.
+                self.waiting.retain(|earlier| match earlier {
+                    Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
+                    _ => true,
+                });
+            }
             self.waiting.push(message);
             self.session.load(part);
         }

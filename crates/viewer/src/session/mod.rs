@@ -170,9 +170,11 @@ impl Session {
             BrowserMessage::Timer(timer) => {
                 self.running_timers[timer as usize] = false;
                 match timer {
-                    Timer::SaveAddress => self.post(AddressMessage::Save),
+                    Timer::SaveAddress if self.is_address_outdated() => {
+                        self.post(AddressMessage::Save)
+                    }
                     Timer::Notice => self.expire_notice(),
-                    Timer::Refresh | Timer::Work => {}
+                    Timer::SaveAddress | Timer::Refresh | Timer::Work => {}
                 }
             }
             BrowserMessage::PartMissing(part) => {
@@ -235,7 +237,11 @@ impl Session {
 
     /// Asks for the code of a part, unless it is installed or on its way.
     pub(crate) fn load(&mut self, part: Part) {
-        if matches!(self.parts.state(part), None | Some(Loading::Missing)) {
+        let state = self.parts.state(part);
+        if part == Part::Address && state == Some(Loading::Missing) {
+            self.address.mark_outdated();
+        }
+        if matches!(state, None | Some(Loading::Missing)) {
             self.parts.set(part, Loading::Requested);
             self.emit(Effect::Load(part));
         }

@@ -72,6 +72,8 @@ pub(crate) struct Tab {
     pub(crate) viewer: Viewer,
     pub(crate) browser: Browser,
     pub(crate) wants_frame: bool,
+    /// Whether the app has asked for Back, which a browser carries out in a later task.
+    is_going_back: bool,
     /// The running timers, each with the time at which it runs out.
     timers: Vec<(Timer, f64)>,
     /// The parts that are on their way.
@@ -103,6 +105,7 @@ impl Tab {
             viewer: Viewer::new(environment, clock),
             browser,
             wants_frame: false,
+            is_going_back: false,
             timers: Vec::new(),
             loading: Vec::new(),
             workers: Default::default(),
@@ -141,6 +144,9 @@ impl Tab {
             }
             self.carry_out(effect);
         }
+        if std::mem::take(&mut self.is_going_back) {
+            self.back();
+        }
         if !self.browser.has_slow_network && !self.loading.is_empty() {
             self.deliver_part(0);
         }
@@ -177,7 +183,7 @@ impl Tab {
                 history[*index] = (Some(entry), Some(fragment));
             }
             HistoryEffect::Push(entry, fragment) => self.push_entry(Some(entry), fragment),
-            HistoryEffect::Back => self.back(),
+            HistoryEffect::Back => self.is_going_back = true,
         }
     }
 

@@ -102,6 +102,9 @@ impl Action {
             Self::SlowDown(is_slow) => {
                 tab.browser.has_slow_network = is_slow;
                 tab.browser.work_ms.set(if is_slow { 30.0 } else { 0.0 });
+                if !is_slow && !tab.loading.is_empty() {
+                    tab.deliver_part(0);
+                }
             }
             Self::DeliverPart(_) | Self::LosePart(_) if tab.loading.is_empty() => {}
             Self::DeliverPart(index) => tab.deliver_part(index.index(tab.loading.len())),
