@@ -31,6 +31,8 @@ pub(crate) enum Cause {
     Schedule(Instant),
     /// This client is writing this key.
     Write(String, ClientId),
+    /// No link has a fault.
+    HealthyLinks,
     /// The key field is empty.
     NoKey,
     /// This part is not loaded.
@@ -88,6 +90,7 @@ impl Session {
             Cause::Position(position) => *position == self.run.position(),
             Cause::Schedule(at) => self.lab().refusals().last().is_some_and(|last| last.at >= *at),
             Cause::Write(key, client) => self.lab().is_writing(key, *client),
+            Cause::HealthyLinks => self.are_links_healthy(),
             Cause::NoKey => self.selection.key.is_empty(),
             Cause::MissingPart(part) => !self.parts.is_installed(*part),
         });

@@ -86,11 +86,16 @@ impl Session {
         }
     }
 
+    pub(super) fn are_links_healthy(&self) -> bool {
+        let frame = self.lab().frame(&self.selection.focus());
+        frame.cuts.is_empty() && frame.clogs.is_empty() && frame.impairments.is_empty()
+    }
+
     fn heal_by_key(&mut self) {
         self.complete_seek();
-        let frame = self.lab().frame(&self.selection.focus());
-        if frame.cuts.is_empty() && frame.clogs.is_empty() && frame.impairments.is_empty() {
-            self.notify_of_moment(text!("No link is cut, clogged, slow or lossy."));
+        if self.are_links_healthy() {
+            let text = text!("No link is cut, clogged, slow or lossy.");
+            self.notify_while(Notice::done(text), Cause::HealthyLinks);
         } else {
             _ = self.act(Command::Heal);
         }

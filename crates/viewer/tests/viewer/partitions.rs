@@ -119,3 +119,12 @@ fn writes_on_both_sides_are_read_as_siblings() {
     values.sort();
     assert_eq!(values, ["green", "yellow"]);
 }
+
+#[test]
+fn the_notice_that_nothing_is_cut_ends_when_the_schedule_cuts() {
+    let mut tab = Tab::scenario("partition");
+    tab.send(ringside_viewer::Shortcut::Heal);
+    assert_says(tab.notice(), "No link is cut");
+    tab.play_until(|view| !view.snapshot.frame.cuts.is_empty());
+    assert_eq!(tab.notice(), "");
+}
