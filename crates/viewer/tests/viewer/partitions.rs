@@ -3,7 +3,7 @@
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Command, Person};
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{FormMessage, SelectionMessage};
+use ringside_viewer::{FormMessage, SelectionMessage, Shortcut};
 
 use crate::harness::{A, B, C, D, E, Tab, assert_says};
 
@@ -123,7 +123,7 @@ fn writes_on_both_sides_are_read_as_siblings() {
 #[test]
 fn the_notice_that_nothing_is_cut_ends_when_the_schedule_cuts() {
     let mut tab = Tab::scenario("partition");
-    tab.send(ringside_viewer::Shortcut::Heal);
+    tab.send(Shortcut::Heal);
     assert_says(tab.notice(), "No link is cut");
     tab.play_until(|view| !view.snapshot.frame.cuts.is_empty());
     assert_eq!(tab.notice(), "");

@@ -13,6 +13,8 @@ pub(super) struct Before {
     wanted_frame: bool,
     /// Whether the code that stores the run had arrived, and all messages had been handled.
     could_store: bool,
+    /// Whether the form said that the user makes the next request, through any coordinator.
+    is_own_turn: bool,
     commands: Vec<(Instant, Command)>,
     position: (Instant, u64),
 }
@@ -20,12 +22,14 @@ pub(super) struct Before {
 impl Before {
     pub(super) fn of(tab: &Tab) -> Self {
         let lab = tab.viewer.lab();
+        let form = &tab.view().form;
         Self {
             was_paused: is_paused(&tab.view()),
             wanted_frame: tab.wants_frame,
             could_store: tab.view().is_ready(Part::Address)
                 && tab.loading.is_empty()
                 && !tab.view().is_missing(Part::Navigation),
+            is_own_turn: form.person == Person::You && form.chosen_through.is_none(),
             commands: lab.commands().to_vec(),
             position: position(lab),
         }
@@ -164,6 +168,9 @@ fn a_request_starts_on_the_side_of_its_person(before: &Before, action: &Action, 
     let Some((at, Command::Ask { person, through, .. })) = commands.last() else { return };
     if !is_request || *at != tab.now() || commands == before.commands {
         return;
+    }
+    if before.is_own_turn && matches!(action, Action::Send(Message::Request(_))) {
+        assert_eq!(*person, Person::You, "the form named the user");
     }
     let frame = &view.snapshot.frame;
     let Some((own_side, other_sides)) = view.snapshot.sides.split_first() else { return };
