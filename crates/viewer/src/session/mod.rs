@@ -171,7 +171,7 @@ impl Session {
                 self.running_timers[timer as usize] = false;
                 match timer {
                     Timer::SaveAddress if self.is_address_outdated() => {
-                        self.post(AddressMessage::Save)
+                        self.post(AddressMessage::Save);
                     }
                     Timer::Notice => self.expire_notice(),
                     Timer::SaveAddress | Timer::Refresh | Timer::Work => {}
