@@ -13,8 +13,8 @@ pub(super) struct Before {
     wanted_frame: bool,
     /// Whether the code that stores the run had arrived, and all messages had been handled.
     could_store: bool,
-    /// Whether the form said that the user makes the next request, through any coordinator.
-    is_own_turn: bool,
+    /// The person whom the form named for the next request, or `None` if a chosen coordinator decides.
+    person: Option<Person>,
     commands: Vec<(Instant, Command)>,
     position: (Instant, u64),
 }
@@ -29,7 +29,7 @@ impl Before {
             could_store: tab.view().is_ready(Part::Address)
                 && tab.loading.is_empty()
                 && !tab.view().is_missing(Part::Navigation),
-            is_own_turn: form.person == Person::You && form.chosen_through.is_none(),
+            person: form.chosen_through.is_none().then_some(form.person),
             commands: lab.commands().to_vec(),
             position: position(lab),
         }
@@ -169,7 +169,7 @@ fn a_request_starts_on_the_side_of_its_person(before: &Before, action: &Action, 
     if !is_request || *at != tab.now() || commands == before.commands {
         return;
     }
-    if before.is_own_turn && matches!(action, Action::Send(Message::Request(_))) {
+    if before.person == Some(Person::You) && matches!(action, Action::Send(Message::Request(_))) {
         assert_eq!(*person, Person::You, "the form named the user");
     }
     let frame = &view.snapshot.frame;
