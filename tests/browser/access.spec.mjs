@@ -214,14 +214,14 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   const ringside = await Ringside.open(page);
   const announced = page.getByRole('status', { name: 'Last step' });
   await ringside.ask('Write', { value: 'blue' });
-  await expect(announced).toContainText('You: put colour = blue');
+  await expect(announced).toContainText('Ann: put colour = blue');
   await ringside.stepToTheEnd();
-  await expect(announced).toContainText(/You: ok, stored/);
+  await expect(announced).toContainText(/Ann: ok, stored/);
   await ringside.press('Back');
   await expect(announced).toContainText(/^Back at \d/);
   await ringside.look('Staleness');
   await ringside.press('Step');
-  await expect(announced).toContainText(/You: ok, stored/);
+  await expect(announced).toContainText(/Ann: ok, stored/);
 
   // Steps in quick succession are announced together, at the end.
   await page.evaluate(() => {

@@ -16,7 +16,7 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
-  await expect(time.log.getByRole('listitem').filter({ hasText: 'you: put colour' })).toHaveCount(1);
+  await expect(time.log.getByRole('listitem').filter({ hasText: 'Ann: put colour' })).toHaveCount(1);
   // A node that was clicked, and a list that the mouse has used.
   await show(page, 'Nodes and links');
   await time.node('B').click();
@@ -87,7 +87,7 @@ test('a text that is too long is shortened with a word', async ({ page }) => {
   await expect(field(page, 'Key')).toHaveValue('k'.repeat(64));
   await expect(page.getByText('Key: 64 characters is the most, so the last 1 of yours were left out.')).toBeVisible();
   await time.press('Write');
-  await expect(time.sentence).toContainText('You write vvv');
+  await expect(time.sentence).toContainText('Ann writes vvv');
 });
 
 test('an empty value is visible, and one from right to left keeps its place', async ({ page }) => {

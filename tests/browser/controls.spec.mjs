@@ -13,7 +13,7 @@ test('nodes name their data centres, and another consistency level acts at once'
   await ringside.press('Ring as a table');
   await expect(page.getByRole('row', { name: /^B .* 2 its own$/ })).toBeVisible();
 
-  const panel = page.getByRole('region', { name: 'Copies' });
+  const panel = page.getByRole('region', { name: 'Quorum' });
   const level = (name) => panel.getByRole('combobox', { name });
   await expect(size(page, 'N')).toBeDisabled();
   await expect(level('Writes')).toHaveValue('LOCAL_QUORUM');

@@ -21,25 +21,25 @@ async function visit(page, address = '') {
 async function atFirstAnswer(page) {
   const ringside = await visit(page);
   await page.keyboard.press('PageDown');
-  await expect(ringside.sentence).toContainText('the old value', SLOWLY);
+  await expect(ringside.sentence).toContainText('a stale value', SLOWLY);
   return ringside;
 }
 
-const seats = (page) => page.getByRole('region', { name: 'Copies' }).getByRole('img');
+const seats = (page) => page.getByRole('region', { name: 'Quorum' }).getByRole('img');
 
 test('a student sees an old value untouched, cures it, and goes through a lesson to its challenge', async ({ page }) => {
   const ringside = await visit(page);
-  const said = 'The read gets blue, the old value. Nothing is lost: yellow is still on its way to E.';
+  const said = 'The read gets blue, a stale value. Nothing is lost: yellow is still on its way to E.';
   await expect(ringside.sentence).toHaveText(said, SLOWLY);
-  await expect(ringside.ring).toContainText(/it readblue.*newestyellow/);
+  await expect(ringside.ring).toContainText(/it readblue.*missedyellow/);
   await expect(seats(page)).toHaveAccessibleName('R: E. W: A, C. In both: none.');
   await expect(ringside.button('Play')).toBeVisible();
   await expect(page).toHaveTitle('A write, and a read at once · Ringside');
 
   await ringside.press('R 1 → 2');
-  await expect(page.getByRole('region', { name: 'Copies' })).toContainText('Every read sees the last write.');
+  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Every read sees the last write.');
   await expect(ringside.sentence).toContainText('The read gets green.', SLOWLY);
-  await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read old with R 2, W 2');
+  await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
 
   await ringside.press('Runs');
   await page.getByRole('link', { name: 'A stale read with nothing broken' }).click();
@@ -49,9 +49,8 @@ test('a student sees an old value untouched, cures it, and goes through a lesson
     await page.waitForTimeout(100);
   }
   await challenge.click();
-  await ringside.press('Run to the end');
-  await expect(ringside.clock).toHaveText('10.000000 s');
   await ringside.press('Check and copy the link');
+  await expect(ringside.clock).toHaveText('10.000000 s');
   await expect(page.getByText('Not yet: a criterion fails at 10.000 s')).toBeVisible();
   await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
   const failed = await command('grade', 'stale', page.url()).catch((error) => error);
@@ -65,10 +64,11 @@ test('a lecturer shows a stale read, R and W, and a partition, and hands out the
   await ringside.press('Stage');
   await page.keyboard.press('PageDown');
   await expect(page.getByRole('spinbutton', { name: 'R', exact: true })).toHaveValue('2');
-  await ringside.press('Cut the network');
-  await expect(ringside.ring).toHaveAccessibleName(/It is cut: /);
-  await expect(ringside.sentence).toContainText(/is not confirmed|fails/, SLOWLY);
-  await ringside.press('Heal the network');
+  await ringside.button('Partition').click();
+  await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: /);
+  await ringside.press('Write on the other side');
+  await expect(ringside.sentence).toContainText('Ben’s write fails.', SLOWLY);
+  await ringside.button('Heal').last().click();
   await ringside.press('Stage');
   await ringside.pause();
   await ringside.press('Share');
@@ -89,18 +89,24 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   await ringside.press('Increase R');
   await expect(choices.locator('tr[aria-current]')).toContainText('3, 2, 2');
   await ringside.press('Measure 1,000 reads');
-  await expect(page.getByRole('contentinfo')).toContainText(/0% of [\d\s]+ old with R 2, W 2/, SLOWLY);
+  await expect(page.getByRole('contentinfo')).toContainText(/0% of [\d\s]+ stale with R 2, W 2/, SLOWLY);
 });
 
-test('Write, Read, N, R, W and the cut are in sight at once, among few controls', async ({ page }) => {
+test('Write, Read, N, R, W, the faults and the switches are in sight at once, among few controls', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
+  const ofTheDemo = [
+    ...['Add a node', 'Undo', 'Reset'].map((name) => ringside.button(name)),
+    ...['Read repair', 'Hinted handoff', 'Anti-entropy', 'Sloppy quorum'].map((name) => ringside.switch(name)),
+  ];
   for (const [width, height] of [[1366, 768], [1280, 720], [1024, 768], [390, 844]]) {
     await page.setViewportSize({ width, height });
-    const names = ['R 1 → 2', 'Write', 'Read', 'Increase N', 'Increase R', 'Increase W', 'Cut the network', 'Play'];
+    const names = ['R 1 → 2', 'Write', 'Read', 'Increase N', 'Increase R', 'Increase W', 'Partition', 'Play'];
     for (const part of [ringside.ring, ...names.map((name) => ringside.button(name))]) {
       await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
     }
-    expect(await page.locator('button:visible:not(.copies *)').count()).toBeLessThanOrEqual(35);
+    for (const part of ofTheDemo) await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
+    const controls = await page.locator('button:visible:not(.copies *)').count();
+    expect(controls - ofTheDemo.length).toBeLessThanOrEqual(35);
   }
   await expectNoViolations(page);
 });
@@ -124,26 +130,12 @@ test('a line cuts the ring, a second press crashes a node, and a press holds a m
   await expect(ringside.node('B')).toBeFocused();
 
   const { x, y, width, height } = await ringside.ring.boundingBox();
-  await page.mouse.move(x + 10, y + 0.65 * height);
+  const pane = await page.getByRole('region', { name: 'The ring' }).boundingBox();
+  await page.mouse.move(pane.x + 2, y + 0.65 * height);
   await page.mouse.down();
   await page.mouse.move(x + width - 10, y + 0.65 * height, { steps: 3 });
   await page.mouse.up();
-  await expect(ringside.ring).toHaveAccessibleName(/It is cut: A, B, E \| C, D\./);
-});
-
-test('each side of a cut has a client, and the two disagree', async ({ page }) => {
-  const ringside = await atFirstAnswer(page);
-  await ringside.press('Decrease W');
-  await ringside.press('Cut the network');
-  await ringside.press('Ask on the other side of the cut');
-  await expect(page.getByRole('region', { name: 'Your requests' })).toContainText('the other person · through A');
-  await ringside.press('green');
-  await ringside.press('Write');
-  await expect(ringside.sentence).toContainText('The write counts. It was confirmed by A.', SLOWLY);
-  await ringside.press('Ask on your own side again');
-  await ringside.press('Read');
-  await expect(ringside.sentence).toContainText('The read gets yellow, the old value.', SLOWLY);
-  await ringside.press('Ask on the other side of the cut');
-  await ringside.press('Heal the network');
-  await expect(page.getByRole('region', { name: 'Your requests' })).not.toContainText('the other person');
+  await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: A, B, E \| C, D\./);
+  const line = await page.locator('.severed:not(.is-link)').boundingBox();
+  expect(Math.abs(line.y + line.height / 2 - (y + 0.65 * height))).toBeLessThan(3);
 });

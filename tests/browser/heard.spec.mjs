@@ -17,7 +17,7 @@ test.describe('on a first visit', () => {
   test('the text has what Playwright finds by role and name', async ({ page }) => {
     const list = await heard(page);
     // The page selects a key a moment after it is there.
-    await expect(list).toContainText('the old value');
+    await expect(list).toContainText('a stale value');
     const text = await list.innerText();
     expect(`${text}\n`).toMatchSnapshot('first-visit.txt');
     const found = [...text.matchAll(/^ *(button|heading|textbox|region) "([^"]+)"/gm)];

@@ -208,7 +208,7 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
   await expect(ringside.log).toContainText('versions.order = plain');
   await page.keyboard.press('Escape');
   await expect(ringside.button('Write')).toBeFocused();
-  await expect(ringside.button('Cut the network')).toBeVisible();
+  await expect(ringside.button('Partition')).toBeVisible();
 });
 
 test('axe finds nothing where everything is open', async ({ page }) => {

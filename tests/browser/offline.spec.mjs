@@ -51,7 +51,7 @@ test('the second visit works without a network, with all parts of the page', asy
     await page.goto('about:blank');
     await page.goto(site.address);
     await page.getByRole('button', { name: 'Write', exact: true }).click();
-    await expect(page.getByRole('status', { name: 'What happens' })).toContainText('You write');
+    await expect(page.getByRole('status', { name: 'What happens' })).toContainText('Ann writes');
     await page.getByRole('button', { name: 'Runs', exact: true }).click();
     await expect(page.getByRole('link', { name: /^A stale read with nothing broken/ })).toBeVisible();
     await page.keyboard.press('Escape');

@@ -16,7 +16,7 @@ const PANELS = {
   'Another value or key': /^Delete$/,
   Votes: /^((Put|Get) through \w+|Follow|Back to mine|(Previous|Next) operation)$/,
   'Nodes and links': /^(Crash|Restart|Wipe|Partition|Heal|More faults|Deselect all|Join \w+|Leave|Remove)$/,
-  'Speed and steps': /^(Back|Reset|Faster|Slower|To the start|(Previous|Next) mark)$/,
+  'Speed and steps': /^(Back|Faster|Slower|To the start|(Previous|Next) mark)$/,
   'This run': /^(Export|Edit scenario|Tell the story)$/,
 };
 
@@ -200,7 +200,7 @@ export class Ringside {
   }
 
   /** Fills in a key, a value, a person and a coordinator, and presses a button; the value is optional. */
-  async ask(what, { key = 'colour', value, as = 'You', through } = {}) {
+  async ask(what, { key = 'colour', value, as = 'Ann', through } = {}) {
     await within(this.page, 'Another value or key', async () => {
       await this.page.getByRole('textbox', { name: 'Key', exact: true }).fill(key);
       if (value !== undefined) {

@@ -45,7 +45,7 @@ function watch() {
   globalThis.seen = [];
   const note = () => {
     // The clock says how far it has jumped, for a moment.
-    globalThis.jumped ||= /\d m?s later/.test(document.querySelector('.line-clock')?.textContent ?? '');
+    globalThis.jumped ||= /\d m?s skipped/.test(document.querySelector('.line-clock')?.textContent ?? '');
     const region = document.querySelector('.caption-text:has(.visually-hidden)');
     const caption = region?.textContent.replace(/^Step \d+ of \d+: /, '').trim();
     if (!caption || globalThis.seen.at(-1)?.caption === caption) return;

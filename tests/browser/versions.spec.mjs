@@ -24,13 +24,13 @@ async function conflict(ringside, page) {
   await set(page, 'W', 1);
   await ringside.ask('Write', { value: 'blue', through: first });
   await ringside.playUntil(() => expect(ringside.page.getByText('all agree')).toBeVisible());
-  await ringside.ask('Read', { as: 'Other', through: last });
+  await ringside.ask('Read', { as: 'Ben', through: last });
   await ringside.stepToTheEnd();
   await ringside.choose(last);
   await ringside.press('Partition');
   await ringside.ask('Write', { value: 'red', through: first });
   await ringside.stepToTheEnd();
-  await ringside.ask('Write', { value: 'green', as: 'Other', through: last });
+  await ringside.ask('Write', { value: 'green', as: 'Ben', through: last });
   await ringside.stepToTheEnd();
   await ringside.look('Versions');
   return replicas;

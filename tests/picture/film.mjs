@@ -34,7 +34,7 @@ await headless(async (browser, baseURL) => {
       frames.push({ data, delay: isThere ? STILL_MS : FRAME_MS });
     }
   };
-  await filmUntil('the old value');
+  await filmUntil('a stale value');
   await ringside.button('R 1 → 2').dispatchEvent('click');
   await filmUntil('The read gets green');
 });

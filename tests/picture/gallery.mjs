@@ -80,6 +80,6 @@ await headless(async (browser, baseURL) => {
   }
   const page = await open(1200, 630);
   await page.goto('./');
-  await expect(new Ringside(page).sentence).toContainText('the old value');
+  await expect(new Ringside(page).sentence).toContainText('a stale value');
   await page.screenshot({ path: join(folder, 'preview.png') });
 });

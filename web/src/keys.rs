@@ -196,7 +196,7 @@ const TABLE: &[Row] = &[
         Group::Time,
         &["PgUp", "PgDn"],
         label!(
-            "step back, step on, by what is chosen; in a story, to its step before, to the next: a presenter\u{2019}s remote"
+            "a presenter\u{2019}s remote: back and on in a story or the tour; else take the offer, or step"
         ),
         &[
             ("PageUp", PLAIN, Shortcut::Stride { forward: BACK }),
@@ -260,7 +260,7 @@ const TABLE: &[Row] = &[
     page(
         Group::Acting,
         &["P", "E"],
-        label!("put, get: what the form says"),
+        label!("write, read"),
         &[
             ("p", PLAIN, Shortcut::Ask(Verb::Put)),
             ("P", PLAIN, Shortcut::Ask(Verb::Put)),
@@ -271,13 +271,15 @@ const TABLE: &[Row] = &[
     page(
         Group::Acting,
         &["X", "Shift X"],
-        label!("cut the chosen nodes off from the others; heal"),
+        label!("partition, as a line dragged across the ring does; heal"),
         &[
             ("x", PLAIN, Shortcut::Partition),
             ("X", PLAIN, Shortcut::Partition),
             ("X", SHIFT, Shortcut::Heal),
         ],
     ),
+    // `shortcuts.rs` handles this key, because the table has no keys with Ctrl.
+    Row { group: Group::Acting, ..browser(&["Ctrl Z"], label!("undo the last action")) },
     page(
         Group::Acting,
         &["M"],

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use ringside_viewer::state::layout::Presentation;
-use ringside_viewer::{Shortcut, View};
+use ringside_viewer::{Message, Shortcut, View};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::{hook, use_effect_with};
@@ -69,6 +69,15 @@ fn on_key(
 
 fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
     let view = runtime.view();
+    let is_undo = (event.ctrl_key() || event.meta_key())
+        && !event.alt_key()
+        && !event.shift_key()
+        && event.key().eq_ignore_ascii_case("z");
+    // A text field has an undo of its own.
+    if is_undo && !is_taken(event, &view, led) && !view.is_taught() {
+        event.prevent_default();
+        return runtime.send(Message::Undo);
+    }
     // A screen reader takes single letters for itself, and leaves those with Alt to the app. They also work if single
     // keys are switched off.
     let letter = if event.alt_key() { keys::letter_of(&event.code()) } else { None };

@@ -23,6 +23,9 @@ const SLICE: u64 = 512;
 pub(crate) const KEPT: u64 = 20_000;
 /// The number that a checkpoint keeps: a run that continues from it writes new ones.
 const KEPT_AT_CHECKPOINT: u64 = 1_000;
+/// The number of timers of each node that may run without an effect before a step gives up. Hints are looked for once a
+/// second.
+const IDLE_TIMERS_PER_NODE: u64 = 60;
 
 /// A run: a scenario with its seed, and the commands given to it.
 ///
@@ -229,16 +232,20 @@ impl Lab {
         }
     }
 
-    /// Executes the next event, at any time. Returns `false` if there is none.
+    /// Executes the next event, at any time. Returns `false` if there is none, or if for a long time only timers run
+    /// that have nothing to do. That time has passed then.
     pub fn step(&mut self) -> bool {
-        let command_at = self.run.next_command();
-        let limit = command_at.unwrap_or(Instant::from_us(u64::MAX));
-        let mut stepped = self.run.cluster.step(limit);
-        if let (false, Some(at)) = (stepped, command_at) {
-            self.run.cluster.advance(at, u64::MAX);
-            self.execute_next();
-            stepped = true;
-        }
+        let cluster = &self.run.cluster;
+        let most_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
+        let stepped = if let Some(at) = self.run.next_command() {
+            if !self.run.cluster.step(at) {
+                self.run.cluster.advance(at, u64::MAX);
+                self.execute_next();
+            }
+            true
+        } else {
+            self.run.cluster.step_within(Instant::from_us(u64::MAX), most_events)
+        };
         self.observe(&mut |_| {});
         stepped
     }

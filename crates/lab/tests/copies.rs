@@ -1,11 +1,11 @@
 //! The main view: the opening, W and R as places, and the line of operations.
 
-use ringside_lab::copies::{CopiesFrame, CopyFrame};
+use ringside_lab::copies::{CopiesFrame, CopyFrame, Narration};
 use ringside_lab::pace::Stride;
 use ringside_lab::scenario::Load;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{BuiltIn, Command, EntryKind, Focus, Instant, Lab, Operation};
+use ringside_lab::{Anomaly, BuiltIn, Command, EntryKind, Focus, Instant, Lab, Operation};
 
 fn opened() -> Lab {
     let mut lab = Lab::open(opening::scenario()).expect("it can be opened");
@@ -19,7 +19,10 @@ fn built_in(name: &str) -> Lab {
 }
 
 fn copies(lab: &Lab) -> CopiesFrame {
-    lab.copies(&lab.frame(&Focus { key: Some(opening::KEY.to_owned()), operation: None }))
+    lab.copies(
+        &lab.frame(&Focus { key: Some(opening::KEY.to_owned()), operation: None }),
+        Narration::WithoutRepairs,
+    )
 }
 
 fn marked(frame: &CopiesFrame, is_marked: fn(&CopyFrame) -> bool) -> String {
@@ -62,7 +65,7 @@ fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_
     assert!(play(&mut lab, &mut opening, 1) < 10_000.0);
     assert_eq!(opening.cue(&lab), OpeningCue::Stop);
     let stale = copies(&lab);
-    assert_eq!(stale.sentence.point, "The read gets blue, the old value.");
+    assert_eq!(stale.sentence.point, "The read gets blue, a stale value.");
     assert_eq!(stale.sentence.detail, "Nothing is lost: yellow is still on its way to E.");
     assert_eq!([marked(&stale, |it| it.is_written), marked(&stale, |it| it.is_read)], ["AC", "E"]);
 
@@ -108,13 +111,15 @@ fn the_reads_of_a_value_without_a_shared_copy_are_the_stale_ones() {
         let EntryKind::Invoked { request, operation: Operation::Get, key, .. } = &entry.kind else {
             continue;
         };
-        let frame = lab.copies(
-            &lab.frame(&Focus { key: Some(key.name().to_owned()), operation: Some(*request) }),
-        );
+        let run = lab.frame(&Focus { key: Some(key.name().to_owned()), operation: Some(*request) });
+        let frame = lab.copies(&run, Narration::WithoutRepairs);
+        let anomalies = run.operation.expect("it is selected").anomalies;
+        let is_stale = anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
         let answer = frame.answer.as_ref().expect("it is selected");
         if answer.values.as_ref().is_some_and(|values| !values.is_empty()) {
-            assert_eq!(marked(&frame, CopyFrame::is_shared).is_empty(), answer.is_warning);
-            unshared += u64::from(answer.is_warning);
+            assert_eq!(marked(&frame, CopyFrame::is_shared).is_empty(), is_stale);
+            assert!(answer.is_warning || !is_stale);
+            unshared += u64::from(is_stale);
         }
     }
     assert!(unshared > 0);

@@ -90,8 +90,8 @@ fn the_shortest_run_is_told_move_by_move() {
     };
     let told: Vec<&str> = run.moves.iter().map(|(_, words)| words.as_str()).collect();
     let expected = [
-        "Somebody writes yellow through A.",
-        "You read through B, before the write reaches it.",
+        "Ben writes yellow through A.",
+        "Ann reads through B, before the write reaches it.",
         "C answers before the write reaches it.",
         "The answer of C reaches B.",
     ];

@@ -266,10 +266,7 @@ fn a_sloppy_quorum_promises_nothing_as_soon_as_nodes_can_be_suspected() {
     lab.command(Command::Crash(NodeId(2))).expect("a crash");
     lab.advance_to(Instant::from_us(9_000_000));
     let [reason, ..] = &lab.promise().exceptions[..] else { panic!("it promises something") };
-    assert_eq!(
-        reason.words(),
-        "The quorum is sloppy: stand-ins answer for C, which others believe to be down."
-    );
+    assert_eq!(reason.words(), "Sloppy quorum: fallbacks vote in place of C.");
 }
 
 /// Puts and gets a key through nodes, one after the other, and returns the values that each get found.

@@ -135,8 +135,10 @@ pub(crate) enum Payload {
 /// The contents of a message, as far as a picture shows them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Contents {
-    /// A value; of several siblings the last one.
+    /// A value.
     Value(Value),
+    /// The last two of several siblings.
+    Siblings(Value, Value),
     /// A delete, or an answer without a value.
     NoValue,
     /// A read.
@@ -145,15 +147,28 @@ pub enum Contents {
     Acknowledgement,
     /// The answer that an operation has failed.
     Failure,
-    /// Gossip, hashes, or many keys at once.
+    /// Hashes of a Merkle tree, or of the keys in its leaves.
+    Hashes,
+    /// This many keys of a range that is streamed, at least one.
+    Keys(u32),
+    /// Gossip, or anything else without a value.
     Other,
 }
 
+impl Contents {
+    fn of(siblings: &Siblings) -> Self {
+        siblings.values().fold(Self::NoValue, |earlier, value| match earlier {
+            Self::Value(last) | Self::Siblings(_, last) => Self::Siblings(last, value.clone()),
+            _ => Self::Value(value.clone()),
+        })
+    }
+}
+
 impl Payload {
-    /// Returns the contents, with their key if the message names it.
-    pub(crate) fn contents(&self) -> (Contents, Option<&Key>) {
-        let of =
-            |it: &Siblings| it.values().last().cloned().map_or(Contents::NoValue, Contents::Value);
+    /// Returns the contents, with their key if the message names it. Of the many keys in an exchange of anti-entropy,
+    /// only `wanted` is reported.
+    pub(crate) fn contents(&self, wanted: Option<&Key>) -> (Contents, Option<&Key>) {
+        let of = Contents::of;
         match self {
             Self::Request(request) => match &**request {
                 Request::Get { key } => (Contents::Question, Some(key)),
@@ -174,6 +189,18 @@ impl Payload {
                 Message::WriteAck { .. } | Message::RepairAck { .. } | Message::DigestAnswer { .. },
             ) => (Contents::Acknowledgement, None),
             Self::Reply(Response::Unavailable { .. }) => (Contents::Failure, None),
+            Self::Node(Message::TreeHashes { .. } | Message::TreeKeys { .. }) => {
+                (Contents::Hashes, None)
+            }
+            Self::Node(Message::TreeVersions { items, .. }) => {
+                match items.iter().find(|(key, _)| Some(key) == wanted) {
+                    Some((key, siblings)) => (of(siblings), Some(key)),
+                    None => (Contents::Question, None),
+                }
+            }
+            Self::Node(Message::StreamPart { items, .. }) if !items.is_empty() => {
+                (Contents::Keys(items.len() as u32), None)
+            }
             Self::Node(_) => (Contents::Other, None),
         }
     }

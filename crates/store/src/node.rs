@@ -324,6 +324,12 @@ impl Node {
         self.cluster_view.ring()
     }
 
+    /// The ring once the node's own join or leave is complete, according to its view of the cluster.
+    pub fn ring_after_transition(&self) -> &Arc<Ring> {
+        let own = self.cluster_view.transitions().iter().find(|(node, _)| *node == self.id());
+        own.map_or(self.ring(), |(_, ring)| ring)
+    }
+
     /// Iterates over the members that the node's view includes, itself among them.
     pub fn members(&self) -> impl Iterator<Item = &Member> {
         self.replica.disk.membership.iter()

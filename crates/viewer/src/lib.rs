@@ -46,10 +46,10 @@ pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
 pub use feature::{Change, Feature};
 pub use message::{
-    BrowserMessage, FormMessage, LayoutMessage, Mechanism, Message, SelectionMessage, Shortcut,
-    TimeMessage,
+    BrowserMessage, FormMessage, LayoutMessage, Message, SelectionMessage, Shortcut, TimeMessage,
 };
 pub use part::Part;
 pub use session::Session;
+pub use state::mechanism::Mechanism;
 pub use view::{Guide, LensFrame, Snapshot, View};
 pub use viewer::Viewer;

@@ -19,11 +19,14 @@ use crate::features::second_window::WindowMessage;
 use crate::features::twins::TwinsMessage;
 use crate::features::versions::VersionsMessage;
 use crate::pictures::kinds::Family;
+use crate::pictures::ranges::Point;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{Dialog, SidePanel, Tab};
 use crate::state::lens::Lens;
+use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
+use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
 use crate::state::speed::SpeedChoice;
 use crate::state::theme::Theme;
@@ -34,16 +37,28 @@ use crate::{Part, Timer};
 /// An input of the viewer.
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// Sends the request of the form. At the automatic pace, time runs from then on.
+    /// Sends the request of the form.
     Request(Verb),
     /// Sends the request of the form through this coordinator.
     RequestThrough(Verb, NodeId),
-    /// Executes a command. In the past, it starts a branch.
+    /// Sends the request of the form as Ben, who is on the other side of a partition.
+    RequestAcross(Verb),
+    /// Executes a command. In the past, it starts a branch. At the automatic pace, time runs from then on.
     Command(Command),
+    /// Partitions these nodes from the others, along the line that the user has drawn through two points of the ring.
+    DrawPartition(Vec<NodeId>, [Point; 2]),
     /// Executes a command after a delay, or at once if there is none.
     Plan(Command, Option<Duration>),
-    /// Switches a mechanism of the store on.
-    SwitchOn(Mechanism),
+    /// Switches a mechanism of the store on, with whatever it needs, or off.
+    Switch(Mechanism, bool),
+    /// Lets a new node join, with whatever that needs.
+    AddNode,
+    /// Does what the caption offers.
+    Take(Offer),
+    /// Takes back the last action. If the run has none, it returns to the run before.
+    Undo,
+    /// Ends the tour. The run stays as it is.
+    CloseTour,
     /// Does what a key stands for.
     Shortcut(Shortcut),
     /// Shows a notice.
@@ -102,7 +117,13 @@ impl Message {
             | Self::RequestThrough(..)
             | Self::Command(_)
             | Self::Plan(..)
-            | Self::SwitchOn(_)
+            | Self::RequestAcross(_)
+            | Self::DrawPartition(..)
+            | Self::Switch(..)
+            | Self::AddNode
+            | Self::Take(_)
+            | Self::Undo
+            | Self::CloseTour
             | Self::Shortcut(_)
             | Self::Notify(_)
             | Self::DismissNotice
@@ -144,6 +165,7 @@ macro_rules! groups {
 
 groups!(
     Command(Command),
+    Take(Offer),
     Shortcut(Shortcut),
     Notify(Notice),
     Form(FormMessage),
@@ -167,15 +189,6 @@ groups!(
     Ranges(RangesMessage),
 );
 
-/// A mechanism that a lens offers to switch on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mechanism {
-    /// Anti-entropy with Merkle trees.
-    AntiEntropy,
-    /// Gossip and failure detection.
-    Gossip,
-}
-
 /// A change of the request form.
 #[derive(Clone, Debug)]
 pub enum FormMessage {
@@ -185,8 +198,6 @@ pub enum FormMessage {
     ProposeValue(&'static str),
     /// Sets the person who makes the next request.
     SetPerson(Person),
-    /// Lets the person on the other side of a partition make the requests until it is healed, or the user again.
-    CrossPartition(bool),
     /// Sets the coordinator of the next request, or lets the cluster choose it.
     SetThrough(Option<NodeId>),
     /// Sets the time to live of the next value.
@@ -284,10 +295,6 @@ pub enum TimeMessage {
     SwitchBranch(usize),
     /// Runs as fast as possible: to the end of a challenge, or else for a thousand reads.
     Measure,
-    /// Runs until the nodes suspect the replicas of the selected key that they can't reach.
-    RunUntilSuspected,
-    /// Leads a first visit to its first answer, and from there to a read with a greater R.
-    ContinueOpening,
     /// Chooses the kind of mark to jump to, or any kind.
     SetMarkKind(Option<MarkKind>),
     /// Chooses the unit of a step.

@@ -25,7 +25,8 @@ use crate::features::twins::TwinsFrame;
 use crate::features::versions::VersionsState;
 use crate::part::{Loading, Parts};
 use crate::pictures::diagram::DiagramFrame;
-use crate::pictures::ranges::Dial;
+use crate::pictures::ranges::{Dial, Point};
+use crate::pictures::values::ValueMarks;
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
@@ -33,6 +34,7 @@ use crate::state::language::Language;
 use crate::state::layout::{Layout, Presentation};
 use crate::state::lesson::LessonPlace;
 use crate::state::notice::Notice;
+use crate::state::offer::Offer;
 use crate::state::pace::{Pace, Passed};
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
@@ -41,6 +43,7 @@ use crate::state::speed::SpeedChoice;
 use crate::state::story::StoryState;
 use crate::state::time::{Seeking, TimeState};
 use crate::state::timeline_position::TimelinePosition;
+use crate::state::tour::TourPlace;
 
 /// What the app shows. It is derived from the viewer's state, and nothing reads it back.
 #[derive(Debug)]
@@ -75,6 +78,10 @@ pub struct View {
     pub language: Language,
     /// The story that is told, if any.
     pub story: Option<StoryState>,
+    /// The place in the tour, if it is open.
+    pub tour: Option<TourPlace>,
+    /// Whether there is an action to take back, or a run to return to.
+    pub can_undo: bool,
     /// The place in the lesson, if one is open.
     pub lesson: Option<LessonPlace>,
     /// What the keys of a presenter's remote lead through, if anything.
@@ -94,9 +101,14 @@ impl View {
         self.guide == Some(Guide::Lesson)
     }
 
+    /// Whether the run is shown. A lesson asks about arithmetic without it.
+    pub fn has_picture(&self) -> bool {
+        self.snapshot.lesson.as_ref().is_none_or(|lesson| lesson.has_picture)
+    }
+
     /// Whether the keys of a presenter's remote step even inside a field or on a page that scrolls.
     pub fn has_remote(&self) -> bool {
-        matches!(self.guide, Some(Guide::Lesson | Guide::Opening))
+        matches!(self.guide, Some(Guide::Lesson | Guide::Opening | Guide::Tour(_)))
             || self.presentation == Presentation::Stage
     }
 
@@ -123,6 +135,8 @@ pub enum Guide {
     Lesson,
     /// The first round of a first visit.
     Opening,
+    /// The tour, at this place.
+    Tour(TourPlace),
 }
 
 /// The run at one moment. The fields from `log` on are filled by features, and are empty until those are loaded.
@@ -136,12 +150,18 @@ pub struct Snapshot {
     pub has_several_keys: bool,
     /// For each node, the number of keys that it lacks and that are not on their way to it.
     pub overdue_keys: Vec<u32>,
-    /// The sides of the partition, with the user's own side first. It is empty without a clean partition.
+    /// The members of the ring in the order of their places, clockwise from the top.
+    pub places: Vec<NodeId>,
+    /// The sides of the partition: Ann's, Ben's, and any others. It is empty without a clean partition.
     pub sides: Vec<Vec<NodeId>>,
+    /// Two points on the line along which the user has drawn the partition, if she has.
+    pub drawn_line: Option<[Point; 2]>,
     /// The command of the button that partitions the network, or `None` if one side would be empty.
     pub partition: Option<Command>,
-    /// Whether a sloppy quorum has no fallback yet, because a node does not suspect a replica that it can't reach.
-    pub is_fault_unnoticed: bool,
+    /// The actions that the caption offers, the likeliest first.
+    pub offers: Vec<Offer>,
+    /// The shapes and colours of the values of the selected key.
+    pub marks: Rc<ValueMarks>,
     /// The stage of a first visit, until the user takes over.
     pub opening: Option<OpeningStage>,
     /// The numbers of stale reads and of all reads under the present N, R and W.
@@ -158,7 +178,7 @@ pub struct Snapshot {
     pub flying: usize,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
-    /// The idle time that the automatic pace has skipped last, if any.
+    /// The idle time that the automatic pace is skipping, or has skipped a moment ago.
     pub passed: Option<Passed>,
     /// The position of the run on its timeline.
     pub position: TimelinePosition,

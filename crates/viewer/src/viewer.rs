@@ -221,6 +221,7 @@ impl Viewer {
             feature.handle(&mut self.session, message);
         } else {
             if matches!(message, Message::Run(RunMessage::AddressChanged { .. })) {
+                self.session.address.is_changing = true;
                 // Runs that were asked for before would push history entries after the browser has moved on.
                 self.waiting.retain(|earlier| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
@@ -236,6 +237,7 @@ impl Viewer {
     fn drop_waiting(&mut self, part: Part) {
         let before = self.waiting.len();
         self.waiting.retain(|message| message.part() != Some(part));
+        self.session.address.is_changing &= part != Part::Navigation;
         let is_story_waiting = part == Part::Navigation
             && matches!(self.session.playback, Playback::PreparingStory(..));
         if is_story_waiting {

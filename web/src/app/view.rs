@@ -10,14 +10,16 @@ use yew::prelude::*;
 
 use super::part;
 use crate::browser::address;
-use crate::components::controls::{QuorumPanel, Requests, fault_buttons};
+use crate::components::controls::{QuorumPanel, fault_buttons, requests, switches};
 use crate::components::ring::ring;
 use crate::components::shell::{LENS_BODY, LensTabs, PanelFrame, bar, notices, sentence};
 use crate::components::story::story_bar;
 use crate::components::time::time_line;
+use crate::components::widgets::set_marks;
 use crate::runtime::Runtime;
 
 pub(super) fn view(runtime: &Runtime, view: &View) -> Html {
+    set_marks(&view.snapshot.marks);
     if let Some(embedding) = view.embedding {
         return embedded(runtime, view, embedding);
     }
@@ -31,6 +33,7 @@ pub(super) fn view(runtime: &Runtime, view: &View) -> Html {
         (lens != Lens::Ring).then_some("has-lens"),
         (view.layout.panel.is_some() || view.lesson.is_some()).then_some("has-panel"),
         view.is_taught().then_some("is-taught"),
+        (!view.has_picture()).then_some("has-no-picture"),
     );
     html! {
         <div {class}>
@@ -60,7 +63,7 @@ fn embedded(runtime: &Runtime, view: &View, embedding: Embedding) -> Html {
             } else {
                 <div class="embedded-bar">
                     if embedding == Embedding::Acting {
-                        { requests(view) }
+                        { requests(runtime, view) }
                     }
                     { time_line(runtime, view) }
                     <a href={address::without_parameters()} target="_blank" rel="noopener"
@@ -74,13 +77,10 @@ fn embedded(runtime: &Runtime, view: &View, embedding: Embedding) -> Html {
 
 fn picture(runtime: &Runtime, view: &View) -> Html {
     match view.layout.lens {
+        _ if !view.has_picture() => Html::default(),
         Lens::Ring => ring(runtime, view),
         lens => part(runtime, view, Part::Lens(lens)),
     }
-}
-
-fn requests(view: &View) -> Html {
-    html! { <Requests form={view.form.clone()} answer={view.snapshot.copies.answer.clone()} /> }
 }
 
 /// Renders the cards beside the picture. A panel covers a lesson, whose open sections stay open meanwhile.
@@ -91,7 +91,7 @@ fn side(runtime: &Runtime, view: &View) -> Html {
     html! {
         <div class="side">
             if !view.is_taught() {
-                { requests(view) }
+                { requests(runtime, view) }
             }
             <QuorumPanel quorum={frame.quorum} promise={frame.promise.clone()} levels={frame.levels}
                 centres={frame.centres_promise} copies={snapshot.copies.clone()}
@@ -100,6 +100,7 @@ fn side(runtime: &Runtime, view: &View) -> Html {
             </QuorumPanel>
             if panel.is_none() && !view.is_taught() {
                 { fault_buttons(runtime, frame, snapshot.partition.clone()) }
+                { switches(runtime, &frame.settings) }
             }
             if view.lesson.is_some() {
                 <div class="card side-panel" hidden={panel.is_some()}>{ part(runtime, view, Part::Lessons) }</div>

@@ -4,6 +4,7 @@ pub mod checklist;
 pub mod copies;
 pub mod diagram;
 pub mod explain;
+pub mod faults;
 pub mod frame;
 pub mod gossip;
 pub mod instruments;

@@ -123,7 +123,7 @@ impl Script {
         node: NodeId,
     ) -> Command {
         let (key, through, value) = (self.key.clone(), Some(node), value.map(str::to_owned));
-        let person = [Person::You, Person::Other].into_iter().find(|it| it.client() == client);
+        let person = Person::of(client);
         match (person, value) {
             (Some(person), value) => {
                 Command::Ask { person, operation, key, value, through, ttl: None }

@@ -2,10 +2,11 @@
 
 use ringside_language::text;
 use ringside_orders::{Move, Sent};
-use ringside_sim::{ClientId, MessageKind};
+use ringside_sim::MessageKind;
 use ringside_store::{NodeId, Operation};
 
 use super::Script;
+use crate::Person;
 use crate::words::{client_text, kind_name};
 
 /// Describes a move in a sentence. `is_behind` tells whether a write is on its way to a node.
@@ -14,15 +15,14 @@ pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) 
         Move::Begin { operation, through: node } => {
             let line = &script.lines[operation];
             let value = client_text(line.value.as_deref().unwrap_or_default());
-            match (line.operation, line.client == ClientId::USER) {
-                (Operation::Put, true) => text!("You write {value} through {node}."),
-                (Operation::Put, false) => text!("Somebody writes {value} through {node}."),
-                (Operation::Delete, _) => text!("A delete goes through {node}."),
-                (Operation::Get, true) if is_behind(node) => {
-                    text!("You read through {node}, before the write reaches it.")
+            let who = Person::of(line.client).map_or(text!("Somebody"), Person::name);
+            match line.operation {
+                Operation::Put => text!("{who} writes {value} through {node}."),
+                Operation::Delete => text!("A delete goes through {node}."),
+                Operation::Get if is_behind(node) => {
+                    text!("{who} reads through {node}, before the write reaches it.")
                 }
-                (Operation::Get, true) => text!("You read through {node}."),
-                (Operation::Get, false) => text!("Somebody reads through {node}."),
+                Operation::Get => text!("{who} reads through {node}."),
             }
         }
         Move::Deliver(Sent { from, to, kind, .. }) => match kind {

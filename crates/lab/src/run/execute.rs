@@ -32,6 +32,7 @@ impl Run {
                 return Ok(Some(cluster.request_as(client, operation, &key, value, ttl, through)?));
             }
             Command::Inform { key, through } => cluster.inform(&Key::new(key), *through)?,
+            Command::InformPeople { key } => cluster.inform_people(&Key::new(key)),
             Command::Quorum { n, r, w } => cluster.set_quorum(check::quorum(*n, *r, *w)?)?,
             Command::Levels { read, write } => {
                 cluster.set_levels(Levels { read: *read, write: *write })?;

@@ -212,6 +212,12 @@ pub enum Command {
         #[serde(default)]
         ttl: Option<Duration>,
     },
+    /// Let both people know the versions of a key that its replicas hold now, as if each had read them all. Their
+    /// next writes replace these versions.
+    InformPeople {
+        /// The key.
+        key: String,
+    },
 }
 
 /// A link in one direction.
@@ -255,6 +261,7 @@ impl Command {
                 self.request().map_or(Ok(()), |asked| check_asked(&asked, nodes))
             }
             Self::Inform { key, through } => check_request(key, *through, nodes),
+            Self::InformPeople { key } => check_request(key, None, nodes),
             Self::Quorum { n, r, w } => {
                 check::quorum(*n, *r, *w)?;
                 check_replicas(*n, nodes)
@@ -325,8 +332,14 @@ impl Command {
                 self.request().map(asked).unwrap_or_default()
             }
             Self::Inform { key, through } => {
-                let client = client_name(ClientId::through(*through));
+                let client = match through {
+                    Some(node) => client_name(ClientId::at(*node)),
+                    None => text!("you").to_owned(),
+                };
                 text!("let {client} know what you have read of {key}", key = client_text(key))
+            }
+            Self::InformPeople { key } => {
+                text!("let Ann and Ben know the value of {key}", key = client_text(key))
             }
             Self::Quorum { n, r, w } => text!("set N, R, W to {n}, {r}, {w}"),
             Self::Levels { read, write } => text!(

@@ -72,7 +72,8 @@ pub struct Look {
 }
 
 impl Look {
-    fn is_default(&self) -> bool {
+    /// Whether it names nothing.
+    pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
 }

@@ -80,6 +80,11 @@ pub fn scenario() -> Scenario {
     }
 }
 
+/// Whether a scenario is that of a first visit, with any seed.
+pub fn is_scenario(other: &Scenario) -> bool {
+    *other == Scenario { seed: other.seed, ..scenario() }
+}
+
 fn put(round: usize) -> Command {
     let value = VALUES[round % VALUES.len()].to_owned();
     Command::Put { key: KEY.to_owned(), value, through: Some(WRITER), ttl: None }

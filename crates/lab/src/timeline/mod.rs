@@ -146,7 +146,20 @@ impl Timeline {
     /// As [`Lab::command`]; nothing is discarded then.
     pub fn command(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let request = self.lab.command(command)?;
-        // The command itself wrote an entry or two; the marks after it are gone.
+        self.discard_future();
+        Ok(request)
+    }
+
+    /// Takes back all commands but the first `kept`, and goes to a position before them, as [`Timeline::restore`] does.
+    /// The run ends there.
+    pub fn take_back(&mut self, kept: usize, at: Instant, written: u64) {
+        let commands = self.lab.run.all_commands().iter().take(kept).cloned().collect();
+        self.adopt(commands);
+        self.restore(at, written);
+        self.discard_future();
+    }
+
+    fn discard_future(&mut self) {
         let written = self.lab.written();
         self.checkpoints.forget_after(written);
         let now = self.now();
@@ -154,7 +167,6 @@ impl Timeline {
         self.furthest = self.lab.now();
         self.line_ahead.clear();
         self.note();
-        Ok(request)
     }
 
     /// The marks of the run up to its furthest moment, oldest first: the latest 50,000.

@@ -6,7 +6,9 @@ use ringside_store::version::Siblings;
 use ringside_store::{HintRefusal, Levels, Settings, Value};
 use serde_json::Value as Json;
 
-/// Returns the name of a client within a sentence: `you`, `the client at A` for the one at a node, or
+use crate::Person;
+
+/// Returns the name of a client within a sentence: `Ann`, `the client at A` for the one at a node, or
 /// `client 3` for a client of the load.
 pub fn client_name(client: ClientId) -> String {
     match client.node() {
@@ -15,13 +17,14 @@ pub fn client_name(client: ClientId) -> String {
     }
 }
 
-/// Returns the name of a message's sender or receiver within a sentence: `A`, `you`, `the client` or `client 3`.
+/// Returns the name of a message's sender or receiver within a sentence: `A`, `Ann`, `the client` or `client 3`.
 ///
 /// The node that a client is at is left out, because it is the other endpoint of the message.
 pub fn endpoint_name(endpoint: Endpoint) -> String {
     match endpoint {
-        Endpoint::Client(ClientId::OTHER) => text!("the other person").to_owned(),
-        Endpoint::Client(ClientId::USER) => text!("you").to_owned(),
+        Endpoint::Client(client) if let Some(person) = Person::of(client) => {
+            person.name().to_owned()
+        }
         Endpoint::Client(client) if client.is_user() => text!("the client").to_owned(),
         Endpoint::Client(client) => text!("client {number}", number = client.0),
         Endpoint::Node(node) => node.to_string(),

@@ -127,6 +127,22 @@ impl Cluster {
         Ok(())
     }
 
+    /// Lets [`ClientId::USER`] and [`ClientId::OTHER`] know the versions of a key that its replicas hold, as if each had
+    /// read them all. Writes on the two sides of a later partition then have a common parent.
+    pub fn inform_people(&mut self, key: &Key) {
+        let replicas = self.preference_list(key);
+        let mut held = Context::new();
+        for view in self.nodes().filter(|view| replicas.contains(&view.id)) {
+            if let Some(siblings) = view.disk.get(key) {
+                held.merge(&siblings.context());
+            }
+        }
+        for client in [ClientId::USER, ClientId::OTHER] {
+            self.clients.hear(client, key, &held);
+            self.clients.inform(client, key);
+        }
+    }
+
     /// Passes on what one of the user's clients has read to those that it can reach.
     fn spread(&mut self, from: ClientId, key: &Key, seen: &Context) {
         let clients: Vec<ClientId> = self.ids().map(ClientId::at).chain([ClientId::USER]).collect();

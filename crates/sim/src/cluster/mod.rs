@@ -209,13 +209,22 @@ impl Cluster {
     /// Handles events up to the next one that writes into the journal, at `until` or before.
     /// Returns `true` if there was one.
     pub fn step(&mut self, until: Instant) -> bool {
+        self.step_within(until, u64::MAX)
+    }
+
+    /// As [`Cluster::step`], but gives up after `most_events` events. Periodic timers can go on for ever without writing
+    /// anything, such as those that look for hints to deliver.
+    pub fn step_within(&mut self, until: Instant, most_events: u64) -> bool {
         let before = self.journal.written();
-        while self.journal.written() == before {
+        for _ in 0..most_events {
             let Some((at, due)) = self.queue.pop_until(until) else { return false };
             self.now = at;
             self.handle(due);
+            if self.journal.written() > before {
+                return true;
+            }
         }
-        true
+        false
     }
 
     /// The number of events handled so far: arrivals of messages and operations, wake-ups and
@@ -262,9 +271,10 @@ impl Cluster {
     /// Returns the same messages, each with its contents, and with its key if it names one.
     pub fn in_flight_with_contents(
         &self,
+        wanted: Option<&Key>,
     ) -> impl Iterator<Item = (InFlight, Contents, Option<&Key>)> {
-        self.packets().map(|packet| {
-            let (contents, key) = packet.payload.contents();
+        self.packets().map(move |packet| {
+            let (contents, key) = packet.payload.contents(wanted);
             (packet.in_flight(), contents, key)
         })
     }

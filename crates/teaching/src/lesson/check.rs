@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ringside_language::text;
 use ringside_sorted::SortedSet;
-use ringside_store::Instant;
+use ringside_store::{Duration, Instant};
 
 use super::grade::grade;
 use super::{FORMAT, Lesson, Text};
@@ -82,6 +82,12 @@ impl Lesson {
         self.free.scenario().map_err(|error| error.within("free"))?;
         let within = |error: ScenarioError| error.within("challenge");
         self.challenge.scenario().map_err(within)?;
+        if self.challenge.begins > Duration::ZERO && self.challenge.begins >= self.challenge.lasts {
+            return error(
+                "challenge.begins",
+                text!("must be before the end of the challenge").to_owned(),
+            );
+        }
         if self.challenge.goals.is_empty() {
             let reason = text!("a challenge takes at least one criterion");
             return error("challenge.goals", reason.to_owned());
@@ -239,6 +245,11 @@ impl super::Run {
             if question.after == 0 || before.is_some_and(|before| before >= question.after) {
                 let reason = text!("the steps count from 1, and each question has a later one");
                 return error("after", reason);
+            }
+            let next = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
+            if question.shown_by.is_some_and(|step| step < question.after || step > next) {
+                let reason = text!("must be from the step of this question to that of the next");
+                return error("shown_by", reason);
             }
             if question.choices.len() < 2 || question.choices.len() > 6 {
                 return error("choices", text!("a question takes 2 to 6 choices"));

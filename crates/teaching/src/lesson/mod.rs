@@ -115,6 +115,9 @@ pub struct Challenge {
     pub set: Map<String, Value>,
     /// The virtual time that the run must have reached.
     pub lasts: Duration,
+    /// The moment at which the app opens the run, if the scenario has to set something up first.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub begins: Duration,
     /// The names of the commands that are allowed, or nothing if all are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub allowed: Vec<String>,
@@ -160,6 +163,14 @@ impl Run {
         for question in &self.questions {
             if let Some(step) = story.steps.get_mut(question.index()) {
                 step.stop = true;
+                step.look.lens = question.look.lens.or(step.look.lens);
+                step.look.nodes.extend(&question.look.nodes);
+            }
+            // The picture shows the same key at the question and at its answer.
+            for index in [question.index()].into_iter().chain(question.shown_index()) {
+                if let (Some(step), Some(key)) = (story.steps.get_mut(index), &question.look.key) {
+                    step.look.key = Some(key.clone());
+                }
             }
         }
         scenario.story = Some(Arc::new(story));
@@ -199,7 +210,7 @@ impl Challenge {
     pub fn allows(&self, command: &Command) -> bool {
         let is_allowed = |name: &str| self.allowed.iter().any(|it| it == name);
         match command {
-            Command::Inform { .. } | Command::Cancel(_) => true,
+            Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
             Command::Plan(planned) => self.allows(&planned.command),
             command => {
                 let operation = command.request().map(|it| it.operation.to_string());
@@ -208,4 +219,9 @@ impl Challenge {
             }
         }
     }
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a field by reference")]
+fn is_zero(duration: &Duration) -> bool {
+    *duration == Duration::ZERO
 }

@@ -9,7 +9,7 @@ use super::evidence::Finding;
 use super::trial::Trial;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
-use ringside_lab::story::Telling;
+use ringside_lab::story::{Look, Telling};
 
 /// A question. The run stands still while it is asked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -19,6 +19,13 @@ pub struct Question {
     pub id: String,
     /// The number of the step after which it is asked, from 1 on.
     pub after: u16,
+    /// The view and the key that it is about. Without them, it is asked over the view of its step; a question that
+    /// arithmetic answers is then asked without a picture.
+    #[serde(default, skip_serializing_if = "Look::is_default")]
+    pub look: Look,
+    /// The number of the step that shows its answer, or `None` for the first step by which the run has decided it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shown_by: Option<u16>,
     /// The virtual time that the answer takes, or `None` if the next step shows it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within: Option<Duration>,
@@ -63,6 +70,16 @@ impl Question {
         self.choices.iter().any(|choice| choice.when.is_about_run())
     }
 
+    /// Whether it is asked over a picture of the run.
+    pub fn has_picture(&self) -> bool {
+        self.look.lens.is_some() || self.is_about_run()
+    }
+
+    /// The index of the step that shows its answer, if it names one.
+    pub fn shown_index(&self) -> Option<usize> {
+        self.shown_by.map(|step| usize::from(step).saturating_sub(1))
+    }
+
     /// The index of the step after which it is asked.
     pub const fn index(&self) -> usize {
         (self.after as usize).saturating_sub(1)
@@ -80,6 +97,12 @@ impl Question {
             ScenarioError::new("after", reason)
         };
         let from = telling.steps.get(self.index()).ok_or_else(missing)?.at;
+        if let Some(step) = self.shown_by.filter(|step| usize::from(*step) > telling.steps.len()) {
+            return Err(ScenarioError::new(
+                "shown_by",
+                text!("the run does not come to step {step}"),
+            ));
+        }
         let next = telling.steps.get(self.index() + 1).map(|step| step.at);
         let end = Instant::ZERO + scenario.duration;
         let until = self.within.map(|within| from + within).or(next).unwrap_or(end);

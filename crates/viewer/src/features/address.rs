@@ -51,6 +51,7 @@ impl Session {
             return;
         }
         match self.fragment() {
+            Ok(fragment) if self.address.fragment.is_none() => self.leave_empty_address(fragment),
             Ok(fragment) => self.replace_address(fragment),
             Err(error) => {
                 self.mark_address_saved();
@@ -65,7 +66,19 @@ impl Session {
 
     /// Whether the run has reached the moment that is shown, and differs from what an empty address opens.
     fn can_save(&self) -> bool {
-        !self.is_seeking() && !self.is_replaying() && !self.is_in_empty_address()
+        !self.address.is_changing
+            && !self.is_seeking()
+            && !self.is_replaying()
+            && !self.is_in_empty_address()
+    }
+
+    /// Gives the run of a first visit an entry of its own once the user has acted. Back then leads to the untouched
+    /// opening, and does not leave the app.
+    fn leave_empty_address(&mut self, fragment: String) {
+        self.address.entry = self.next_entry(self.address.entry.origin);
+        self.address.fragment = Some(fragment.clone());
+        self.emit(Effect::History(HistoryEffect::Push(self.address.entry, fragment)));
+        self.mark_address_saved();
     }
 
     pub(crate) fn replace_address(&mut self, fragment: String) {

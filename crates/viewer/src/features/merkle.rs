@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::copies::Sentence;
+use ringside_lab::frame::KeyFrame;
 use ringside_lab::merkle::{ExchangeFrame, ExchangeLine};
 use ringside_lab::settings::AntiEntropy;
 use ringside_lab::timeline::Landmark;
@@ -16,11 +17,17 @@ use crate::{Change, Feature, LensFrame, Message, Session, Snapshot};
 /// The least virtual time that is searched for the next exchange.
 const AHEAD_AT_LEAST: Duration = Duration::from_ms(10_000);
 
+/// The number of the latest exchanges between its replicas that are searched for the selected key.
+const SEARCHED: usize = 3;
+
 /// The exchange whose trees are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Watched {
-    /// The newest exchange.
+    /// The newest exchange that found the selected key to differ. Before that, the trees of two replicas that differ in
+    /// the key, or else the newest exchange.
     #[default]
+    Key,
+    /// The newest exchange.
     Newest,
     /// The newest exchange that found a difference.
     NewestTelling,
@@ -85,7 +92,8 @@ impl Merkle {
         let range = self.state.range;
         let trees_of = |line: &ExchangeLine| lab.exchange(line.exchange, range);
         let shown = match self.state.watched {
-            Watched::Newest => lines.first().map_or_else(|| first_trees(lab, key, range), trees_of),
+            Watched::Key => trees_of_key(lab, key, range, &lines),
+            Watched::Newest => newest_trees(lab, key_frame(lab, key).as_ref(), range, &lines),
             Watched::NewestTelling => {
                 lines.iter().find(|line| line.differing > 0).and_then(trees_of)
             }
@@ -137,7 +145,7 @@ impl Feature for Merkle {
         if change == Change::Run {
             // No exchange and no pair of trees outlives its run.
             self.watch(match self.state.watched {
-                Watched::Exchange(_) | Watched::Standing(_) => Watched::Newest,
+                Watched::Exchange(_) | Watched::Standing(_) => Watched::Key,
                 watched => watched,
             });
         }
@@ -152,9 +160,58 @@ impl Feature for Merkle {
     }
 }
 
-/// Returns the trees of two replicas of a key as they stand before any exchange: of two that differ, if there are such.
-fn first_trees(lab: &Lab, key: Option<&str>, range: Option<usize>) -> Option<ExchangeFrame> {
-    let key = lab.frame(&Focus { key: key.map(str::to_owned), operation: None }).key?;
+/// Returns the trees that show how a key is repaired: the exchange between two replicas that differ in it, their trees
+/// before that exchange, and afterwards the exchange that found the difference.
+fn trees_of_key(
+    lab: &Lab,
+    key: Option<&str>,
+    range: Option<usize>,
+    lines: &[ExchangeLine],
+) -> Option<ExchangeFrame> {
+    let key = key_frame(lab, key);
+    let held = |node: NodeId| key.as_ref()?.replicas.iter().find(|replica| replica.node == node);
+    let trees_of = |line: &ExchangeLine| lab.exchange(line.exchange, range);
+    let between_replicas =
+        lines.iter().filter_map(|line| Some((line, held(line.ends[0])?, held(line.ends[1])?)));
+    let of_key = if key.as_ref().is_some_and(|key| !key.agreed) {
+        let mut differing =
+            between_replicas.filter(|(_, one, other)| one.versions != other.versions);
+        let running = differing.rfind(|(line, ..)| line.ended.is_none());
+        running
+            .and_then(|(line, ..)| trees_of(line))
+            .or_else(|| first_trees(lab, key.as_ref()?, range))
+    } else {
+        let telling = between_replicas.filter(|(line, ..)| line.differing > 0).take(SEARCHED);
+        let has_key = |shown: &ExchangeFrame| {
+            shown
+                .keys
+                .iter()
+                .any(|differing| key.as_ref().is_some_and(|key| key.key == differing.key))
+        };
+        telling.filter_map(|(line, ..)| trees_of(line)).find(has_key)
+    };
+    of_key.or_else(|| newest_trees(lab, key.as_ref(), range, lines))
+}
+
+fn key_frame(lab: &Lab, key: Option<&str>) -> Option<KeyFrame> {
+    lab.frame(&Focus { key: key.map(str::to_owned), operation: None }).key
+}
+
+/// Returns the trees of the newest exchange, or before any exchange those of two replicas of a key.
+fn newest_trees(
+    lab: &Lab,
+    key: Option<&KeyFrame>,
+    range: Option<usize>,
+    lines: &[ExchangeLine],
+) -> Option<ExchangeFrame> {
+    match lines.first() {
+        Some(line) => lab.exchange(line.exchange, range),
+        None => first_trees(lab, key?, range),
+    }
+}
+
+/// Returns the trees of two replicas of a key as they stand now: of two that differ, if there are such.
+fn first_trees(lab: &Lab, key: &KeyFrame, range: Option<usize>) -> Option<ExchangeFrame> {
     let (first, others) = key.replicas.split_first()?;
     let other =
         others.iter().find(|replica| replica.versions != first.versions).or(others.first())?;
@@ -174,14 +231,24 @@ fn sentence(shown: Option<&ExchangeFrame>) -> Sentence {
     let detail = text!("Where two hashes are equal, nobody looks further.");
     let Some(shown) = shown else {
         return Sentence::new(
-            text!("Two copies can find what differs by comparing hashes."),
+            text!("Two replicas can find what differs by comparing hashes."),
             detail,
         );
     };
     let [a, b] = shown.ends;
+    let is_repaired = shown.keys.iter().all(|key| !key.brought.is_empty());
     let point = match shown.keys.len() as u64 {
         0 => text!("{a} and {b}: no key is known to differ."),
+        keys if is_repaired => count!(
+            keys,
+            "{a} and {b}: # key differed, and is repaired.",
+            "{a} and {b}: # keys differed, and are repaired."
+        ),
         keys => count!(keys, "{a} and {b}: # key differs.", "{a} and {b}: # keys differ."),
     };
+    if shown.bytes.moved > shown.bytes.full {
+        let detail = text!("Trees save bytes only with many keys, of which few differ.");
+        return Sentence::new(point, detail);
+    }
     Sentence::new(point, detail)
 }

@@ -1,7 +1,7 @@
 //! Marks of values: a colour and a shape for each text, the same in every part of the page.
 //!
-//! A mark is a function of the text alone, so that a value looks the same on every node, in every view and in every
-//! run. Shapes and letters carry the difference where colours can't.
+//! Each text has a usual mark, so that a value looks the same in every view and in every run. [`ValueMarks`] departs from
+//! it where two values of one key would have the same shape. Shapes and letters carry the difference where colours can't.
 
 use ringside_lab::story::opening::VALUES;
 
@@ -111,7 +111,7 @@ impl Outline {
 }
 
 impl ValueMark {
-    /// Returns the mark of a value.
+    /// Returns the usual mark of a value.
     pub fn of(value: &str) -> Self {
         let lower = value.trim().to_lowercase();
         let (word, number) = split_number(&lower);
@@ -125,12 +125,81 @@ impl ValueMark {
         let mixed = mix(&lower);
         // Red warns, so only the word gets it.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
-        let hue = hues[mixed % hues.len()];
-        let outline = NAMED[mixed / 8 % 8].2;
-        let hue =
-            SYNONYMS.into_iter().find(|synonym| synonym.0 == word).map_or(hue, |synonym| synonym.1);
-        Self { hue, outline, letters }
+        let hue = named_hue(word).unwrap_or(hues[mixed % hues.len()]);
+        Self { hue, outline: NAMED[mixed / 8 % 8].2, letters }
     }
+}
+
+/// The marks of the latest values of one key. No two of them have the same shape.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ValueMarks {
+    key: String,
+    /// The values in the order of their first appearance.
+    assigned: Vec<(String, ValueMark)>,
+}
+
+impl ValueMarks {
+    /// Returns the mark of a value: the assigned one, or else its usual one.
+    pub fn of(&self, value: &str) -> ValueMark {
+        self.find(value).cloned().unwrap_or_else(|| ValueMark::of(value))
+    }
+
+    fn find(&self, value: &str) -> Option<&ValueMark> {
+        self.assigned.iter().find(|(known, _)| known == value).map(|(_, mark)| mark)
+    }
+
+    /// Whether these values of a key have their marks.
+    pub(crate) fn has_all(&self, key: &str, values: &[&str]) -> bool {
+        self.key == key && values.iter().all(|value| self.find(value).is_some())
+    }
+
+    /// Gives a mark to each of the values that are shown now. A value keeps its mark until the shape is needed for a newer
+    /// value. Beyond the number of shapes, values have their usual marks.
+    pub(crate) fn assign(&mut self, key: &str, shown: &[&str]) {
+        if self.key != key {
+            *self = Self { key: key.to_owned(), assigned: Vec::new() };
+        }
+        for value in shown {
+            if self.find(value).is_some() {
+                continue;
+            }
+            if self.assigned.len() == NAMED.len() {
+                let hidden =
+                    self.assigned.iter().position(|(known, _)| !shown.contains(&known.as_str()));
+                let Some(oldest) = hidden else { return };
+                self.assigned.remove(oldest);
+            }
+            let mark = self.free_mark(value);
+            self.assigned.push(((*value).to_owned(), mark));
+        }
+    }
+
+    /// Returns the usual mark of a value, with another shape or colour where an assigned mark has the same.
+    fn free_mark(&self, value: &str) -> ValueMark {
+        let mut mark = ValueMark::of(value);
+        let marks = || self.assigned.iter().map(|(_, mark)| mark);
+        let word = value.trim().to_lowercase();
+        let is_colour = NAMED.iter().any(|named| named.0 == word);
+        // The values that the form proposes can be written at any time, so their shapes are the last to be given away.
+        let is_reserved = |outline| {
+            !is_colour && VALUES.iter().any(|value| ValueMark::of(value).outline == outline)
+        };
+        let outlines = std::iter::once(mark.outline).chain(NAMED.map(|named| named.2));
+        let free = outlines.filter(|outline| marks().all(|other| other.outline != *outline));
+        mark.outline = free.min_by_key(|outline| is_reserved(*outline)).unwrap_or(mark.outline);
+        if named_hue(split_number(&word).0).is_none() {
+            let hues = [mark.hue, Violet, Orange, Teal, Pink];
+            let free = hues.into_iter().find(|hue| marks().all(|other| other.hue != *hue));
+            mark.hue = free.unwrap_or(mark.hue);
+        }
+        mark
+    }
+}
+
+/// Returns the colour that a word in lower case names, or `None` if it names none.
+fn named_hue(word: &str) -> Option<Hue> {
+    let named = NAMED.into_iter().map(|(name, hue, _)| (name, hue));
+    named.chain(SYNONYMS).find(|(name, _)| *name == word).map(|(_, hue)| hue)
 }
 
 /// Returns the value that is proposed after another one.
@@ -183,6 +252,26 @@ mod tests {
         }
         assert_eq!(ValueMark::of("blue 2").letters, "b2");
         assert_eq!(ValueMark::of("blue 2").hue, Blue);
+    }
+
+    #[test]
+    fn the_values_of_one_key_have_distinct_shapes_and_keep_them() {
+        assert_eq!(ValueMark::of("milk").outline, ValueMark::of("milk, right").outline);
+        let mut marks = ValueMarks::default();
+        let mut values = vec!["milk".to_owned(), "milk, right".to_owned(), "green".to_owned()];
+        values.extend((0..40).map(|number| format!("v{number}")));
+        for shown in values.windows(4) {
+            let shown: Vec<&str> = shown.iter().map(String::as_str).collect();
+            let before = marks.clone();
+            marks.assign("cart", &shown);
+            let outlines: BTreeSet<u8> =
+                shown.iter().map(|value| marks.of(value).outline as u8).collect();
+            assert_eq!(outlines.len(), shown.len(), "{shown:?}");
+            for value in shown {
+                assert!(before.find(value).is_none_or(|mark| *mark == marks.of(value)));
+            }
+            assert_eq!(marks.of("green"), ValueMark::of("green"));
+        }
     }
 
     #[test]

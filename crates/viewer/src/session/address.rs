@@ -30,6 +30,8 @@ pub(crate) struct Address {
     pub(crate) previous: Option<Box<PreviousRun>>,
     /// Whether the user has been told that the run is too long for an address.
     pub(crate) is_too_long: bool,
+    /// Whether the browser has moved to another entry, and the code that follows it has not arrived yet.
+    pub(crate) is_changing: bool,
 }
 
 /// A run that was left, as it was. Undo and the browser's Back restore it with its branches.
@@ -40,6 +42,8 @@ pub(crate) struct PreviousRun {
     pub(crate) view: ViewParams,
     /// Whether the browser's Back leads to it. It does not if the browser refused a new entry.
     pub(crate) is_behind: bool,
+    /// Whether an action of the user has replaced it, and not the browser's history. Undo then returns to it.
+    pub(crate) is_undoable: bool,
 }
 
 impl Address {
@@ -54,6 +58,7 @@ impl Address {
             written_ms: Vec::new(),
             previous: None,
             is_too_long: false,
+            is_changing: false,
         }
     }
 
@@ -75,6 +80,7 @@ impl Session {
         let language = self.environment.language;
         ViewParams {
             scenario: None,
+            tour: None,
             lens: Some(self.layout.lens),
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,

@@ -1,6 +1,6 @@
 //! The work of one frame: how far the run advances in each state of the playback.
 
-use ringside_lab::pace::{Course, Follower, Preview, Selection, Stretch};
+use ringside_lab::pace::{Course, Follower, Preview, Selection, Stretch, Watcher};
 use ringside_lab::scenario::Load;
 use ringside_lab::{Command, Duration, Instant, RequestId};
 
@@ -36,6 +36,11 @@ pub(super) struct Pacing {
     pub(super) fixed: FixedSpeed,
     pub(super) automatic: AutomaticPace,
     follower: Follower,
+    watcher: Watcher,
+    /// Whether the watcher runs too fast for any message to be seen.
+    is_hurrying: bool,
+    /// Whether time stops once the last action has had all its effects.
+    pub(super) stops_at_rest: bool,
     /// The unfinished search for the next operation to follow.
     preview: Option<Box<Preview>>,
     /// The position of the run at the end of the last frame at the automatic pace.
@@ -51,6 +56,15 @@ impl Pacing {
     pub(super) fn restart(&mut self) {
         self.fixed.restart();
         self.automatic.pause();
+        self.is_hurrying = false;
+        self.stops_at_rest = false;
+    }
+
+    /// Notes an action of the user, whose caption is read before any time is skipped.
+    pub(super) fn note_action(&mut self) {
+        self.automatic.forget_skip();
+        self.watcher = Watcher::default();
+        self.is_hurrying = false;
     }
 
     pub(super) fn forget_progress(&mut self) {
@@ -82,6 +96,7 @@ impl Session {
         let elapsed_ms = self.pacing.automatic.frame(now_ms);
         let elapsed_ms = if is_waiting { 0.0 } else { elapsed_ms };
         let paced_ms = elapsed_ms * self.speed.tempo.factor();
+        self.pacing.is_hurrying = false;
         if self.opening_stage().is_some() {
             self.play_opening(paced_ms, deadline);
         } else if self.is_story_leading() {
@@ -94,6 +109,8 @@ impl Session {
             }
             self.pacing.fixed.ran(self.run.timeline.now().since(before).as_us(), speed.ratio());
             self.follow_latest(now_ms);
+        } else if self.can_skip_idle_time() {
+            self.watch_key(paced_ms, deadline);
         } else {
             self.play_automatically(paced_ms, deadline);
         }
@@ -123,6 +140,40 @@ impl Session {
             && !deadline.has_passed()
     }
 
+    /// Whether the automatic pace shows only what becomes of the selected key, because nobody but the user acts.
+    pub(super) fn can_skip_idle_time(&self) -> bool {
+        self.speed.is_automatic
+            && self.layout.lens == Lens::Ring
+            && !self.lab().acts_by_itself()
+            && !self.run.timeline.is_in_the_past()
+    }
+
+    /// Whether time runs, and skips ahead to what the cluster will do by itself.
+    pub(super) fn skips_idle_time(&self) -> bool {
+        matches!(self.playback, Playback::Playing) && self.can_skip_idle_time()
+    }
+
+    pub(super) const fn is_hurrying(&self) -> bool {
+        self.pacing.is_hurrying
+    }
+
+    /// Plays for `left_ms` at the automatic pace of a run in which only the user acts.
+    fn watch_key(&mut self, mut left_ms: f64, deadline: &Deadline) {
+        let key = self.selection.shown_key().unwrap_or_default().to_owned();
+        let request = self.shown_operation();
+        let mut has_time = true;
+        while has_time {
+            if self.pacing.stops_at_rest && self.lab().next_step_to_rest(&key, request).is_none() {
+                return self.set_playback(Playback::Paused);
+            }
+            let stretch = self.pacing.watcher.stretch(self.run.timeline.lab(), &key, request);
+            self.pacing.is_hurrying = stretch.is_too_fast_for_messages();
+            let before_ms = left_ms;
+            has_time = self.run_along(stretch, &mut left_ms, deadline);
+            self.pacing.watcher.pass(before_ms - left_ms);
+        }
+    }
+
     /// Plays for `left_ms` at the automatic pace, which follows one operation after the other.
     fn play_automatically(&mut self, mut left_ms: f64, deadline: &Deadline) {
         if self.pacing.left_at != Some(self.run.position()) {
@@ -135,7 +186,9 @@ impl Session {
             let selection = if self.follows() {
                 Selection::Following
             } else {
-                Selection::Held(self.shown_operation())
+                let own = self.shown_operation().filter(|own| self.lab().is_under_way(*own));
+                let key = self.selection.shown_key();
+                Selection::Held(own.or_else(|| self.lab().repair_task(key?)))
             };
             match self.pacing.follower.course(self.run.timeline.lab(), selection) {
                 Course::Run(stretch) => {
@@ -143,10 +196,7 @@ impl Session {
                     has_time = self.run_along(stretch, &mut left_ms, deadline);
                     self.pacing.follower.pass(before_ms - left_ms);
                 }
-                Course::Select(request, key) => {
-                    self.pacing.automatic.note_selection(self.run.timeline.now());
-                    self.follow(request, key);
-                }
+                Course::Select(request, key) => self.follow(request, key),
                 Course::Search => has_time = self.search_ahead(deadline),
             }
         }
@@ -208,10 +258,13 @@ impl Session {
     }
 
     /// Begins a measurement at the furthest moment of the run. It switches on a workload with reads if there is none.
-    pub(super) fn measure(&mut self) {
+    pub(crate) fn measure(&mut self) {
         self.stand_still();
         self.run.timeline.seek(self.run.timeline.furthest());
+        self.run.undo.push(self.undo_point());
         self.run.opening = None;
+        self.tour = None;
+        self.dismiss_operation();
         let load = self.lab().load().clone();
         let mut load_before = None;
         if self.challenge.is_none() && !has_reads(&load) {

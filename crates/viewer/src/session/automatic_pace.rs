@@ -11,64 +11,61 @@ const LONGEST_FRAME_MS: f64 = 100.0;
 /// The least virtual time whose skipping is reported.
 const REPORTED_SKIP: Duration = Duration::from_ms(500);
 
+/// The real time for which a skip is reported after its end, in milliseconds.
+const REPORTED_MS: f64 = 3_000.0;
+
 /// The progress of a run at the automatic pace.
 #[derive(Debug, Default)]
 pub(crate) struct AutomaticPace {
     stride: Stride,
     /// The real time of the last frame, in milliseconds.
     frame_ms: Option<f64>,
-    /// The virtual time that was skipped last.
-    skipped: Option<Passed>,
-    /// Whether that time was skipped after the selection last changed.
-    is_skip_recent: bool,
+    /// The beginning of the time that is being skipped.
+    skipping_from: Option<Instant>,
+    /// The last skip that was long enough to be reported, with the real time since its end in milliseconds.
+    skipped: Option<(Passed, f64)>,
 }
 
 impl AutomaticPace {
     /// Notes that time has stopped, so that the pause does not count as a frame.
     pub(crate) const fn pause(&mut self) {
         self.frame_ms = None;
+        self.forget_skip();
+    }
+
+    pub(crate) const fn forget_skip(&mut self) {
+        self.skipping_from = None;
+        self.skipped = None;
     }
 
     /// Returns the real time since the last frame, in milliseconds.
     pub(crate) fn frame(&mut self, now_ms: f64) -> f64 {
         let last_ms = self.frame_ms.replace(now_ms).unwrap_or(now_ms);
-        (now_ms - last_ms).clamp(0.0, LONGEST_FRAME_MS)
+        let elapsed_ms = (now_ms - last_ms).clamp(0.0, LONGEST_FRAME_MS);
+        self.skipped.take_if(|(_, since_ms)| {
+            *since_ms += elapsed_ms;
+            *since_ms > REPORTED_MS
+        });
+        elapsed_ms
     }
 
-    /// Notes that the selection changes. Time that was skipped before the previous selection is no longer reported.
-    pub(crate) fn note_selection(&mut self, now: Instant) {
-        self.end_skip(now);
-        if !self.is_skip_recent {
-            self.skipped = None;
+    /// Returns the time that is being skipped, or that was skipped a moment ago.
+    pub(crate) fn skipped(&self, now: Instant) -> Option<Passed> {
+        match self.skipping_from {
+            Some(from) if now.since(from) >= REPORTED_SKIP => Some(Passed { from, to: None }),
+            _ => self.skipped.map(|(skipped, _)| skipped),
         }
-        self.is_skip_recent = false;
-    }
-
-    /// The time that was skipped before the selected operation, or that is being skipped after it.
-    pub(crate) const fn skipped(&self) -> Option<Passed> {
-        self.skipped
     }
 
     /// Returns the moment that the run reaches along a stretch, and subtracts the real time for it from `left_ms`.
     pub(crate) fn take(&mut self, now: Instant, stretch: Stretch, left_ms: &mut f64) -> Instant {
-        let is_skipping = self.skipped.is_some_and(|skipped| skipped.to.is_none());
-        if !stretch.skips {
-            self.end_skip(now);
-        } else if !is_skipping && stretch.until.since(now) >= REPORTED_SKIP {
-            // Several skips before one operation are reported as one.
-            let from = match self.skipped {
-                Some(skipped) if self.is_skip_recent => skipped.from,
-                _ => now,
-            };
-            self.skipped = Some(Passed { from, to: None });
-            self.is_skip_recent = true;
+        if stretch.skips {
+            self.skipping_from.get_or_insert(now);
+        } else if let Some(from) = self.skipping_from.take()
+            && now.since(from) >= REPORTED_SKIP
+        {
+            self.skipped = Some((Passed { from, to: Some(now) }, 0.0));
         }
         self.stride.take(now, stretch, left_ms)
-    }
-
-    fn end_skip(&mut self, now: Instant) {
-        if let Some(skipped) = &mut self.skipped {
-            skipped.to.get_or_insert(now);
-        }
     }
 }

@@ -67,6 +67,17 @@ impl Branches {
         self.next += 1;
     }
 
+    /// Discards the shown run for the kept one with this number, and returns that. Returns `None` and changes nothing if
+    /// no such run is kept.
+    pub(crate) fn discard_shown(&mut self, number: u32) -> Option<Timeline> {
+        let place = self.names.iter().position(|name| name.number == number)?;
+        let kept = self.kept[place].take()?;
+        Rc::make_mut(&mut self.names).remove(self.shown);
+        self.kept.remove(self.shown);
+        self.shown = place - usize::from(self.shown < place);
+        Some(kept)
+    }
+
     /// Replaces the shown run by a kept one and keeps the former; returns the former if there is no such run.
     pub(crate) fn switch(&mut self, to: usize, left: Timeline) -> Timeline {
         match self.kept.get_mut(to).and_then(Option::take) {

@@ -1,24 +1,23 @@
 //! The user's commands and requests, from the click to the run.
 
+use ringside_lab::story::opening;
 use ringside_lab::{
     ClientId, Command, CommandError, Duration, Instant, NodeId, Operation, Person, Planned,
     RequestId, UserRequest,
 };
 use ringside_language::text;
 
-use super::{Cause, Session};
+use super::{Cause, Playback, Session};
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::state::request_form::{RequestForm, ValueField, Verb};
-use crate::{Change, FormMessage, Mechanism};
+use crate::{Change, FormMessage};
 
 /// The fields of the request form, apart from the key, which is the selected one.
 #[derive(Debug, Default)]
 pub(super) struct Form {
     pub(super) value: ValueField,
     person: Person,
-    /// Whether the other person makes the requests for as long as the partition lasts.
-    pub(super) has_crossed: bool,
     pub(super) through: Option<NodeId>,
     ttl: Option<Duration>,
 }
@@ -28,20 +27,8 @@ impl Form {
         match message {
             FormMessage::SetValue(value) => self.value = ValueField::typed(value),
             FormMessage::ProposeValue(value) => self.value = ValueField::proposed(value),
-            FormMessage::SetPerson(person) => {
-                self.person = person;
-                self.has_crossed = false;
-            }
-            FormMessage::CrossPartition(has_crossed) => {
-                self.has_crossed = has_crossed;
-                // A chosen person or coordinator would hold the requests on one side.
-                self.person = Person::You;
-                self.through = None;
-            }
-            FormMessage::SetThrough(through) => {
-                self.through = through;
-                self.has_crossed = false;
-            }
+            FormMessage::SetPerson(person) => self.person = person,
+            FormMessage::SetThrough(through) => self.through = through,
             FormMessage::SetTtl(ttl) => self.ttl = ttl,
         }
     }
@@ -50,8 +37,7 @@ impl Form {
 impl Session {
     /// Returns the next request. During a partition, its person and its coordinator are on the same side.
     pub(crate) fn request_form(&self) -> RequestForm {
-        let person = if self.form.has_crossed { Person::Other } else { self.form.person };
-        let (person, through) = self.seat(&self.selection.key, person, self.form.through);
+        let (person, through) = self.seat(&self.selection.key, self.form.person, self.form.through);
         RequestForm {
             key: self.selection.key.clone(),
             value: self.form.value.text.clone(),
@@ -67,18 +53,25 @@ impl Session {
         self.complete_instant();
         let mut form = self.request_form();
         form.through = through.or(form.through);
-        let Some(command) = form.command(verb) else {
-            return self.notify_while(Notice::done(text!("Type a key first.")), Cause::NoKey);
-        };
-        // At a fixed speed, the user decides when time runs.
-        if self.act(command).is_ok() && self.speed.is_automatic {
-            self.set_playing(true);
+        self.send_form(&form, verb);
+    }
+
+    /// Sends the request of the form as Ben, through a node of his side.
+    pub(super) fn request_across(&mut self, verb: Verb) {
+        let form = RequestForm { person: Person::Other, through: None, ..self.request_form() };
+        self.send_form(&form, verb);
+    }
+
+    fn send_form(&mut self, form: &RequestForm, verb: Verb) {
+        match form.command(verb) {
+            Some(command) => _ = self.act(command),
+            None => self.notify_while(Notice::done(text!("Type a key first.")), Cause::NoKey),
         }
     }
 
     /// Lets everything happen that is due at the present instant. A new command comes after all of that, so a partition
     /// of this instant applies to a request even if the user has stepped back to just before it.
-    fn complete_instant(&mut self) {
+    pub(super) fn complete_instant(&mut self) {
         self.complete_seek();
         self.run.timeline.advance_to(self.run.timeline.now());
     }
@@ -89,38 +82,32 @@ impl Session {
         _ = self.act(Command::Plan(Planned { at, command: Box::new(command) }));
     }
 
-    pub(super) fn switch_on(&mut self, mechanism: Mechanism) {
-        self.complete_seek();
-        let mut settings = self.lab().cluster().settings().clone();
-        match mechanism {
-            Mechanism::AntiEntropy => settings.anti_entropy.on = true,
-            Mechanism::Gossip => settings.gossip.on = true,
-        }
-        _ = self.act(Command::Settings(Box::new(settings)));
-    }
-
     /// Executes a command of the user. In the past it starts a branch. Returns the request of a write, read or delete.
     ///
     /// # Errors
     ///
     /// Returns the notice that tells the user why the command was refused. The run has not changed then.
     pub(crate) fn act(&mut self, mut command: Command) -> Result<Option<RequestId>, Notice> {
-        self.complete_seek();
+        self.complete_instant();
         if self.selection.node_menu.is_some() {
             self.selection.clear_nodes();
         }
-        if let Some(refusal) = self.refusal(&command) {
+        let restarts = self.is_challenge_over() && matches!(command, Command::Quorum { .. });
+        if let Some(refusal) = self.refusal(&command, restarts) {
             self.notify_while(refusal.clone(), Cause::Refusal);
             return Err(refusal);
         }
         self.end_replay();
         self.leave_story();
-        if let Command::Ask { person, key, through, .. } = &mut command {
-            self.complete_instant();
-            (*person, *through) = self.seat(key, *person, *through);
+        if restarts {
+            self.go_to_challenge_start();
         }
+        let undo_point = self.undo_point();
+        self.drop_notice_of_action();
+        self.prepare(&mut command);
         let overlap = self.overlap_with_own_write(&command);
         let value = command.request().and_then(|request| request.value.map(str::to_owned));
+        let starts_time = self.starts_time(&command);
         // The future of a story can be told again, so it needs no branch.
         let result = if self.run.timeline.is_in_the_past() && !self.is_run_as_told() {
             self.execute_on_branch(command)
@@ -132,25 +119,87 @@ impl Session {
             self.notify_while(refusal.clone(), Cause::Refusal);
             refusal
         })?;
+        self.run.undo.push(undo_point);
+        self.pacing.note_action();
+        if let Some(tour) = &mut self.tour {
+            tour.is_left = true;
+        }
         if request.is_some() {
             self.select_own_operation();
+            // Otherwise a request of the schedule would be the last one soon, and take the caption.
+            if !self.lab().requests_ahead().is_empty() {
+                self.selection.operation = request;
+            }
         }
         if let Some(value) = value {
-            self.form.value.note_written(&value);
+            self.propose_value_after(&value);
         }
         if let Some(overlap) = overlap {
             let text =
-                text!("Your last put is still on its way: this one can\u{2019}t replace it.");
+                text!("The last write is still on its way, so this one can\u{2019}t replace it.");
             self.notify_while(Notice::done(text), overlap);
         }
-        if self.is_at_first_answer() {
+        if restarts {
+            let text = text!("The challenge begins again, with the new N, R and W.");
+            self.notify_while(Notice::done(text), Cause::Action);
+        }
+        if starts_time {
             self.set_playing(true);
+            // The time of a challenge is limited, so it does not pass while the student thinks.
+            self.pacing.stops_at_rest = self.challenge.is_some();
         }
         Ok(request)
     }
 
+    fn propose_value_after(&mut self, written: &str) {
+        let is_proposed = self.form.value.text == written;
+        self.form.value.note_written(written);
+        if is_proposed && let Some(key) = self.selected_frame().key {
+            let held = || key.replicas.iter().flat_map(|replica| &replica.versions);
+            self.form.value.avoid(written, |value| {
+                held().any(|version| version.value.as_deref() == Some(value))
+            });
+        }
+    }
+
+    /// Brings the run to the state that a command expects, and puts a request on its person's side.
+    fn prepare(&mut self, command: &mut Command) {
+        self.take_over_from_opening(command);
+        // A retry of a hint that nobody has seen leave must not arrive out of nowhere after a restart.
+        if self.is_hurrying() {
+            let hidden = self.lab().shown_messages(self.selection.shown_key(), None);
+            let moving = hidden
+                .iter()
+                .filter(|message| message.contents.is_some() && message.flight.held.is_none());
+            if let Some(last) = moving.map(|message| message.flight.arrives).max() {
+                self.run.timeline.advance_to(last);
+            }
+        }
+        if let Command::Ask { person, key, through, .. } = command {
+            // A fallback can vote only once its replica is suspected, which the automatic pace waits for anyway.
+            let is_sloppy = self.lab().cluster().settings().quorum.sloppy;
+            if is_sloppy && self.can_skip_idle_time() && self.lab().is_fault_unnoticed() {
+                self.skip_to_suspicion();
+            }
+            (*person, *through) = self.seat(key, *person, *through);
+        }
+    }
+
+    /// Whether a command starts a paused run. At a fixed speed, the user decides when time runs.
+    fn starts_time(&self, command: &Command) -> bool {
+        // A challenge judges all that happens, so it waits until its settings are complete.
+        let is_setting = matches!(
+            command,
+            Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)
+        );
+        let waits = (is_setting && self.challenge.is_some())
+            || (self.is_taught() && command.request().is_none());
+        self.is_at_first_answer()
+            || (self.speed.is_automatic && !waits && !is_about_one_message(command))
+    }
+
     /// Returns why an embedded run or a challenge does not allow a command, or `None` if it is allowed.
-    fn refusal(&self, command: &Command) -> Option<Notice> {
+    fn refusal(&self, command: &Command, restarts: bool) -> Option<Notice> {
         if self.embedding() == Some(Embedding::ReadOnly) {
             return Some(Notice::done(text!(
                 "This run is here to be watched. Open it in Ringside to act on it."
@@ -163,11 +212,20 @@ impl Session {
                 command = command.words()
             )));
         }
-        self.is_challenge_over().then(|| {
+        (self.is_challenge_over() && !restarts).then(|| {
             Notice::refused(text!(
-                "The challenge is judged up to here. Go back on the line of time to act."
+                "The challenge has ended. Click \u{201c}Try again\u{201d} to act."
             ))
         })
+    }
+
+    /// Goes to the moment at which the student takes over in the open challenge.
+    pub(crate) fn go_to_challenge_start(&mut self) {
+        let Some(lesson) = &self.challenge else { return };
+        let start = Instant::ZERO + lesson.challenge.begins;
+        self.set_playback(Playback::Paused);
+        self.run.timeline.seek(start);
+        self.dismiss_operation();
     }
 
     /// Returns the moment at which the open challenge ends, or `None` if no challenge is open.
@@ -175,7 +233,7 @@ impl Session {
         self.challenge.as_ref().map(|lesson| Instant::ZERO + lesson.challenge.lasts)
     }
 
-    pub(super) fn is_challenge_over(&self) -> bool {
+    pub(crate) fn is_challenge_over(&self) -> bool {
         self.challenge_end().is_some_and(|end| self.run.timeline.now() >= end)
     }
 
@@ -196,7 +254,7 @@ impl Session {
             }
         };
         let kept = self.run.branches.name().short();
-        let mut words = text!("This is another future. {kept} is kept: its line leads back to it.");
+        let mut words = text!("The run branches here. {kept} is kept: its line leads back to it.");
         if let Some(dropped) = self.run.branches.next_to_drop() {
             words.push(' ');
             words.push_str(&text!("{run} makes room.", run = dropped.short()));
@@ -209,12 +267,18 @@ impl Session {
     /// Executes a command now, without the checks and notices of [`Session::act`]. It discards the run's future.
     pub(crate) fn execute(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let was_in_the_past = self.run.timeline.is_in_the_past();
-        let ends_opening =
-            was_in_the_past || command.request().is_some() || matches!(command, Command::Load(_));
-        self.share_scheduled_context(&command);
+        let ends_opening = was_in_the_past || !continues_opening(&command);
+        self.share_context(&command);
+        let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
         let request = self.run.timeline.command(command)?;
+        if is_partition {
+            self.drawn_line = None;
+        }
         if ends_opening {
             self.run.opening = None;
+            if opening::is_scenario(&self.run.scenario) {
+                self.cancel_opening_requests();
+            }
         }
         if let Some(story) = &mut self.story {
             story.is_run_changed = true;
@@ -227,20 +291,46 @@ impl Session {
         Ok(request)
     }
 
-    /// Before a write of the user, gives the user's client the causal context of the scheduled clients.
-    fn share_scheduled_context(&mut self, command: &Command) {
-        if let Some(UserRequest { client, key, .. }) = write_of(command)
+    /// Gives the people the causal context that the user expects them to have.
+    ///
+    /// Before a write, Ann learns what the scheduled clients have seen. Before a partition, both people learn the value
+    /// of the selected key, so that their writes on the two sides have a common parent.
+    fn share_context(&mut self, command: &Command) {
+        let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
+        let key = &self.selection.key;
+        let inform = if is_partition && self.lab().cluster().cuts().is_empty() && !key.is_empty() {
+            Command::InformPeople { key: key.clone() }
+        } else if let Some(UserRequest { client, key, .. }) = write_of(command)
             && client != ClientId::OTHER
             && self.lab().can_be_informed(key, client)
         {
-            // It is refused for the same reasons as the write, which reports them.
-            let inform = Command::Inform { key: key.to_owned(), through: client.node() };
-            _ = self.run.timeline.command(inform);
-        }
+            Command::Inform { key: key.to_owned(), through: client.node() }
+        } else {
+            return;
+        };
+        // It is refused only if the command is, which reports the reason.
+        _ = self.run.timeline.command(inform);
     }
 }
 
 /// Returns the request of a command that writes or deletes.
 fn write_of(command: &Command) -> Option<UserRequest<'_>> {
     command.request().filter(|request| request.operation != Operation::Get)
+}
+
+/// Whether a command acts on one message in flight, which is done while time stands still.
+const fn is_about_one_message(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::Hold(_)
+            | Command::Release(_)
+            | Command::Drop(_)
+            | Command::Duplicate(_)
+            | Command::Delay { .. }
+    )
+}
+
+/// Whether the clients of a first visit go on after a command. They show the effect of other quorums.
+pub(super) const fn continues_opening(command: &Command) -> bool {
+    matches!(command, Command::Quorum { .. }) || is_about_one_message(command)
 }

@@ -10,6 +10,7 @@ mod commands;
 mod fixed_speed;
 mod layout;
 mod notices;
+mod offers;
 mod opening;
 mod playback;
 mod run;
@@ -19,13 +20,15 @@ mod shortcuts;
 mod sides;
 mod snapshot;
 mod story;
+mod switches;
 mod time;
+mod undo;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use ringside_lab::Lab;
 use ringside_lab::frame::Frame;
+use ringside_lab::{Duration, Lab};
 use ringside_teaching::lesson::Lesson;
 
 pub(crate) use address::{Address, PreviousRun};
@@ -51,10 +54,15 @@ use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::story::StoryState;
 use crate::state::time::TimeState;
+use crate::state::tour::TourPlace;
 use crate::{BrowserMessage, Change, Clock, Deadline, Effect, Environment, Message, Part, Timer};
 use advance::Pacing;
 use commands::Form;
+use sides::DrawnLine;
 use snapshot::Shown;
+
+/// The longest virtual time that one click skips while it waits for the cluster.
+const LONGEST_SKIP: Duration = Duration::from_ms(60_000);
 
 /// The state that the viewer shares with its features. Each fact about the app has its one place here or in a feature.
 pub struct Session {
@@ -71,10 +79,12 @@ pub struct Session {
 
     pub(crate) selection: Selection,
     form: Form,
+    drawn_line: Option<DrawnLine>,
     pub(crate) layout: Layout,
     /// The run that the Twins lens compares with, or `None` for its own proposal.
     pub(crate) twin: Option<CompareWith>,
     pub(crate) story: Option<StoryState>,
+    pub(crate) tour: Option<TourPlace>,
     pub(crate) lesson: Option<LessonPlace>,
     /// The lesson whose challenge limits the commands and the length of the run, if any.
     pub(crate) challenge: Option<Arc<Lesson>>,
@@ -108,9 +118,11 @@ impl Session {
             jump_start: None,
             selection: Selection::default(),
             form: Form::default(),
+            drawn_line: None,
             layout: Layout::new(storage, environment.prefers_dark),
             twin: None,
             story: None,
+            tour: None,
             lesson: None,
             challenge: None,
             slide: None,
@@ -151,7 +163,13 @@ impl Session {
             Message::RequestThrough(verb, node) => self.request(verb, Some(node)),
             Message::Command(command) | Message::Plan(command, None) => _ = self.act(command),
             Message::Plan(command, Some(delay)) => self.plan(command, delay),
-            Message::SwitchOn(mechanism) => self.switch_on(mechanism),
+            Message::RequestAcross(verb) => self.request_across(verb),
+            Message::DrawPartition(side, line) => self.draw_partition(side, line),
+            Message::Switch(mechanism, on) => self.switch(mechanism, on),
+            Message::AddNode => self.add_node(),
+            Message::Take(offer) => self.take_offer(offer),
+            Message::Undo => self.undo(),
+            Message::CloseTour => self.tour = None,
             Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
             Message::Notify(notice) => self.notify(notice),
             Message::DismissNotice => self.notice = None,

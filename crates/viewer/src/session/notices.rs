@@ -23,6 +23,8 @@ const MS_PER_LETTER: u32 = 60;
 pub(crate) enum Cause {
     /// Something that has happened, and stays true.
     Event,
+    /// The last action has had an effect. This ends with the next action or seek.
+    Action,
     /// An action was refused. This ends with the next command or seek.
     Refusal,
     /// The run stands at this position.
@@ -76,17 +78,26 @@ impl Session {
         self.notice.take_if(|(_, cause)| matches!(cause, Cause::Refusal | Cause::Position(_)));
     }
 
+    /// Removes a notice about the last action, or one whose Undo would now take back another action.
+    pub(super) fn drop_notice_of_action(&mut self) {
+        self.notice.take_if(|(notice, cause)| *cause == Cause::Action || notice.can_undo);
+    }
+
     pub(super) fn drop_notice_after(&mut self, change: Change) {
         match change {
             Change::Run | Change::Branch => self.notice = None,
-            Change::Future | Change::Seek => self.drop_refusal(),
+            Change::Future => self.drop_refusal(),
+            Change::Seek => {
+                self.drop_refusal();
+                self.notice.take_if(|(_, cause)| *cause == Cause::Action);
+            }
         }
     }
 
     /// Removes the notice if the state that it describes has ended.
     pub(crate) fn drop_outdated_notice(&mut self) {
         let holds = self.notice.as_ref().is_some_and(|(_, cause)| match cause {
-            Cause::Event | Cause::Refusal => true,
+            Cause::Event | Cause::Action | Cause::Refusal => true,
             Cause::Position(position) => *position == self.run.position(),
             Cause::Schedule(at) => self.lab().refusals().last().is_some_and(|last| last.at >= *at),
             Cause::Write(key, client) => self.lab().is_writing(key, *client),

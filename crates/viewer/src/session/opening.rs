@@ -1,15 +1,24 @@
 //! The opening: the scripted write and read of a first visit.
 
-use ringside_lab::Command;
 use ringside_lab::story::opening::{Opening, OpeningCue, OpeningStage, SHOWN_FROM, VALUES};
+use ringside_lab::{ClientId, Command, Instant, Operation};
 
+use super::commands::continues_opening;
 use super::{Playback, Session};
 use crate::Deadline;
 
 impl Session {
+    /// Shows the run of a first visit once its first value is on all replicas. That value was written before anybody
+    /// looked.
+    pub(crate) fn show_first_value(&mut self) {
+        self.run.timeline.advance_to(SHOWN_FROM);
+        self.dismiss_operation();
+        self.form.value.reset(Some(VALUES[0]));
+    }
+
     /// Begins the opening in the run of a first visit. With reduced motion, the run stands at the first answer.
     pub(crate) fn begin_opening(&mut self) {
-        self.run.timeline.advance_to(SHOWN_FROM);
+        self.show_first_value();
         self.run.opening = Some(Opening::default());
         // The opening is about to write this value.
         self.form.value.reset(Some(VALUES[1]));
@@ -42,18 +51,37 @@ impl Session {
             && self.lab().commands().iter().all(|(_, command)| is_scripted(command))
     }
 
-    /// Leads to the first answer, and from there to a read that waits for one more replica.
-    pub(super) fn continue_opening(&mut self) {
-        if self.is_at_first_answer() {
-            let quorum = self.lab().cluster().quorum();
-            let n = quorum.n();
-            _ = self.act(Command::Quorum { n, r: n.min(quorum.r() + 1), w: quorum.w() });
-        } else {
-            self.skip_to_first_answer();
+    /// Lets the scripted clients finish before a command that ends the opening. A write of theirs that is still on its
+    /// way would otherwise become a sibling that nobody has asked for. A read may see that moment as it is.
+    pub(super) fn take_over_from_opening(&mut self, command: &Command) {
+        let is_read = command.request().is_some_and(|request| request.operation == Operation::Get);
+        if self.opening_stage().is_none() || continues_opening(command) || is_read {
+            return;
+        }
+        self.cancel_opening_requests();
+        while let Some(arrives) = self.next_client_message() {
+            self.run.timeline.advance_to(arrives);
         }
     }
 
-    fn skip_to_first_answer(&mut self) {
+    fn next_client_message(&self) -> Option<Instant> {
+        let moving = self.lab().in_flight().filter(|flight| flight.held.is_none());
+        moving
+            .filter(|flight| ClientId::of(flight.request).is_user())
+            .map(|flight| flight.arrives)
+            .min()
+    }
+
+    /// Cancels the request that the opening has planned next, if there is one.
+    pub(super) fn cancel_opening_requests(&mut self) {
+        let events = self.run.scenario.events.len() as u32;
+        for number in self.lab().requests_ahead().into_iter().filter(|number| *number >= events) {
+            let cancelled = self.run.timeline.command(Command::Cancel(number));
+            assert!(cancelled.is_ok(), "the plan is still to come");
+        }
+    }
+
+    pub(super) fn skip_to_first_answer(&mut self) {
         let deadline = self.deadline(f64::INFINITY);
         while matches!(self.opening_stage(), Some(OpeningStage::AtRest | OpeningStage::FirstRound))
         {

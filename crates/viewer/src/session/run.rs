@@ -9,10 +9,12 @@ use ringside_lab::{ClientId, Focus, Instant, Lab, RequestId, Scenario};
 
 use super::advance::Pacing;
 use super::branches::Branches;
+use super::commands::Form;
+use super::undo::UndoPoint;
 use super::{Playback, Replay, Session};
 use crate::Change;
 use crate::state::history::Origin;
-use crate::state::selection::FIRST_KEY;
+use crate::state::selection::{FIRST_KEY, Selection};
 use crate::state::view_params::Position;
 
 /// The budget for replaying a link before its run is first shown, in milliseconds. It is enough for most links.
@@ -27,6 +29,8 @@ pub(crate) struct Run {
     pub(crate) origin: Origin,
     /// The script of a first visit, until the user takes over.
     pub(super) opening: Option<Opening>,
+    /// The state before each action of the user on the shown branch, oldest first.
+    pub(super) undo: Vec<UndoPoint>,
 }
 
 impl Run {
@@ -37,6 +41,7 @@ impl Run {
             branches: Branches::new(),
             origin,
             opening: None,
+            undo: Vec::new(),
         }
     }
 
@@ -89,6 +94,8 @@ impl Session {
             self.layout.lens = self.layout.chosen_lens;
         }
         self.end_story();
+        self.tour = None;
+        self.drawn_line = None;
         self.set_playback(Playback::Paused);
         let mut previous = std::mem::replace(&mut self.run, run);
         previous.opening = None;
@@ -119,13 +126,20 @@ impl Session {
         if previous.origin != self.run.origin {
             FIRST_KEY.clone_into(&mut self.selection.key);
         }
-        // A reset of a built-in scenario keeps the key that the user has typed.
+        // Another seed of a built-in scenario keeps the key that the user has typed.
         if previous.origin != self.run.origin || !matches!(self.run.origin, Origin::BuiltIn(_)) {
             self.selection.is_following = true;
             self.select_first_key();
         }
         let last_written = self.own_last_operation().and_then(|operation| operation.value);
         self.form.value.reset(last_written.as_deref());
+    }
+
+    /// Returns to the person, the key and the value with which the run's scenario begins.
+    pub(crate) fn reset_form(&mut self) {
+        self.form = Form::default();
+        self.selection = Selection::default();
+        self.select_first_key();
     }
 
     /// Selects the key of the last operation in a link, or else the first key of the scenario's schedule.

@@ -2,8 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::frame::OperationFrame;
-use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::{Instant, RequestId};
 use ringside_language::text;
 
@@ -55,18 +54,31 @@ impl Session {
         Some(key)
     }
 
-    /// Returns the selected operation as it is now. At the start of a first visit there is none, because the first
-    /// value was written before anybody looked.
-    pub(crate) fn selected_operation(&self) -> Option<OperationFrame> {
-        if self.opening_stage() == Some(OpeningStage::AtRest) {
-            return None;
+    /// Returns the run at the present moment with the selected key and operation.
+    pub(super) fn selected_frame(&self) -> Frame {
+        let mut frame = self.run.timeline.frame(&self.selection.focus());
+        if self.selection.operation.is_none() {
+            frame.operation.take_if(|last| Some(last.request) == self.selection.dismissed);
         }
-        self.lab().frame(&self.selection.focus()).operation
+        frame
+    }
+
+    /// Returns the selected operation as it is now.
+    pub(crate) fn selected_operation(&self) -> Option<OperationFrame> {
+        self.selected_frame().operation
+    }
+
+    /// Shows no operation until the next one, because the last one is no longer of interest.
+    pub(super) fn dismiss_operation(&mut self) {
+        self.selection.operation = None;
+        let last = self.lab().frame(&self.selection.focus()).operation;
+        self.selection.dismissed = last.map(|operation| operation.request);
     }
 
     pub(super) fn select_own_operation(&mut self) {
         self.selection.stop_following();
         self.selection.operation = None;
+        self.selection.dismissed = None;
         self.time.why = None;
     }
 

@@ -21,6 +21,8 @@ impl Session {
             Some(Guide::Lesson)
         } else if self.story.is_some() {
             Some(Guide::Story)
+        } else if let Some(tour) = self.tour.filter(|tour| !tour.is_left) {
+            Some(Guide::Tour(tour))
         } else if self.opening_stage().is_some_and(|stage| stage != OpeningStage::GoingOn) {
             Some(Guide::Opening)
         } else {
@@ -33,13 +35,8 @@ impl Session {
         match shortcut {
             Shortcut::PlayOrPause => self.set_playing(!self.is_playing()),
             Shortcut::Step { forward } => self.step(Stride::Event, forward),
-            Shortcut::Stride { forward } => match self.guide() {
-                Some(Guide::Lesson) if forward => self.post(LessonMessage::Next),
-                Some(Guide::Opening) if forward => self.continue_opening(),
-                Some(_) if forward => self.post(StoryMessage::Next),
-                Some(_) => self.post(StoryMessage::Previous),
-                None => self.step(self.time.stride, forward),
-            },
+            Shortcut::Stride { forward: true } => self.go_on(),
+            Shortcut::Stride { forward: false } => self.go_back(),
             Shortcut::Mark { forward } => self.seek_next_mark(forward),
             Shortcut::ToStart => self.post(TimeMessage::ToStart),
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
@@ -57,7 +54,7 @@ impl Session {
             Shortcut::Zoom { nearer: false } => self.post(RangesMessage::ZoomOut),
             Shortcut::Fit => self.post(RangesMessage::Fit),
             Shortcut::Ask(verb) => self.request(verb, None),
-            Shortcut::Partition => self.partition_by_key(),
+            Shortcut::Partition => self.partition_by_rule(),
             Shortcut::Heal => self.heal_by_key(),
             Shortcut::Mechanisms => {
                 let is_open = self.layout.panel == Some(SidePanel::Mechanisms);
@@ -76,13 +73,27 @@ impl Session {
         }
     }
 
-    fn partition_by_key(&mut self) {
-        self.complete_seek();
-        if let Some(command) = self.partition(&self.lab().frame(&self.selection.focus())) {
-            _ = self.act(command);
-        } else {
-            let text = text!("Select some nodes on the ring, but not all, to cut them off.");
-            self.notify_while(Notice::done(text), Cause::Refusal);
+    /// Does what the forward key of a presenter's remote stands for.
+    fn go_on(&mut self) {
+        match self.guide() {
+            Some(Guide::Lesson) => self.post(LessonMessage::Next),
+            Some(Guide::Story) => self.post(StoryMessage::Next),
+            Some(Guide::Opening) if !self.is_at_first_answer() => self.skip_to_first_answer(),
+            Some(Guide::Opening | Guide::Tour(_)) | None => {
+                if !self.take_first_offer() {
+                    self.step(self.time.stride, true);
+                }
+            }
+        }
+    }
+
+    /// Does what the back key of a presenter's remote stands for.
+    fn go_back(&mut self) {
+        match self.guide() {
+            Some(Guide::Tour(tour)) => self.step_back_in_tour(tour),
+            Some(Guide::Lesson | Guide::Story) => self.post(StoryMessage::Previous),
+            Some(Guide::Opening) => {}
+            None => self.step(self.time.stride, false),
         }
     }
 

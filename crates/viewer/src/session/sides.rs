@@ -1,40 +1,39 @@
-//! The sides of a partition: which nodes it separates, and which of them each person reaches.
+//! Partitions: where the button makes one, and which nodes each person reaches.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::{Command, Focus, NodeId, Person};
+use ringside_lab::sorted::sort_by_key;
+use ringside_lab::{Command, Duration, Focus, NodeId, Person};
+use ringside_language::text;
 
-use super::Session;
-use crate::pictures::ranges::Cuts;
+use super::{Cause, LONGEST_SKIP, Session};
+use crate::format;
+use crate::pictures::ranges::Point;
+use crate::state::notice::Notice;
+
+/// The virtual time between two looks at the failure detectors.
+const SUSPICION_STEP: Duration = Duration::from_ms(100);
+
+/// The line along which the user has drawn a partition.
+#[derive(Debug)]
+pub(super) struct DrawnLine {
+    /// The sides that it has made. The line is shown only while the partition has these sides.
+    sides: Vec<Vec<NodeId>>,
+    points: [Point; 2],
+}
 
 impl Session {
-    /// Returns the sides of a clean partition, or an empty list if there is none. The user's own side comes first: it
-    /// is the side with the first replica of the key in the form.
-    pub(super) fn sides(&self) -> Vec<Vec<NodeId>> {
-        if self.lab().cluster().cuts().is_empty() {
-            return Vec::new();
-        }
-        let frame = self.frame_of_key(&self.selection.key);
-        let mut sides = Cuts::new(&self.members(&frame), &frame.cuts).sides;
-        if let Some(first) = replicas(&frame).first()
-            && let Some(own) = sides.iter().position(|side| side.contains(first))
-        {
-            sides.rotate_left(own);
-        }
-        sides
-    }
-
     /// Returns who makes a request for `key`, and through which coordinator.
     ///
-    /// During a partition the user reaches only the first side, and the other person only the other sides. So a chosen
-    /// coordinator decides who makes the request. Without one, a node of the person's side coordinates, and a running
-    /// replica is preferred.
+    /// During a partition Ann reaches only the first side, and Ben only the other sides. So a chosen coordinator
+    /// decides who makes the request. Without one, a node of the person's side coordinates, and a running replica is
+    /// preferred.
     pub(crate) fn seat(
         &self,
         key: &str,
         person: Person,
         through: Option<NodeId>,
     ) -> (Person, Option<NodeId>) {
-        let sides = self.sides();
+        let sides = self.lab().sides();
         let [own_side, other_side, ..] = sides.as_slice() else {
             return (person, through);
         };
@@ -43,56 +42,124 @@ impl Session {
             return (person, through);
         }
         let side = if person == Person::You { own_side } else { other_side };
-        let frame = self.frame_of_key(key);
-        let mut candidates = replicas(&frame);
-        candidates.retain(|node| side.contains(node));
+        let frame = self.lab().frame(&Focus { key: Some(key.to_owned()), operation: None });
+        let replicas = frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
+        let mut candidates: Vec<NodeId> = replicas.filter(|node| side.contains(node)).collect();
         candidates.extend(side);
         let running = candidates.iter().find(|node| frame.nodes[node.index()].up);
         (person, running.or(candidates.first()).copied())
     }
 
-    fn frame_of_key(&self, key: &str) -> Frame {
-        let key = (!key.is_empty()).then(|| key.to_owned());
-        self.lab().frame(&Focus { key, operation: None })
-    }
-
     /// Returns the command that partitions the selected nodes from the others, or `None` if one side would be empty.
-    ///
-    /// Without selected nodes, it splits the replicas of the frame's key. The last replicas, at most half of them, are
-    /// put with the nodes that hold no replica. A write on their side then fails under a strict majority, and finds
-    /// fallbacks under a sloppy quorum.
+    /// Without selected nodes, it splits the replicas of the frame's key.
     pub(super) fn partition(&self, frame: &Frame) -> Option<Command> {
         let mut side = self.selection.nodes.to_vec();
         if side.is_empty() {
-            let replicas = replicas(frame);
-            if replicas.len() < 2 {
-                return None;
-            }
-            let majority = &replicas[..replicas.len().div_ceil(2)];
-            side = frame.nodes.iter().map(|node| node.id).collect();
-            side.retain(|node| !majority.contains(node));
+            let replicas =
+                frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
+            side =
+                minority_side(&places(frame, &self.lab().members()), &replicas.collect::<Vec<_>>());
         }
-        (side.len() < frame.nodes.len()).then_some(Command::Partition(side))
+        (!side.is_empty() && side.len() < frame.nodes.len()).then_some(Command::Partition(side))
+    }
+
+    pub(super) fn partition_by_rule(&mut self) {
+        self.complete_seek();
+        if let Some(command) = self.partition(&self.lab().frame(&self.selection.focus())) {
+            _ = self.act(command);
+        } else {
+            let text = text!("Select some nodes on the ring, but not all, to cut them off.");
+            self.notify_while(Notice::done(text), Cause::Refusal);
+        }
+    }
+
+    pub(super) fn draw_partition(&mut self, side: Vec<NodeId>, points: [Point; 2]) {
+        if self.act(Command::Partition(side)).is_ok() {
+            self.drawn_line = Some(DrawnLine { sides: self.lab().sides(), points });
+        }
+    }
+
+    /// Returns two points on the line along which the user has drawn the partition with these sides, if she has.
+    pub(super) fn drawn_line(&self, sides: &[Vec<NodeId>]) -> Option<[Point; 2]> {
+        self.drawn_line.as_ref().filter(|line| line.sides == sides).map(|line| line.points)
+    }
+
+    /// Runs until the nodes suspect all that they can't reach.
+    pub(super) fn skip_to_suspicion(&mut self) {
+        self.complete_seek();
+        self.end_replay();
+        self.leave_story();
+        // The wait is for this key. A view that follows the workload would turn to another one.
+        self.selection.hold();
+        let from = self.run.timeline.now();
+        let latest = self.challenge_end().unwrap_or(from + LONGEST_SKIP);
+        while self.lab().is_fault_unnoticed() && self.run.timeline.now() + SUSPICION_STEP < latest {
+            self.run.timeline.advance_to(self.run.timeline.now() + SUSPICION_STEP);
+        }
+        if !self.lab().is_fault_unnoticed() {
+            let time = format::length(self.run.timeline.now().since(from));
+            let text = text!("Time has skipped {time}, until the nodes suspected the fault.");
+            self.notify_while(Notice::done(text), Cause::Action);
+        }
     }
 }
 
-/// Returns the replicas of the frame's key, in the order of its preference list.
-fn replicas(frame: &Frame) -> Vec<NodeId> {
-    frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node).collect()
+/// Returns the members in the order of their places on the ring, clockwise from the top.
+pub(super) fn places(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
+    let mut places = members.to_vec();
+    if frame.placement.is_some() {
+        sort_by_key(&mut places, |node| (frame.nodes[node.index()].centre, *node));
+    }
+    places
 }
 
-/// Whether a sloppy quorum is in force, and a node does not yet suspect a replica that it can't reach. No fallback
-/// takes the place of that replica until it does.
-pub(super) fn is_fault_unnoticed(frame: &Frame) -> bool {
-    if !frame.settings.quorum.sloppy || !frame.settings.gossip.on {
-        return false;
+/// Returns Ben's side of the partition that the button makes, or an empty list if there is only one node.
+///
+/// The side is a run of neighbours on the ring, so that a straight line separates it. It has half of the replicas,
+/// rounded down, so a write there fails under a strict majority. It is as large as the smaller side can be, so a
+/// sloppy quorum finds fallbacks there. Of several such sides, the one nearest to the bottom is taken.
+fn minority_side(places: &[NodeId], replicas: &[NodeId]) -> Vec<NodeId> {
+    let count = places.len();
+    let mut best = None;
+    for size in [count / 2, count.saturating_sub(1) / 2] {
+        for first in 0..count {
+            let side = (first..first + size).map(|place| places[place % count]);
+            // Of two equal sides, Ann is on that of the lowest-numbered node.
+            let is_anns = 2 * size == count && side.clone().min() == places.iter().copied().min();
+            let held = side.filter(|node| replicas.contains(node)).count();
+            let from_bottom = (2 * first + size).abs_diff(count + 1);
+            let rank = (held.abs_diff(replicas.len() / 2), count - size, from_bottom, first);
+            if size > 0 && !is_anns && best.is_none_or(|best| rank < best) {
+                best = Some(rank);
+            }
+        }
     }
-    let replicas = replicas(frame);
-    frame.nodes.iter().filter(|node| node.up).any(|node| {
-        replicas.iter().any(|replica| {
-            let is_down = !frame.nodes[replica.index()].up;
-            let is_unreachable = is_down || frame.cuts.contains(&(node.id, *replica));
-            is_unreachable && !node.suspects.contains(replica)
-        })
-    })
+    let Some((_, others, _, first)) = best else { return Vec::new() };
+    let mut side: Vec<NodeId> =
+        (first..first + count - others).map(|place| places[place % count]).collect();
+    sort_by_key(&mut side, |node| *node);
+    side
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn anns_side_keeps_a_majority_of_any_three_replicas() {
+        for count in 3..=9_u16 {
+            let places: Vec<NodeId> = (0..count).map(NodeId).collect();
+            for bits in (0..1_u32 << count).filter(|bits| bits.count_ones() == 3) {
+                let is_replica = |node: &&NodeId| bits & (1 << node.0) != 0;
+                let replicas: Vec<NodeId> = places.iter().filter(is_replica).copied().collect();
+                let side = minority_side(&places, &replicas);
+                assert_eq!(side.iter().filter(is_replica).count(), 1, "{replicas:?} of {count}");
+                let is_smaller = 2 * side.len() < places.len();
+                assert!(
+                    is_smaller || (2 * side.len() == places.len() && !side.contains(&places[0]))
+                );
+            }
+        }
+        assert_eq!(minority_side(&[NodeId(0)], &[NodeId(0)]), []);
+    }
 }

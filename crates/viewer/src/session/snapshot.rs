@@ -3,16 +3,17 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use ringside_lab::copies::ShownMessage;
+use ringside_lab::copies::{CopiesFrame, Narration, ShownMessage, Topic};
 use ringside_lab::frame::Frame;
-use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{InFlight, Instant, Lab, NodeId, Refusal, RequestId, Token};
+use ringside_lab::{InFlight, Instant, Lab, Refusal, RequestId, Token};
+use ringside_language::text;
 
-use super::sides::is_fault_unnoticed;
+use super::sides::places;
 use super::{Playback, Session};
 use crate::features::readings::KeyVerdict;
 use crate::pictures::ranges::Dial;
+use crate::pictures::values::ValueMarks;
 use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::{Ticks, TimelinePosition};
@@ -29,6 +30,7 @@ pub(super) struct Shown {
     refusal: Option<Refusal>,
     tokens: Rc<Vec<Token>>,
     dial: Rc<Dial>,
+    marks: Rc<ValueMarks>,
     ticks: Rc<Ticks>,
     /// The furthest moment, the number of marks and the last mark that the ticks were counted for.
     ticks_source: Option<(Instant, usize, Option<u64>)>,
@@ -57,7 +59,6 @@ impl Session {
     /// Reacts to what has happened in the run since the last snapshot.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
-        self.form.has_crossed &= !lab.cluster().cuts().is_empty();
         let done_before = self.checklist.count();
         self.checklist.tick(lab.tasks_done());
         let refusal = lab.refusals().last().cloned();
@@ -75,13 +76,10 @@ impl Session {
 
     /// Returns the run at the present moment, without the data of any feature.
     pub(crate) fn snapshot(&mut self) -> Snapshot {
-        let mut frame = self.run.timeline.frame(&self.selection.focus());
+        let frame = self.selected_frame();
         let opening = self.opening_stage();
-        if opening == Some(OpeningStage::AtRest) {
-            // The first value was written before anybody looked.
-            frame.operation = None;
-        }
-        self.note_shown(&frame);
+        let copies = self.copies(&frame);
+        self.note_shown(&frame, &copies);
         let position = self.timeline_position();
         let lab = self.lab();
         let reader = match self.selection.shown_key() {
@@ -90,13 +88,17 @@ impl Session {
             }
             _ => None,
         };
+        let sides = lab.sides();
         Snapshot {
-            copies: Rc::new(lab.copies(&frame)),
+            offers: self.offers(&frame, &copies),
+            copies: Rc::new(copies),
+            marks: self.shown.marks.clone(),
             has_several_keys: lab.holds_several_keys(),
             overdue_keys: lab.overdue_keys(),
-            sides: self.sides(),
+            places: places(&frame, self.shown.dial.members()),
+            drawn_line: self.drawn_line(&sides),
+            sides,
             partition: self.partition(&frame),
-            is_fault_unnoticed: is_fault_unnoticed(&frame),
             frame,
             opening,
             reads: lab.reads_in_force(),
@@ -106,7 +108,7 @@ impl Session {
             flights: self.listed_flights(),
             flying: lab.in_flight().count(),
             pace: self.pacing.fixed.pace(),
-            passed: self.pacing.automatic.skipped(),
+            passed: self.pacing.automatic.skipped(lab.now()),
             position,
             replayed: match self.playback {
                 Playback::Replaying(replay) => {
@@ -130,6 +132,22 @@ impl Session {
         }
     }
 
+    /// Returns the replicas of the selected key with their caption.
+    fn copies(&self, frame: &Frame) -> CopiesFrame {
+        let is_scripted = self.opening_stage().is_some();
+        let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
+        let mut copies = self.lab().copies(frame, narration);
+        if copies.topic == Topic::UnnoticedFault && self.skips_idle_time() {
+            let skips = if frame.cuts.is_empty() {
+                text!("Time skips ahead until the others suspect it.")
+            } else {
+                text!("Time skips ahead until the nodes suspect each other.")
+            };
+            skips.clone_into(&mut copies.sentence.detail);
+        }
+        copies
+    }
+
     pub(crate) fn view(&self, snapshot: Rc<Snapshot>) -> View {
         View {
             snapshot,
@@ -147,6 +165,8 @@ impl Session {
             embedding: self.embedding(),
             language: self.environment.language,
             story: self.story.clone(),
+            tour: self.tour,
+            can_undo: self.can_undo(),
             lesson: self.lesson.clone(),
             guide: self.guide(),
             slide: self.slide.clone(),
@@ -156,7 +176,13 @@ impl Session {
         }
     }
 
-    fn note_shown(&mut self, frame: &Frame) {
+    fn note_shown(&mut self, frame: &Frame, copies: &CopiesFrame) {
+        if let Some(key) = &frame.key {
+            let values = shown_values(frame, copies);
+            if !self.shown.marks.has_all(&key.key, &values) {
+                Rc::make_mut(&mut self.shown.marks).assign(&key.key, &values);
+            }
+        }
         let request = frame.operation.as_ref().map(|operation| operation.request);
         if request != self.shown.operation
             && let Some(value) =
@@ -169,26 +195,16 @@ impl Session {
         if self.shown.tokens.as_slice() != self.lab().tokens() {
             self.shown.tokens = Rc::new(self.lab().tokens().to_vec());
         }
-        let members = self.members(frame);
-        if self.shown.dial.members() != members {
-            self.shown.dial = Rc::new(Dial::new(members));
+        let members = self.lab().members();
+        // The lines of a partition lie between evenly placed nodes.
+        let dial = if frame.cuts.is_empty() {
+            Dial::at_tokens(members, &self.run.scenario.cluster.tokens)
+        } else {
+            Dial::new(members)
+        };
+        if *self.shown.dial != dial {
+            self.shown.dial = Rc::new(dial);
         }
-    }
-
-    /// Returns the nodes on the ring. A node that joins is among them before it owns any token.
-    pub(super) fn members(&self, frame: &Frame) -> Vec<NodeId> {
-        let lab = self.lab();
-        let mut owns_token = vec![false; frame.nodes.len()];
-        for token in lab.tokens() {
-            if let Some(owns) = owns_token.get_mut(token.node.index()) {
-                *owns = true;
-            }
-        }
-        let members = frame.nodes.iter().filter(|node| {
-            let has_left = node.status.is_gone() || lab.cluster().is_gone(node.id);
-            owns_token[node.id.index()] || !has_left
-        });
-        members.map(|node| node.id).collect()
     }
 
     fn timeline_position(&mut self) -> TimelinePosition {
@@ -234,9 +250,24 @@ impl Session {
     pub(crate) fn moving_messages(&self) -> Vec<ShownMessage> {
         let mut messages =
             self.lab().shown_messages(self.selection.shown_key(), self.shown.operation);
-        if self.is_flowing() || matches!(self.playback, Playback::Measuring(_)) {
+        if self.is_flowing()
+            || self.is_hurrying()
+            || matches!(self.playback, Playback::Measuring(_))
+        {
             messages.retain(|message| message.flight.held.is_some());
         }
         messages
     }
+}
+
+/// Lists the values of the selected key that the ring shows.
+fn shown_values<'view>(frame: &'view Frame, copies: &'view CopiesFrame) -> Vec<&'view str> {
+    let held = copies.copies.iter().flat_map(|copy| &copy.versions);
+    let mut values: Vec<&str> = held.filter_map(|version| version.value.as_deref()).collect();
+    if let Some(answer) = &copies.answer {
+        let answered = answer.values.iter().flatten().chain(&answer.missed).chain([&answer.parent]);
+        values.extend(answered.filter_map(Option::as_deref));
+        values.extend(frame.operation.as_ref().and_then(|operation| operation.value.as_deref()));
+    }
+    values
 }

@@ -3,13 +3,16 @@
 use std::rc::Rc;
 
 use ringside_lab::story::{Cue, Moment, Narrator, ToldStep, View};
-use ringside_lab::{ClientId, RequestId};
+use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
 use crate::Deadline;
 use crate::features::merkle::{MerkleMessage, Watched};
 use crate::state::lens::Lens;
 use crate::state::story::{Phase, StoryState, Told};
+
+/// The virtual time for which the operation of one step stays selected at later steps, while a workload runs.
+const ANSWER_KEPT: Duration = Duration::from_ms(2_000);
 
 impl Session {
     pub(crate) fn is_story_leading(&self) -> bool {
@@ -94,10 +97,7 @@ impl Session {
             };
             let stretch = match narrator.cue(&told.telling, self.run.timeline.lab()) {
                 Cue::Run(stretch) => stretch,
-                Cue::Show(index) => {
-                    self.pacing.automatic.note_selection(self.run.timeline.now());
-                    return self.show_story_step(index);
-                }
+                Cue::Show(index) => return self.show_story_step(index),
                 Cue::Stop => return self.set_playback(Playback::Paused),
                 Cue::End => {
                     *phase = Phase::Over;
@@ -171,7 +171,9 @@ impl Session {
         if let Some(selected) = self.lab().frame(&self.selection.focus()).operation {
             let is_of_earlier_step =
                 earlier.iter().any(|step| step.request == Some(selected.request));
-            if is_of_earlier_step || ClientId::of(selected.request).is_user() {
+            // A workload has long since replaced the value of an answer that is seconds old.
+            let is_outdated = self.lab().load().on && step.at.since(selected.invoked) > ANSWER_KEPT;
+            if (is_of_earlier_step || ClientId::of(selected.request).is_user()) && !is_outdated {
                 return None;
             }
         }

@@ -5,7 +5,6 @@ use ringside_lab::timeline::{Column, Landmark, Mark, MarkKind};
 use ringside_lab::{Duration, Instant};
 use ringside_language::text;
 
-use super::sides::is_fault_unnoticed;
 use super::{Arrival, Goal, Session};
 use crate::state::lens::Lens;
 use crate::state::speed::SpeedChoice;
@@ -15,12 +14,6 @@ use crate::{Change, TimeMessage};
 
 /// The virtual time ahead in which a step searches for its landmark, if the run has not been there yet.
 const STEP_REACH: Duration = Duration::from_ms(10_000);
-
-/// The longest virtual time that is waited for a failure detector.
-const SUSPECTED_WITHIN: Duration = Duration::from_ms(60_000);
-
-/// The virtual time between two looks at the failure detectors.
-const SUSPICION_STEP: Duration = Duration::from_ms(100);
 
 impl Session {
     pub(super) fn handle_time(&mut self, message: TimeMessage) {
@@ -62,8 +55,6 @@ impl Session {
             TimeMessage::ExplainAt(mark) => self.seek_mark(mark, Arrival::Explain(mark)),
             TimeMessage::SwitchBranch(index) => self.switch_branch(index),
             TimeMessage::Measure => self.measure(),
-            TimeMessage::RunUntilSuspected => self.run_until_suspected(),
-            TimeMessage::ContinueOpening => self.continue_opening(),
             TimeMessage::SetMarkKind(kind) => self.time.kind = kind,
             TimeMessage::SetStride(stride) => self.time.stride = stride,
             TimeMessage::DismissJump => self.time.jump = None,
@@ -171,23 +162,11 @@ impl Session {
         if let Some(story) = &mut self.story {
             story.is_run_changed = true;
         }
+        self.run.undo.clear();
+        self.tour = None;
         self.note_change(Change::Branch);
         self.shown.forget_run(self.run.timeline.lab());
         self.select_own_operation();
-    }
-
-    fn run_until_suspected(&mut self) {
-        self.complete_seek();
-        self.end_replay();
-        self.leave_story();
-        // The wait is for this key. A view that follows the workload would turn to another one.
-        self.selection.hold();
-        let focus = self.selection.focus();
-        let timeline = &mut self.run.timeline;
-        let latest = timeline.now() + SUSPECTED_WITHIN;
-        while is_fault_unnoticed(&timeline.frame(&focus)) && timeline.now() < latest {
-            timeline.advance_to(timeline.now() + SUSPICION_STEP);
-        }
     }
 }
 

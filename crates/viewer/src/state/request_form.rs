@@ -80,6 +80,15 @@ impl ValueField {
         }
     }
 
+    /// Passes over a proposal that a replica holds, if the proposal after it is neither held nor `written`. Two writes
+    /// that replace one version then differ from that version.
+    pub(crate) fn avoid(&mut self, written: &str, is_held: impl Fn(&str) -> bool) {
+        let next = proposed_after(&self.text);
+        if !self.is_own && is_held(&self.text) && !is_held(&next) && next != written {
+            self.text = next;
+        }
+    }
+
     /// Proposes the value that is next in another run, after the last one that the user has put there.
     pub(crate) fn reset(&mut self, last_put: Option<&str>) {
         if !self.is_own {

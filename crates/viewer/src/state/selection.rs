@@ -16,6 +16,8 @@ pub struct Selection {
     pub previous_key: Option<String>,
     /// The selected operation, or `None` for the user's own last one.
     pub operation: Option<RequestId>,
+    /// The user's last operation, if it is not shown unless she selects it.
+    pub(crate) dismissed: Option<RequestId>,
     /// The nodes that the fault buttons act on, in order.
     pub nodes: Rc<Vec<NodeId>>,
     /// The node whose menu is open. It is also the only selected node.
@@ -36,6 +38,7 @@ impl Default for Selection {
             key: FIRST_KEY.to_owned(),
             previous_key: None,
             operation: None,
+            dismissed: None,
             nodes: Rc::default(),
             node_menu: None,
             highlighted: Rc::default(),
@@ -104,6 +107,7 @@ impl Selection {
     /// Forgets what belongs to the previous run. Selected nodes stay if the new cluster has them.
     pub(crate) fn reset(&mut self, node_count: usize) {
         self.operation = None;
+        self.dismissed = None;
         self.previous_key = None;
         self.followed_key = None;
         self.message = None;

@@ -84,6 +84,11 @@ impl StoryState {
         }
     }
 
+    /// Whether the story is over, or shows its last step.
+    pub fn is_at_end(&self) -> bool {
+        self.phase == Phase::Over || self.beside(true) == Some(Place::End)
+    }
+
     /// Whether the story sets the pace and chooses what is shown.
     pub(crate) const fn leads(&self) -> bool {
         matches!(self.phase, Phase::Followed) && self.told.is_some()

@@ -4,6 +4,7 @@
 //!   #<run>?lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711
 //!   #?scenario=partition&speed=auto
 //!   #?lesson=hints
+//!   #?tour=1
 //! ```
 //!
 //! The run is a link's text, which the lab writes and reads. In its place, a parameter can name a built-in scenario.
@@ -22,6 +23,8 @@ use crate::state::speed::SpeedChoice;
 pub struct ViewParams {
     /// The name of the built-in scenario, in an address that has no run.
     pub scenario: Option<String>,
+    /// The number of a part of the tour, from 1, in an address that has no run.
+    pub tour: Option<usize>,
     /// The open lens.
     pub lens: Option<Lens>,
     /// The selected key.
@@ -75,6 +78,7 @@ impl ViewParams {
                     params.twin = parts.and_then(|(name, value)| Knob::find(name, value));
                 }
                 "scenario" if run.is_empty() => params.scenario = Some(value),
+                "tour" if run.is_empty() => params.tour = value.parse().ok(),
                 "speed" => params.speed = SpeedChoice::read(&value),
                 "lesson" => params.lesson = Some(LessonPlace::read(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
@@ -87,7 +91,8 @@ impl ViewParams {
 
     /// Returns the first parameter of a fragment that the page does not know.
     pub fn unknown(fragment: &str) -> Option<&str> {
-        const KNOWN: [&str; 9] = [
+        const KNOWN: [&str; 10] = [
+            "tour",
             "lens",
             "key",
             "operation",
@@ -118,7 +123,8 @@ impl ViewParams {
         let lesson = self.lesson.as_ref().map(|place| ("lesson", place.written()));
         let language =
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
-        let parts = [scenario, lens, key, operation, twin, speed, at, lesson, language];
+        let tour = self.tour.map(|part| ("tour", part.to_string()));
+        let parts = [scenario, tour, lens, key, operation, twin, speed, at, lesson, language];
         let parts = parts.into_iter().flatten();
         let parts: Vec<String> =
             parts.map(|(name, value)| format!("{name}={}", escaped(&value))).collect();
@@ -188,6 +194,7 @@ mod tests {
                 let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });
                 let params = ViewParams {
                     scenario: None,
+                    tour: None,
                     lens,
                     key,
                     operation,

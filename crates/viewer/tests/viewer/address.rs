@@ -134,10 +134,10 @@ fn reset_and_another_scenario_can_be_undone_with_all_branches() {
     tab.set_quorum(3, 1, 2);
     let then = tab.moment();
     tab.send(RunMessage::Reset);
-    assert_eq!(tab.notice(), "The run was reset to zero.");
+    assert_eq!(tab.notice(), "The run was reset.");
     assert_eq!(
         (tab.view().snapshot.position.runs.len(), tab.view().form.key.as_str()),
-        (1, "note")
+        (1, "colour")
     );
     tab.send(RunMessage::Undo);
     assert_eq!((tab.moment(), tab.notice()), (then.clone(), String::new()));

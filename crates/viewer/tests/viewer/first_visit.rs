@@ -4,7 +4,7 @@ use ringside_lab::checklist::{Task, acts};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lens::Lens;
-use ringside_viewer::{Effect, Guide, TimeMessage};
+use ringside_viewer::{Effect, Guide, Shortcut, TimeMessage};
 
 use crate::harness::{Browser, Tab, assert_says};
 
@@ -17,7 +17,7 @@ fn at_first_answer() -> Tab {
 #[test]
 fn an_untouched_visit_stops_at_a_stale_read_and_loads_nothing() {
     let mut tab = at_first_answer();
-    assert_says(tab.caption(), "The read gets blue, the old value.");
+    assert_says(tab.caption(), "The read gets blue, a stale value.");
     tab.wait_ms(5_000);
     assert_eq!(tab.fragment(), "");
     assert!(!tab.effects.iter().any(|effect| matches!(effect, Effect::Load(_))));
@@ -27,7 +27,7 @@ fn an_untouched_visit_stops_at_a_stale_read_and_loads_nothing() {
 #[test]
 fn a_greater_r_cures_the_stale_read() {
     let mut tab = at_first_answer();
-    tab.send(TimeMessage::ContinueOpening);
+    tab.send(Shortcut::Stride { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
     tab.wait_until(|view| view.snapshot.copies.sentence.point == "The read gets green.");
     assert_eq!(tab.view().snapshot.reads, (0, 1));
@@ -38,7 +38,7 @@ fn with_reduced_motion_the_visit_opens_at_its_first_answer() {
     let mut browser = Browser::default();
     browser.reduced_motion = true;
     let mut tab = browser.open("");
-    assert_says(tab.caption(), "the old value");
+    assert_says(tab.caption(), "a stale value");
     tab.wait_ms(1_500);
     assert_eq!((tab.view().playing, tab.fragment().as_str()), (false, ""));
 }
@@ -50,7 +50,7 @@ fn the_logo_plays_the_opening_again() {
     tab.send(RunMessage::OpenFirstVisit);
     assert_eq!((tab.view().layout.lens, tab.view().guide), (Lens::Ring, Some(Guide::Opening)));
     tab.wait_until(|view| view.snapshot.opening == Some(OpeningStage::Answered));
-    assert_says(tab.caption(), "the old value");
+    assert_says(tab.caption(), "a stale value");
 }
 
 #[test]
@@ -59,9 +59,9 @@ fn the_timeline_leads_back_to_each_operation() {
     let line = tab.view().snapshot.position.line.clone();
     let [.., write, read] = line.as_slice() else { panic!("{line:?}") };
     tab.send(TimeMessage::ToColumn(Some(write.clone())));
-    assert_says(tab.caption(), "The write counts.");
+    assert_says(tab.caption(), "The write succeeds.");
     tab.send(TimeMessage::ToColumn(Some(read.clone())));
-    assert_says(tab.caption(), "the old value");
+    assert_says(tab.caption(), "a stale value");
 }
 
 #[test]

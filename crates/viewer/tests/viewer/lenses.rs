@@ -171,7 +171,7 @@ fn next_exchange_runs_until_one_begins() {
     let mut tab = Tab::quiet();
     tab.look(Lens::Merkle);
     assert_says(tab.caption(), "C and E: no key is known to differ.");
-    tab.send(Message::SwitchOn(Mechanism::AntiEntropy));
+    tab.send(Message::Switch(Mechanism::AntiEntropy, true));
     tab.send(MerkleMessage::ToNextExchange);
     assert!(!tab.view().playing && tab.now() > Instant::ZERO);
     assert_eq!(merkle(&tab.view()).lines[0].began, tab.now());

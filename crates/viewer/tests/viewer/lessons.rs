@@ -1,19 +1,19 @@
 //! Lessons: their questions and their challenges.
 
 use ringside_lab::Command;
-use ringside_teaching::lesson::LESSONS;
+use ringside_teaching::lesson::Grading;
 use ringside_viewer::features::lessons::{LessonMessage, Stage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::{Part, Shortcut, TimeMessage, View};
+use ringside_viewer::{Message, Part, Shortcut, TimeMessage, View};
 
 use crate::harness::{A, Browser, D, Tab, assert_says, at_ms};
 
-fn section(tab: &Tab) -> Section {
+pub(crate) fn section(tab: &Tab) -> Section {
     tab.view().lesson.clone().expect("a lesson is open").section
 }
 
-fn stage(view: &View) -> Option<Stage> {
+pub(crate) fn stage(view: &View) -> Option<Stage> {
     view.snapshot.lesson.as_ref()?.progress.as_ref()?.stage
 }
 
@@ -35,21 +35,6 @@ fn challenge(name: &str) -> Tab {
     let mut tab = Browser::default().open(&format!("?lesson={name}"));
     go_to_challenge(&mut tab);
     tab
-}
-
-#[test]
-fn the_remote_leads_through_every_question_of_every_lesson() {
-    for name in LESSONS {
-        let mut tab = Browser::default().open(&format!("?lesson={name}"));
-        let lesson = tab
-            .view()
-            .snapshot
-            .lesson
-            .as_ref()
-            .and_then(|frame| frame.lesson.clone())
-            .expect("a lesson");
-        assert_eq!(go_to_challenge(&mut tab), lesson.questions(), "{name}");
-    }
 }
 
 #[test]
@@ -87,7 +72,7 @@ fn a_challenge_refuses_what_it_does_not_allow_and_ends_in_time() {
     tab.wait_until(|view| !view.playing);
     assert_eq!(tab.now(), at_ms(20_000));
     tab.click_read();
-    assert_says(tab.notice(), "The challenge is judged up to here.");
+    assert_says(tab.notice(), "The challenge has ended.");
 }
 
 #[test]
@@ -110,11 +95,7 @@ fn a_challenge_is_graded_before_its_link_is_copied() {
     tab.send(LessonMessage::CheckAndShare);
     assert_eq!(tab.clipboard(), None);
     tab.wait_ms(100);
-    let grade =
-        |tab: &Tab| tab.view().snapshot.lesson.as_ref().and_then(|frame| frame.grade.clone());
-    assert!(grade(&tab).is_some_and(|grade| {
-        grade.as_ref().as_ref().is_ok_and(|grading| grading.failed().is_some())
-    }));
+    assert!(grade(&tab).is_some_and(|grading| grading.failed().is_some()));
     assert_says(tab.clipboard().expect("a link"), "lesson=stale");
     tab.send(RunMessage::Reset);
     assert!(grade(&tab).is_none(), "the grade belongs to the run that was left");
@@ -145,4 +126,49 @@ fn a_lesson_does_not_wait_for_code_that_did_not_arrive() {
     assert_says(tab.notice(), "did not arrive");
     tab.browser.missing.clear();
     assert!(go_to_challenge(&mut tab) > 0);
+}
+
+fn grade(tab: &Tab) -> Option<Grading> {
+    let grade = tab.view().snapshot.lesson.as_ref()?.grade.clone()?;
+    Some((*grade).clone().expect("the run can be graded"))
+}
+
+fn check(tab: &mut Tab) -> Vec<bool> {
+    tab.send(LessonMessage::Next);
+    tab.wait_until(|view| view.snapshot.lesson.as_ref().is_some_and(|frame| frame.grade.is_some()));
+    grade(tab).expect("a grade").judged.iter().map(|criterion| criterion.met).collect()
+}
+
+#[test]
+fn a_check_runs_to_the_end_and_another_quorum_begins_the_challenge_again() {
+    let mut tab = challenge("quorums");
+    // The criteria are: allowed commands, the length, no stale read, and quick writes.
+    assert_eq!(check(&mut tab), [true, true, false, true]);
+    assert_eq!(tab.now(), at_ms(30_000));
+
+    tab.set_quorum(3, 2, 1);
+    tab.set_quorum(3, 3, 1);
+    assert_eq!((tab.now(), tab.view().playing, grade(&tab)), (at_ms(0), false, None));
+    assert_eq!(check(&mut tab), [true; 4]);
+
+    tab.send(RunMessage::Reset);
+    assert_eq!(
+        (tab.now(), tab.cluster().quorum.r(), section(&tab)),
+        (at_ms(0), 1, Section::Challenge)
+    );
+}
+
+#[test]
+fn a_challenge_opens_with_what_its_text_says_and_waits_while_the_student_thinks() {
+    let mut tab = challenge("keys");
+    for _ in 0..2 {
+        assert_says(tab.caption(), "\u{201c}jack\u{201d}. Every replica has at 168.");
+        tab.send(RunMessage::Reset);
+    }
+    tab.send(Message::AddNode);
+    tab.wait_until(|view| !view.playing);
+    assert!(tab.now() < at_ms(15_000), "there is time left to read");
+    tab.click_read();
+    tab.wait_until(|view| !view.playing);
+    assert_eq!(check(&mut tab), [true; 4]);
 }

@@ -4,11 +4,13 @@
 
 mod address;
 mod compatibility;
+mod demo;
 mod faults;
 mod files;
 mod first_visit;
 mod harness;
 mod lenses;
+mod lesson_pictures;
 mod lessons;
 mod loading;
 mod mechanisms;
@@ -19,4 +21,6 @@ mod second_window;
 mod shortcuts;
 mod stories;
 mod time;
+mod tour;
+mod undo;
 mod workers;

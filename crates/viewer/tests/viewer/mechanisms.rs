@@ -2,7 +2,8 @@
 
 use ringside_lab::promises::Strength;
 use ringside_lab::{Command, NodeId};
-use ringside_viewer::{Mechanism, Message, TimeMessage, View};
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::{Mechanism, Message, View};
 
 use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
 
@@ -22,19 +23,19 @@ fn a_sloppy_quorum_withdraws_the_guarantee_once_gossip_is_on() {
     let mut tab = Tab::quiet();
     tab.change_settings(|settings| settings.quorum.sloppy = true);
     assert_eq!(tab.cluster().promise.strength(), Strength::Kept);
-    tab.send(Message::SwitchOn(Mechanism::Gossip));
-    assert_says(tab.cluster().promise.plain_words(), "A read can miss the last write for now.");
+    tab.send(Message::Switch(Mechanism::Gossip, true));
+    assert_says(tab.cluster().promise.plain_words(), "With fallbacks, any read can be stale.");
 }
 
 #[test]
 fn a_sloppy_quorum_finds_a_fallback_once_the_nodes_suspect_each_other() {
     let mut tab = with_sloppy_quorum();
     tab.click_partition();
-    assert!(tab.view().snapshot.is_fault_unnoticed);
-    tab.send(TimeMessage::RunUntilSuspected);
-    assert!(!tab.view().snapshot.is_fault_unnoticed);
-    assert_eq!(tab.cluster().nodes[A.index()].suspects, [C, E]);
-    assert_says(tab.write_at(A, "blue").words, "ok: 1 replica and 1 stand-in acknowledged");
+    assert_eq!(tab.view().snapshot.offers, [Offer::SkipToSuspicion]);
+    tab.send(Offer::SkipToSuspicion);
+    assert_says(tab.caption(), "the sides suspect each other");
+    assert_eq!(tab.cluster().nodes[C.index()].suspects, [A, B, E]);
+    assert_says(tab.write_at(C, "blue").words, "ok: 1 replica and 1 fallback acknowledged");
 }
 
 #[test]
@@ -44,7 +45,7 @@ fn a_hint_is_kept_for_a_crashed_node_and_delivered_when_it_is_back() {
         view.snapshot.frame.nodes.iter().flat_map(|node| node.hints.clone()).collect::<Vec<_>>()
     };
     tab.send(Command::Crash(A));
-    tab.send(TimeMessage::RunUntilSuspected);
+    tab.send(Offer::SkipToSuspicion);
     assert!(tab.write_at(C, "blue").ok);
     tab.play_until(|view| hints(view) == [(A, 1)]);
     assert_eq!(tab.operation().hints.len(), 1);
@@ -59,7 +60,7 @@ fn a_node_joins_only_with_gossip_and_nodes_that_leave_are_off_the_ring() {
     let newcomer = NodeId(5);
     tab.send(Command::Join(newcomer));
     assert_says(tab.notice(), "gossip, which is off");
-    tab.send(Message::SwitchOn(Mechanism::Gossip));
+    tab.send(Message::Switch(Mechanism::Gossip, true));
     tab.send(Command::Join(newcomer));
     assert_eq!(tab.view().snapshot.dial.members().len(), 6, "it is shown before it has tokens");
     tab.set_speed("10");
@@ -95,4 +96,13 @@ fn the_settings_are_in_a_shared_link() {
     let other = Browser::default().open(&tab.share());
     assert_eq!(other.cluster().settings, tab.cluster().settings);
     assert_eq!(other.moment(), tab.moment());
+}
+
+#[test]
+fn a_step_ends_although_the_timers_of_hinted_handoff_run_for_ever() {
+    let mut tab = Tab::quiet();
+    tab.send(Message::Switch(Mechanism::HintedHandoff, true));
+    tab.play_for_ms(2_000);
+    tab.step();
+    assert_says(tab.notice(), "Nothing is left to happen");
 }

@@ -3,47 +3,47 @@
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Command, Person};
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{FormMessage, SelectionMessage, Shortcut};
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::{FormMessage, Message, SelectionMessage, Shortcut};
 
 use crate::harness::{A, B, C, D, E, Tab, assert_says};
 
 #[test]
-fn on_a_first_visit_the_user_writes_on_the_side_where_she_is_drawn() {
+fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
     let mut tab = Tab::first_visit();
     tab.click_write();
     assert!(tab.outcome().ok);
     tab.click_partition();
-    assert_eq!(tab.view().snapshot.sides, [vec![C, E], vec![A, B, D]]);
+    assert_eq!(tab.view().snapshot.sides, [vec![A, B, E], vec![C, D]]);
     // Without a side, the cluster would draw another coordinator for each request.
     for _ in 0..8 {
         tab.click_write();
         assert!(tab.outcome().ok, "{}", tab.caption());
-        assert_eq!(tab.operation().coordinator, Some(C));
+        assert_eq!(tab.operation().coordinator, Some(E));
     }
-    assert_eq!(tab.values_at(A).len(), 1);
-    assert_ne!(tab.values_at(A), tab.values_at(C));
+    assert_eq!(tab.values_at(C).len(), 1);
+    assert_eq!(tab.view().snapshot.copies.stale, [C]);
 }
 
 #[test]
-fn the_other_person_reaches_only_the_other_side_until_it_is_healed() {
+fn ben_reaches_only_the_other_side() {
     let mut tab = Tab::quiet();
     tab.click_partition();
-    tab.send(FormMessage::CrossPartition(true));
-    tab.click_write();
+    tab.send(Message::RequestAcross(Verb::Put));
     assert_says(tab.outcome().words, "failed: only 1 of 3 replicas answered in time, 2 needed");
     assert_eq!(
         (tab.operation().client, tab.operation().coordinator),
-        (Person::Other.client(), Some(A))
+        (Person::Other.client(), Some(C))
     );
     tab.send(Command::Heal);
     assert_eq!((tab.view().form.person, tab.view().form.through), (Person::You, None));
 }
 
 #[test]
-fn a_coordinator_beyond_the_partition_is_asked_by_the_other_person() {
+fn a_coordinator_beyond_the_partition_is_asked_by_ben() {
     let mut tab = Tab::quiet();
     tab.click_partition();
-    tab.write_at(A, "green");
+    tab.write_at(C, "green");
     assert_eq!(tab.operation().client, Person::Other.client());
     tab.send(FormMessage::SetPerson(Person::Other));
     tab.write_at(E, "red");
@@ -54,9 +54,10 @@ fn a_coordinator_beyond_the_partition_is_asked_by_the_other_person() {
 fn a_crashed_replica_is_passed_over_but_not_for_one_on_the_other_side() {
     let mut tab = Tab::quiet();
     tab.click_partition();
-    tab.send(Command::Crash(C));
-    assert_eq!(tab.view().form.through, Some(E));
     tab.send(Command::Crash(E));
+    assert_eq!(tab.view().form.through, Some(A));
+    tab.send(Command::Crash(A));
+    tab.send(Command::Crash(B));
     tab.click_read();
     assert!(!tab.outcome().ok);
     assert_eq!(tab.operation().coordinator, None);
@@ -77,9 +78,9 @@ fn selected_nodes_are_partitioned_unless_they_are_all() {
 fn a_failed_write_is_read_after_the_partition_is_healed() {
     let mut tab = Tab::quiet();
     tab.click_partition();
-    assert!(!tab.write_at(A, "red").ok);
+    assert!(!tab.write_at(C, "red").ok);
     tab.send(Command::Heal);
-    assert_eq!(tab.read_at(A).versions[0].value.as_deref(), Some("red"));
+    assert_eq!(tab.read_at(C).versions[0].value.as_deref(), Some("red"));
 }
 
 #[test]
@@ -89,10 +90,10 @@ fn a_read_on_the_other_side_is_stale_with_r_and_w_1() {
     tab.write_at(C, "one");
     tab.play_for_ms(100);
     tab.click_partition();
-    assert!(tab.write_at(C, "two").ok);
-    assert_says(tab.read_at(A).words, "ok: 1 of 3 replicas answered");
+    assert!(tab.write_at(A, "two").ok);
+    assert_says(tab.read_at(C).words, "ok: 1 of 3 replicas answered");
     assert!(
-        tab.view().snapshot.copies.answer.as_ref().is_some_and(|answer| answer.missed.is_some())
+        tab.view().snapshot.copies.answer.as_ref().is_some_and(|answer| !answer.missed.is_empty())
     );
     assert_says(tab.log(), "the value is one");
     assert_says(tab.log(), "stale by 1 write");
@@ -105,13 +106,12 @@ fn writes_on_both_sides_are_read_as_siblings() {
     let mut tab = Tab::quiet();
     tab.write_at(C, "blue");
     tab.send(FormMessage::SetPerson(Person::Other));
-    tab.read_at(C);
     tab.click_partition();
-    tab.write_at(C, "yellow");
+    tab.write_at(A, "yellow");
     tab.open_panel(SidePanel::Request);
     let reader = tab.view().snapshot.reader.clone().expect("the form is open");
     assert_eq!(reader.unread[0].value.as_deref(), Some("yellow"), "the form foretells the sibling");
-    tab.write_at(A, "green");
+    tab.write_at(C, "green");
     tab.send(Command::Heal);
     tab.set_quorum(3, 3, 2);
     let mut values: Vec<_> =

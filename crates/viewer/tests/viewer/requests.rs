@@ -81,7 +81,7 @@ fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
     let mut tab = Tab::quiet();
     tab.send(Message::RequestThrough(Verb::Put, C));
     tab.send(Message::RequestThrough(Verb::Put, A));
-    assert_says(tab.notice(), "Your last put is still on its way");
+    assert_says(tab.notice(), "The last write is still on its way");
     tab.play_for_ms(200);
     assert_eq!(tab.notice(), "");
     assert_eq!(tab.values_at(E).len(), 2, "they are siblings");

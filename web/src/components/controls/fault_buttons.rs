@@ -1,29 +1,37 @@
-//! The two faults that are always in reach: a cut and a crash.
+//! The changes of the cluster that are always in reach: a partition, a crash and a new node.
 
 use ringside_lab::Command;
 use ringside_lab::frame::Frame;
 use ringside_language::text;
+use ringside_viewer::Message;
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
 
-/// Renders the buttons that cut the network and crash a copy, or undo that. `partition` is the cut, if one is possible.
+/// Renders the buttons that partition the network and crash a replica, or undo that, and the one that adds a node.
+/// `partition` is the command of the first, if a partition is possible.
 pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<Command>) -> Html {
-    let button = |words: String, command: Option<Command>| {
-        let disabled = command.is_none();
-        let onclick = command.map(|command| runtime.sends(command));
-        html! { <button type="button" {disabled} {onclick}>{ words }</button> }
+    let button = |words: String, message: Result<Message, &'static str>| {
+        let reason = message.as_ref().err().copied();
+        let onclick = message.ok().map(|message| runtime.sends(message));
+        html! { <button type="button" disabled={reason.is_some()} title={reason} {onclick}>{ words }</button> }
     };
     let network = if frame.cuts.is_empty() {
-        button(text!("Cut the network").to_owned(), partition)
+        let command =
+            partition.map(Message::from).ok_or(text!("A partition needs nodes on both sides."));
+        button(text!("Partition").to_owned(), command)
     } else {
-        button(text!("Heal the network").to_owned(), Some(Command::Heal))
+        button(text!("Heal").to_owned(), Ok(Command::Heal.into()))
     };
-    let node = if let Some(down) = frame.nodes.iter().find(|it| !it.up && !it.status.is_gone()) {
-        button(text!("Restart {node}", node = down.id), Some(Command::Restart(down.id)))
-    } else {
-        let copy = frame.key.as_ref().and_then(|key| key.replicas.first());
-        button(text!("Crash a node").to_owned(), copy.map(|it| Command::Crash(it.node)))
-    };
-    html! { <div class="hands">{ network }{ node }</div> }
+    let node =
+        if let Some(down) = frame.nodes.iter().find(|node| !node.up && !node.status.is_gone()) {
+            button(text!("Restart {node}", node = down.id), Ok(Command::Restart(down.id).into()))
+        } else {
+            let replica = frame.key.as_ref().and_then(|key| key.replicas.first());
+            let command = replica.map(|replica| Command::Crash(replica.node).into());
+            button(text!("Crash a node").to_owned(), command.ok_or(text!("Type a key first.")))
+        };
+    html! {
+        <div class="hands">{ network }{ node }{ button(text!("Add a node").to_owned(), Ok(Message::AddNode)) }</div>
+    }
 }

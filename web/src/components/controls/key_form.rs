@@ -122,7 +122,7 @@ fn person(runtime: &Runtime, props: &Props) -> Html {
     });
     html! {
         <Select label={text!("As")}
-            choices={vec![Choice::new(YOU, text!("You")), Choice::new(OTHER, text!("Other"))]}
+            choices={vec![Choice::new(YOU, Person::You.name()), Choice::new(OTHER, Person::Other.name())]}
             value={if props.form.person == Person::Other { OTHER } else { YOU }} {on_choose} />
     }
 }

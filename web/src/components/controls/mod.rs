@@ -11,6 +11,7 @@ mod network;
 mod quorum;
 mod requests;
 mod seats;
+mod switches;
 mod text_field;
 mod writer;
 
@@ -21,4 +22,5 @@ pub(crate) use load::LoadPanel;
 pub(crate) use mechanisms::MechanismsPanel;
 pub(crate) use network::NetworkPanel;
 pub(crate) use quorum::QuorumPanel;
-pub(crate) use requests::Requests;
+pub(crate) use requests::requests;
+pub(crate) use switches::switches;

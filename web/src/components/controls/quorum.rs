@@ -50,9 +50,9 @@ pub(crate) fn QuorumPanel(props: &Props) -> Html {
     };
     let fixed = centres.map(|_| text!("N is the sum of the replicas in all data centres"));
     html! {
-        <section class="card quorum" aria-label={text!("Copies")}>
+        <section class="card quorum" aria-label={text!("Quorum")}>
             <div class="steppers">
-                <Stepper name="N" term={Term::N} meaning={text!("copies of each value")} value={n}
+                <Stepper name="N" term={Term::N} meaning={text!("replicas of each key")} value={n}
                     most={props.nodes as u16} {fixed}
                     on_set={set(|quorum, n| (n, quorum.r().min(n), quorum.w().min(n)))} />
                 <Stepper name="R" term={Term::R} meaning={text!("must answer a read")} value={r} most={n}
@@ -116,7 +116,7 @@ fn promised(
                 <small class="proof">{ proof }</small>
             }
             <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Promises)))}>
-                { if is_kept { text!("Except when \u{2026}") } else { text!("What is promised?") } }
+                { if is_kept { text!("Except when \u{2026}") } else { text!("What is guaranteed?") } }
             </button>
         </p>
     }

@@ -6,24 +6,18 @@ use ringside_lab::story::opening::VALUES;
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lens::Lens;
-use ringside_viewer::state::request_form::{RequestForm, Verb};
-use ringside_viewer::{FormMessage, LayoutMessage, Message, format};
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::{FormMessage, LayoutMessage, Message, View, format};
 use yew::prelude::*;
 
 use crate::components::widgets::{value_mark, value_text};
-use crate::runtime::{Runtime, use_runtime};
+use crate::runtime::Runtime;
 
-/// The next request, and the last answer.
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    pub(crate) form: RequestForm,
-    pub(crate) answer: Option<Answer>,
-}
-
-/// Three values, a way to others, Write and Read; below them the answer, in a room of fixed height.
-#[component]
-pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
-    let runtime = use_runtime();
+/// Renders three values, a way to others, Write and Read, and below them the answer in a room of fixed height. During a
+/// partition, Ben's buttons take a part of that room.
+pub(crate) fn requests(runtime: &Runtime, view: &View) -> Html {
+    let form = &view.form;
+    let is_partitioned = !view.snapshot.sides.is_empty();
     let pick = |value: &'static str| {
         html! {
             <button type="button" aria-label={value} title={value} aria-pressed={(form.value == value).to_string()}
@@ -40,8 +34,8 @@ pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
     };
     let unusual = [
         (!VALUES.contains(&form.value.as_str())).then(|| format::client_text(&form.value)),
-        (form.person == Person::Other).then(|| text!("the other person").to_owned()),
-        form.through.map(|node| text!("through {node}")),
+        (form.person == Person::Other).then(|| text!("as {who}", who = Person::Other.name())),
+        form.chosen_through.map(|node| text!("through {node}")),
     ];
     let unusual: Vec<String> = unusual.into_iter().flatten().collect();
     let more = SidePanel::Request;
@@ -58,16 +52,35 @@ pub(crate) fn Requests(Props { form, answer }: &Props) -> Html {
                     { send(Verb::Get, text!("Read" in "button"), 'E') }
                 </span>
             </div>
-            <small class="requests-next">{ unusual.join(" \u{b7} ") }</small>
-            <div class="answer">
-                if let Some(answer) = answer {
-                    { answered(&runtime, answer) }
-                } else {
-                    <strong>{ text!("Try it yourself.") }</strong>
-                    <small>{ text!("Write a value, or read the one that is there.") }</small>
+            <div class={classes!("requests-below", is_partitioned.then_some("is-partitioned"))}>
+                <small class="requests-next">{ unusual.join(" \u{b7} ") }</small>
+                if is_partitioned {
+                    { across(runtime, form.key.is_empty()) }
                 }
+                <div class="answer">
+                    if let Some(answer) = &view.snapshot.copies.answer {
+                        { answered(runtime, answer) }
+                    } else if !is_partitioned {
+                        <strong>{ text!("Try it yourself.") }</strong>
+                        <small>{ text!("Write a value, or read the one that is there.") }</small>
+                    }
+                </div>
             </div>
         </section>
+    }
+}
+
+/// Renders the buttons of Ben, who is on the other side of the partition.
+fn across(runtime: &Runtime, disabled: bool) -> Html {
+    html! {
+        <div class="sends across" role="group" aria-label={Person::Other.name()}>
+            <b aria-hidden="true">{ Person::Other.name() }</b>
+            <button type="button" {disabled} onclick={runtime.sends(Message::RequestAcross(Verb::Put))}>
+                { text!("Write on the other side") }
+            </button>
+            <button type="button" {disabled} aria-label={text!("Read on the other side")}
+                onclick={runtime.sends(Message::RequestAcross(Verb::Get))}>{ text!("Read" in "button") }</button>
+        </div>
     }
 }
 
@@ -82,7 +95,7 @@ fn answered(runtime: &Runtime, answer: &Answer) -> Html {
     html! {
         <>
             <strong>
-                { format::capital(answer.verb.unwrap_or(text!("On its way \u{2026}"))) }
+                { format::capital(answer.verb.as_deref().unwrap_or(text!("On its way \u{2026}"))) }
                 { for answer.values.iter().flatten().map(value) }
                 if count == Some(0) { { " " }{ text!("nothing") } }
             </strong>

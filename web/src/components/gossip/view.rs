@@ -79,7 +79,7 @@ fn listed(beliefs: &Beliefs, errors_only: bool) -> Vec<usize> {
 }
 
 fn head(runtime: &Runtime, beliefs: &Beliefs, errors_only: bool) -> Html {
-    let on_switch = runtime.sends(Message::SwitchOn(Mechanism::Gossip));
+    let on_switch = runtime.sends(Message::Switch(Mechanism::Gossip, true));
     let on_errors = runtime.sends(GossipMessage::SetErrorsOnly(!errors_only));
     html! {
         <div class="lens-lead">

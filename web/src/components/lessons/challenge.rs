@@ -1,9 +1,9 @@
 //! The challenge of a lesson, with the verdict that a teacher's command would give.
 
-use ringside_lab::{Command, NodeId};
-use ringside_language::{text, translated};
+use ringside_language::{count, text, translated};
 use ringside_teaching::lesson::{Grading, Judged, Lesson};
-use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
+use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{LayoutMessage, View, format};
 use yew::prelude::*;
@@ -17,14 +17,15 @@ pub(super) fn challenge(
     runtime: &Runtime,
     view: &View,
     lesson: &Lesson,
-    grade: Option<&Result<Grading, String>>,
+    frame: &LessonFrame,
 ) -> Html {
-    let newcomer = NodeId(view.snapshot.frame.nodes.len() as u16);
+    let grade = frame.grade.as_deref();
+    let failed: u64 = view.snapshot.position.line.iter().map(|column| column.failed).sum();
     let text = &lesson.text;
     html! {
         <div class="lesson-body">
             <p>{ translated(text.get("challenge")) }</p>
-            <div class="run-buttons">{ tools(runtime, &lesson.challenge.allowed, newcomer) }</div>
+            <div class="run-buttons">{ tools(runtime, &lesson.challenge.allowed) }</div>
             if grade.is_none() {
                 <ul class="lesson-goals">
                     { for lesson.challenge.goals.iter().map(|goal| html! {
@@ -32,15 +33,27 @@ pub(super) fn challenge(
                     }) }
                 </ul>
                 <p class="lesson-hint">
-                    { text!("The run is judged by its first {length}, and then stands still.",
+                    { text!("The challenge lasts {length}. A check runs it to its end first.",
                         length = lesson.challenge.lasts) }
                 </p>
             }
-            <div role="status">{ grade.map(verdict) }</div>
+            <div role="status">
+                if frame.is_checking {
+                    <p class="lesson-hint">{ text!("Running to the end \u{2026}") }</p>
+                }
+                { grade.map(verdict) }
+                if grade.is_some() && failed > 0 {
+                    <p class="lesson-hint">
+                        { count!(failed, "# request has failed: the red cross on the timeline.",
+                            "# requests have failed: the red crosses on the timeline.") }
+                    </p>
+                }
+            </div>
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class="primary" onclick={runtime.sends(LessonMessage::Next)}>
                     { text!("Check this run") }
                 </button>
+                <button type="button" onclick={runtime.sends(RunMessage::Reset)}>{ text!("Try again") }</button>
                 <button type="button" onclick={runtime.sends(LessonMessage::CheckAndShare)}>{ text!("Check and copy the link") }</button>
             </div>
         </div>
@@ -48,7 +61,7 @@ pub(super) fn challenge(
 }
 
 /// Renders the ways to the allowed commands that the main view lacks.
-fn tools(runtime: &Runtime, allowed: &[String], newcomer: NodeId) -> Html {
+fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
     let has = |names: &[&str]| allowed.iter().any(|it| names.contains(&it.as_str()));
     let panel = |panel: SidePanel| {
         html! {
@@ -57,11 +70,6 @@ fn tools(runtime: &Runtime, allowed: &[String], newcomer: NodeId) -> Html {
     };
     html! {
         <>
-            if has(&["join"]) {
-                <button type="button" onclick={runtime.sends(Command::Join(newcomer))}>
-                    { text!("Join {nodes}", nodes = newcomer) }
-                </button>
-            }
             if has(&["leave", "remove", "clock", "slow"]) {
                 { panel(SidePanel::Faults) }
             }

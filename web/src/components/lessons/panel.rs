@@ -4,7 +4,7 @@ use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, Stage};
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::state::story::Phase;
+use ringside_viewer::state::story::StoryState;
 use ringside_viewer::{Message, View};
 use yew::prelude::*;
 
@@ -39,7 +39,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, view: &View, frame: &LessonFrame) 
         },
         (Section::Run(_), None) => unreachable!("each run of a lesson has a progress"),
         (Section::Rules, _) => rules(runtime, lesson),
-        (Section::Challenge, _) => challenge(runtime, view, lesson, frame.grade.as_deref()),
+        (Section::Challenge, _) => challenge(runtime, view, lesson, frame),
     };
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">
@@ -95,7 +95,12 @@ fn run(
     progress: &Progress,
 ) -> Html {
     let Some((open, stage)) = progress.open().zip(progress.stage) else {
-        return between(runtime, view, index + 1 < lesson.runs.len());
+        return between(
+            runtime,
+            view,
+            progress.asked() < lesson.runs[index].questions.len(),
+            index + 1 < lesson.runs.len(),
+        );
     };
     let before: usize = lesson.runs[..index].iter().map(|run| run.questions.len()).sum();
     let number = text!(
@@ -120,13 +125,16 @@ fn run(
 }
 
 /// Renders the way on, between two questions.
-fn between(runtime: &Runtime, view: &View, has_more_runs: bool) -> Html {
-    let is_over = view.story.as_ref().is_some_and(|story| story.phase == Phase::Over);
+fn between(runtime: &Runtime, view: &View, has_more_questions: bool, has_more_runs: bool) -> Html {
+    let is_over = view.story.as_ref().is_some_and(StoryState::is_at_end) && !has_more_questions;
     let (says, word) = match view.story {
         None => (text!("The story was closed."), text!("Begin this part again")),
         Some(_) if is_over && has_more_runs => (text!("This part is over."), text!("Next part")),
         Some(_) if is_over => (text!("That was the last part."), text!("To remember")),
-        Some(_) => (text!("Watch the run. A question comes."), text!("Next step")),
+        Some(_) if has_more_questions => {
+            (text!("Watch the run. A question comes."), text!("Next step"))
+        }
+        Some(_) => (text!("Watch the rest of this part."), text!("Next step")),
     };
     html! {
         <div class="lesson-body">

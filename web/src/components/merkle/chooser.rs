@@ -39,10 +39,11 @@ pub(super) fn Chooser(props: &Props) -> Html {
             }
         })
     };
+    let of_key = Choice::new("key", text!("Of the selected key"));
     let newest = Choice::new("newest", text!("Newest"));
     let differing = Choice::new("differing", text!("Newest with differences"));
     let current = (frame.running.len() > 1).then(|| Choice::new("current", text!("Current trees")));
-    let mut choices: Vec<Choice> = [newest, differing].into_iter().chain(current).collect();
+    let mut choices: Vec<Choice> = [of_key, newest, differing].into_iter().chain(current).collect();
     choices.extend(
         frame.lines.iter().map(|it| Choice::new(it.exchange.0.to_string(), exchange_name(it))),
     );
@@ -164,6 +165,7 @@ fn replicas(runtime: &Runtime, running: &[NodeId], [a, b]: [NodeId; 2]) -> Html 
 
 fn watched(value: &str, running: &[NodeId]) -> Option<Watched> {
     match value {
+        "key" => Some(Watched::Key),
         "newest" => Some(Watched::Newest),
         "differing" => Some(Watched::NewestTelling),
         "current" => match running {
@@ -176,6 +178,7 @@ fn watched(value: &str, running: &[NodeId]) -> Option<Watched> {
 
 fn value(watched: Watched) -> String {
     match watched {
+        Watched::Key => "key".to_owned(),
         Watched::Newest => "newest".to_owned(),
         Watched::NewestTelling => "differing".to_owned(),
         Watched::Standing(_) => "current".to_owned(),

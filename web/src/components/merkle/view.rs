@@ -77,7 +77,7 @@ fn reason_for_nothing(frame: &MerkleFrame, state: MerkleState) -> &'static str {
         _ if !frame.settings.on => {
             text!("Switch anti-entropy on to see replicas compare their trees.")
         }
-        Watched::Newest => {
+        Watched::Key | Watched::Newest => {
             text!("No exchange has begun yet. “Next exchange” runs on until one does.")
         }
         Watched::NewestTelling => text!("No recorded exchange has found a difference."),
@@ -89,7 +89,7 @@ fn reason_for_nothing(frame: &MerkleFrame, state: MerkleState) -> &'static str {
 }
 
 fn lead(runtime: &Runtime, frame: &MerkleFrame) -> Html {
-    let on_switch = runtime.sends(Message::SwitchOn(Mechanism::AntiEntropy));
+    let on_switch = runtime.sends(Message::Switch(Mechanism::AntiEntropy, true));
     let sentence = match &frame.shown {
         _ if !frame.settings.on => {
             text!("Anti-entropy is off: replicas do not compare what they hold.").to_owned()

@@ -26,6 +26,8 @@ pub(crate) struct Props {
     pub(crate) name: String,
     /// Its place in the visible part of the ring.
     pub(crate) place: Point,
+    /// The position of its one token, if it stands there.
+    pub(crate) position: Option<u32>,
     /// Whether there are data centres, so that it names its own.
     pub(crate) has_centres: bool,
     /// The nodes that believe it to be down: only the observer, if there is one.
@@ -67,10 +69,14 @@ const NAMED_TARGETS: usize = 3;
 pub(crate) fn NodeButton(props: &Props) -> Html {
     let node = &props.node;
     let id = node.id;
-    let (state_class, state) = state(node);
+    let (state_class, mut state) = state(node);
+    if let (None, Some(position)) = (state_class, props.position) {
+        state = text!("at {position}");
+    }
     let class = classes!(
         "node",
         state_class,
+        props.position.map(|_| "is-placed"),
         (node.coordinating > 0).then_some("is-coordinating"),
         props.highlighted.then_some("is-highlighted"),
         match props.viewpoint {

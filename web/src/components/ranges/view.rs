@@ -141,7 +141,7 @@ fn dial_of(
         Some(html! {
             <NodeButton key={node.id.0} node={node.clone()}
                 name={node_name(frame, node, debt(picture, node.id).map_or(0, |it| it.keys), observer)}
-                place={view.project(dial.node(node.id)?)} has_centres={frame.placement.is_some()}
+                place={view.project(dial.node(node.id)?)} position={dial.position(node.id)} has_centres={frame.placement.is_some()}
                 suspected_by={Rc::new(suspected_by)} {rank}
                 viewpoint={viewpoint_status(frame, observer, node.id)} debt={debt(picture, node.id)}
                 counted={has_counted(frame, node.id)} held={held(frame, node.id)}
@@ -205,7 +205,7 @@ pub(super) fn believed_down(frame: &Frame, by: NodeId) -> Vec<NodeId> {
 fn hub_name(frame: &Frame, place: Point) -> Html {
     html! {
         <p class="hub-name" style={place.css()}>
-            <strong>{ text!("you") }</strong>
+            <strong>{ ringside_lab::Person::You.name() }</strong>
             if frame.load.on {
                 <span>
                     { format!("+{}", frame.load.clients) }

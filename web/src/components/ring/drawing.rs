@@ -2,18 +2,18 @@
 
 use std::rc::Rc;
 
-use ringside_lab::copies::{Answer, CopiesFrame, CopyFrame};
+use ringside_lab::copies::{CopiesFrame, CopyFrame};
 use ringside_lab::words::shortened;
-use ringside_lab::{ClientId, Endpoint, NodeId};
+use ringside_lab::{Endpoint, NodeId, Person};
 use ringside_language::text;
 use ringside_viewer::format;
 use ringside_viewer::pictures::ranges::Point;
-use ringside_viewer::pictures::values::ValueMark;
 use yew::prelude::*;
 
+use super::client::client;
 use super::node_look::NodeLook;
-use crate::components::widgets::Picture;
-use crate::graphics::ring::{Arrangement, CLIENT, COPY, HEIGHT, Seat, Spot, WIDTH, pair};
+use crate::components::widgets::{Picture, mark_of};
+use crate::graphics::ring::{Arrangement, COPY, HEIGHT, Spot, WIDTH, pair};
 
 /// The most letters of a value within a copy.
 const LETTERS_MAX: usize = 7;
@@ -35,8 +35,8 @@ pub(super) struct Props {
     pub(super) link_words: Vec<String>,
     /// The key, if the run has others.
     pub(super) key_name: Option<String>,
-    /// The index of the seat from which the next request goes.
-    pub(super) acting: usize,
+    /// The person who makes the next request.
+    pub(super) person: Person,
 }
 
 pub(super) fn view_box() -> String {
@@ -47,8 +47,7 @@ pub(super) fn view_box() -> String {
 #[component]
 pub(super) fn Drawing(props: &Props) -> Html {
     let Props { ring, copies, nodes, cut, links, link_words, key_name, .. } = props;
-    let asked =
-        copies.answer.as_ref().and_then(|it| it.coordinator).filter(|_| !copies.is_forecast);
+    let asked = copies.answer.as_ref().and_then(|answer| answer.coordinator);
     let way = |(from, to): &(NodeId, NodeId)| {
         Some(ring.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
     };
@@ -77,11 +76,11 @@ pub(super) fn Drawing(props: &Props) -> Html {
                 { path("wire is-used", format!("M{}L{}", pair(ring.seats[ring.seat_of(spot.node)].centre), pair(spot.centre))) }
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
-            <g>{ for (0..ring.seats.len()).map(|seat| client(props, seat)) }</g>
+            <g>{ for (0..ring.seats.len()).map(|seat| client(ring, seat, copies.answer.as_ref(), props.person)) }</g>
             <g class="is-right">{ for link_words.iter().zip(0..).map(link_line) }</g>
             if let Some(key) = key_name {
-                <g class="is-right">
-                    { label("soft", -320.0, -240.0, text!("key {key}", key = shortened(&format::client_text(key), 16))) }
+                <g class="is-right key-name">
+                    { label("word", -320.0, -240.0, text!("key {key}", key = shortened(&format::client_text(key), 16))) }
                 </g>
             }
         </svg>
@@ -92,7 +91,7 @@ pub(super) fn path(class: &'static str, d: String) -> Html {
     html! { <path {class} {d} /> }
 }
 
-fn label(class: &'static str, x: f64, y: f64, words: String) -> Html {
+pub(super) fn label(class: &'static str, x: f64, y: f64, words: String) -> Html {
     html! { <text {class} x={x.round().to_string()} y={y.round().to_string()}>{ words }</text> }
 }
 
@@ -199,7 +198,7 @@ fn wrapped(note: &str, room: usize) -> Vec<String> {
 }
 
 /// Renders up to three marks side by side at a height, and their word below them. `None` is a delete.
-fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
+pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
     let word = match values {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
         [None] => text!("deleted").to_owned(),
@@ -220,59 +219,10 @@ fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
     }
 }
 
-fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
+pub(super) fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
     let corner = pair(Point { x: x - size / 2.0, y: y - size / 2.0 });
-    let (class, d) =
-        value.map(ValueMark::of).map_or(("is-deleted", Picture::Tombstone.path()), |it| {
-            (it.hue.class(), it.outline.path())
-        });
-    html! { <path class={classes!("shape", class)} {d} transform={format!("translate({corner}) scale({})", size / 16.0)} /> }
-}
-
-/// Returns the index of the seat whose client gets an answer.
-fn seat_of(ring: &Arrangement, answer: &Answer) -> usize {
-    let client = ClientId::of(answer.request);
-    let own = usize::from(client == ClientId::OTHER).min(ring.seats.len() - 1);
-    answer.coordinator.or(client.node()).map_or(own, |node| ring.seat_of(node))
-}
-
-/// Renders the client on a seat with its answer, and if there is room the value that it has missed.
-fn client(Props { ring, copies, acting, .. }: &Props, seat: usize) -> Html {
-    let answer = copies.answer.as_ref().filter(|it| seat_of(ring, it) == seat);
-    let is_alone = ring.seats.len() == 1;
-    let has_room = is_alone && ring.spots.iter().all(|it| it.anchor == it.centre);
-    let who = if seat == 0 { text!("you") } else { text!("other" in "person") };
-    let Seat { centre, radius } = ring.seats[seat];
-    let missed = answer.and_then(|it| it.missed.as_ref()).filter(|_| has_room).map(|missed| {
-        let word = missed
-            .value
-            .as_deref()
-            .map_or_else(|| text!("deleted").to_owned(), format::client_text);
-        let word = shortened(&word, 10);
-        let left = -4.4 * word.chars().count() as f64;
-        html! {
-            <>
-                { label("soft", 0.0, 76.0, text!("newest" in "value").to_owned()) }
-                { mark(missed.value.as_deref(), left - 4.0, 99.0, 21.0) }
-                <g class="is-right">{ label("word", left + 11.0, 99.0, word) }</g>
-            </>
-        }
+    let (class, d) = value.map(mark_of).map_or(("is-deleted", Picture::Tombstone.path()), |it| {
+        (it.hue.class(), it.outline.path())
     });
-    let class = classes!(
-        "client",
-        answer.is_some_and(|it| it.is_warning).then_some("is-warning"),
-        (!is_alone && seat == *acting).then_some("is-marked"),
-    );
-    html! {
-        <g {class} transform={format!("translate({}) scale({:.2})", pair(centre), radius / CLIENT)}>
-            <circle class="disc is-large" r={CLIENT.to_string()} />
-            if let Some(Answer { verb: Some(verb), values: Some(found), .. }) = answer {
-                { label("soft", 0.0, -27.0, (*verb).to_owned()) }
-                { values(found, 0.0, LETTERS_MAX + 2) }
-            } else {
-                { label("word", 0.0, 0.0, answer.map_or(who, |it| it.verb.unwrap_or(it.who)).to_owned()) }
-            }
-            { missed }
-        </g>
-    }
+    html! { <path class={classes!("shape", class)} {d} transform={format!("translate({corner}) scale({})", size / 16.0)} /> }
 }

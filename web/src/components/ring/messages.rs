@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ringside_lab::copies::ShownMessage;
 use ringside_lab::{Command, Contents};
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_viewer::{SelectionMessage, Viewer, format};
 use yew::prelude::*;
 
@@ -68,6 +68,11 @@ fn message(runtime: &Runtime, message: &ShownMessage, style: String, playing: bo
     };
     let face = match contents {
         Contents::Value(value) => value_mark(value.as_str()),
+        Contents::Siblings(one, other) => html! {
+            <i class="siblings">{ value_mark(one.as_str()) }{ value_mark(other.as_str()) }</i>
+        },
+        Contents::Hashes => html! { <span>{ "#" }</span> },
+        Contents::Keys(keys) => html! { <b>{ count!(u64::from(*keys), "# key", "# keys") }</b> },
         Contents::Question => html! { <span>{ "?" }</span> },
         Contents::Acknowledgement => html! { <span>{ icon(Picture::Tick) }</span> },
         Contents::Failure => html! { <span>{ icon(Picture::Close) }</span> },

@@ -1,5 +1,6 @@
-//! The main picture: the copies of the selected key on the ring, the client in the middle, and the messages between them.
+//! The main picture: the replicas of the selected key on the ring, the client in the middle, and the messages between them.
 
+mod client;
 mod drawing;
 mod menu;
 mod messages;

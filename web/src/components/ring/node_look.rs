@@ -1,8 +1,9 @@
 //! The nodes as the main picture shows them.
 
-use ringside_lab::NodeId;
-use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_language::text;
+use ringside_lab::copies::Topic;
+use ringside_lab::frame::NodeFrame;
+use ringside_lab::{NodeId, Person};
+use ringside_language::{count, text};
 use ringside_viewer::{Snapshot, View};
 
 use crate::components::ranges::{node_name, node_state, suspected_by};
@@ -19,15 +20,21 @@ pub(super) struct NodeLook {
     pub(super) word: Option<String>,
 }
 
-pub(super) fn look(view: &View, node: &NodeFrame) -> NodeLook {
+/// Returns the look of a node. `side` is the person on whose side it is, if the picture does not show that.
+pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeLook {
     let frame = &view.snapshot.frame;
     let behind = view.snapshot.overdue_keys[node.id.index()];
+    let shows_keys = matches!(view.snapshot.copies.topic, Topic::Join(_)) && node.up;
     let word = match (node_state(node), node.hints.first()) {
+        _ if shows_keys => Some(count!(u64::from(node.keys), "# key", "# keys")),
         ((Some(_), word), _) => Some(word),
-        (_, Some((target, held))) => Some(text!("keeps {held} for {target}")),
+        (_, Some((target, held))) => {
+            Some(count!(u64::from(*held), "# hint for {target}", "# hints for {target}"))
+        }
+        _ if let Some(person) = side => Some(text!("with {who}", who = person.name())),
         _ if behind > 0 => Some(text!("{keys} behind", keys = behind)),
         _ if frame.cuts.is_empty() && !suspected_by(frame, node.id).is_empty() => {
-            Some(text!("down?").to_owned())
+            Some(text!("suspected").to_owned())
         }
         _ => frame.placement.as_ref().map(|_| text!("centre {number}", number = node.centre + 1)),
     };
@@ -41,14 +48,12 @@ pub(super) fn name(snapshot: &Snapshot, node: &NodeFrame) -> String {
     node_name(&snapshot.frame, node, snapshot.overdue_keys[node.id.index()], None)
 }
 
-/// Returns the nodes that stand together: the sides of a cut, or else the data centres.
-pub(super) fn groups(frame: &Frame, members: &[NodeId], sides: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
-    if !sides.is_empty() {
-        return sides.to_vec();
-    }
-    let centre = |node: &NodeId| frame.placement.as_ref().map_or(0, |it| it.centre(*node));
-    let last = members.iter().map(centre).max().unwrap_or_default();
-    let group =
-        |number| members.iter().copied().filter(|it| centre(it) == number).collect::<Vec<_>>();
-    (0..=last).map(group).filter(|it| !it.is_empty()).collect()
+/// Returns the nodes in the order of their places, each with the index of its side or else of its data centre.
+pub(super) fn places(snapshot: &Snapshot) -> Vec<(NodeId, usize)> {
+    let placement = snapshot.frame.placement.as_ref();
+    let group = |node: &NodeId| {
+        let side = snapshot.sides.iter().position(|side| side.contains(node));
+        side.or(placement.map(|placement| usize::from(placement.centre(*node)))).unwrap_or_default()
+    };
+    snapshot.places.iter().map(|node| (*node, group(node))).collect()
 }

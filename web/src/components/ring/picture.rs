@@ -4,21 +4,22 @@ use std::rc::Rc;
 
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::sorted::sort_by;
-use ringside_lab::{Command, NodeId, Person};
+use ringside_lab::{NodeId, Person};
 use ringside_language::text;
 use ringside_viewer::pictures::ranges::{Cuts, Point};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{FormMessage, LayoutMessage, Message, SelectionMessage, View, format};
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage, View, format};
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::client::seat_of;
 use super::drawing::{Drawing, path, view_box};
 use super::menu::NodeMenu;
 use super::messages::Messages;
-use super::node_look::{groups, look, name};
+use super::node_look::{look, name, places};
 use crate::components::ranges::clogged;
-use crate::graphics::ring::{Arrangement, HEIGHT, WIDTH, over, pair};
+use crate::graphics::ring::{Arrangement, HEIGHT, Plan, WIDTH, over, pair};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The shortest line that cuts the ring, in the picture's units. A shorter one is a slip of the hand.
@@ -29,13 +30,23 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
     let snapshot = &view.snapshot;
     let (frame, members) = (&snapshot.frame, snapshot.dial.members());
     let sides = &snapshot.sides;
-    let holders: Vec<_> = snapshot.copies.copies.iter().map(|it| it.node).collect();
-    let ring = Arrangement::new(&groups(frame, members, sides), &holders);
-    let ring = Rc::new(if sides.len() == 2 { ring.with_two_clients() } else { ring });
-    let acting = usize::from(sides.len() == 2 && view.form.person == Person::Other);
+    let holders: Vec<_> = snapshot.copies.copies.iter().map(|copy| copy.node).collect();
+    let ring = Rc::new(Arrangement::new(Plan {
+        places: &places(snapshot),
+        copies: &holders,
+        is_partitioned: !sides.is_empty(),
+        drawn_line: snapshot.drawn_line,
+    }));
+    let unclear_side = |node: &NodeFrame| {
+        let side = sides.iter().position(|side| side.contains(&node.id))?;
+        Person::ALL.get(side).copied().filter(|_| !ring.has_straight_boundary())
+    };
+    let nodes: Vec<_> =
+        frame.nodes.iter().map(|node| look(view, node, unclear_side(node))).collect();
     let mut sides: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
     sort_by(&mut sides, Ord::cmp);
-    let cut = (!sides.is_empty()).then(|| text!("It is cut: {sides}.", sides = sides.join(" | ")));
+    let cut = (!sides.is_empty())
+        .then(|| text!("It is partitioned: {sides}.", sides = sides.join(" | ")));
     let links: Vec<_> =
         frame.cuts.iter().filter(|_| cut.is_none()).chain(&frame.clogs).copied().collect();
     let link_words = link_words(frame, members, cut.is_some());
@@ -44,37 +55,30 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
     } else {
         None
     };
-    let nodes: Vec<_> = frame.nodes.iter().map(|node| look(view, node)).collect();
     let is_watched = matches!(view.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
-    let asked =
-        snapshot.copies.answer.as_ref().map(|it| it.request).filter(|_| view.embedding.is_none());
+    let answer = snapshot.copies.answer.as_ref().filter(|_| view.embedding.is_none());
+    let asked = answer.map(|answer| (answer.request, ring.seats[seat_of(&ring, answer)]));
     let menu = view
         .selection
         .node_menu
         .and_then(|id| Some((frame.nodes.get(id.index())?, ring.spot(id)?.centre)));
-    let over_seat = |seat: usize| over(ring.seats[seat].centre, ring.seats[seat].radius);
-    let cross = if acting == 0 {
-        text!("Ask on the other side of the cut")
-    } else {
-        text!("Ask on your own side again")
-    };
+    let invites = view.embedding.is_none() && view.story.is_none() && view.lesson.is_none();
     html! {
         <section class="copies" aria-label={text!("The ring")}>
+            if !is_watched {
+                <Ground ring={ring.clone()} />
+            }
+            if invites && frame.cuts.is_empty() && link_words.is_empty() {
+                <small class="copies-hint">{ text!("Drag a line across the ring to partition it.") }</small>
+            }
             <div class="copies-box">
                 <Drawing ring={ring.clone()} copies={snapshot.copies.clone()} {nodes} {cut} {links} {link_words}
-                    {key_name} {acting} />
-                if !is_watched {
-                    <Ground ring={ring.clone()} />
-                }
+                    {key_name} person={view.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, view, &ring, node, is_watched)) }</div>
-                if let Some(request) = asked {
-                    <button type="button" class="over handle" style={over_seat(acting)}
+                if let Some((request, seat)) = asked {
+                    <button type="button" class="over handle" style={over(seat.centre, seat.radius)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.sends(Message::Explain(request))} />
-                }
-                if ring.seats.len() == 2 && !is_watched {
-                    <button type="button" class="over handle" style={over_seat(1 - acting)} aria-label={cross} title={cross}
-                        onclick={runtime.sends(FormMessage::CrossPartition(acting == 0))} />
                 }
                 <Messages ring={ring.clone()} playing={view.playing} />
             </div>
@@ -121,7 +125,7 @@ struct Props {
     ring: Rc<Arrangement>,
 }
 
-/// The ground of the picture: a line that is dragged across it cuts the network, and a press closes a node's menu.
+/// The ground of the picture: a line that is dragged across it partitions the network, and a click closes a node's menu.
 #[component]
 fn Ground(Props { ring }: &Props) -> Html {
     let runtime = use_runtime();
@@ -142,7 +146,7 @@ fn Ground(Props { ring }: &Props) -> Html {
                     line.set(None);
                     let side = ring.beyond(from, here());
                     if end == "pointerup" && from.distance(here()) >= CUT_MIN && !side.is_empty() {
-                        runtime.send(Command::Partition(side));
+                        runtime.send(Message::DrawPartition(side, [from, here()]));
                     }
                 }
                 (_, None) => {}
@@ -162,8 +166,10 @@ fn Ground(Props { ring }: &Props) -> Html {
 /// Returns the place of the pointer in the picture's units.
 fn place(ground: &Element, event: &PointerEvent) -> Point {
     let edge = ground.get_bounding_client_rect();
+    // The ground fills the pane, and the picture stands in its middle.
+    let unit = (edge.width() / WIDTH).min(edge.height() / HEIGHT);
     Point {
-        x: ((f64::from(event.client_x()) - edge.left()) / edge.width() - 0.5) * WIDTH,
-        y: ((f64::from(event.client_y()) - edge.top()) / edge.height() - 0.5) * HEIGHT,
+        x: (f64::from(event.client_x()) - edge.left() - edge.width() / 2.0) / unit,
+        y: (f64::from(event.client_y()) - edge.top() - edge.height() / 2.0) / unit,
     }
 }

@@ -13,26 +13,34 @@ use crate::browser::address::with_fragment;
 use crate::lazy::file_address;
 use crate::runtime::Runtime;
 
-/// A lesson or a built-in scenario.
+/// What a card opens.
+#[derive(Clone, Copy)]
+enum Opens {
+    Tour,
+    Lesson,
+    Scenario(BuiltIn),
+}
+
+/// The tour, a lesson or a built-in scenario.
 pub(super) struct Card {
     name: &'static str,
     title: String,
     note: String,
     /// All words by which it is found, in lower case.
     words: String,
-    /// The scenario, or `None` for a lesson.
-    built_in: Option<BuiltIn>,
+    opens: Opens,
     has_picture: bool,
 }
 
-/// Lists all cards under their headings: the lessons, the runs worth knowing, and the other scenarios.
-pub(super) fn sections() -> [(&'static str, Vec<Card>); 3] {
+/// Lists all cards under their headings: the tour, the lessons, the runs worth knowing, and the other scenarios.
+pub(super) fn sections() -> [(&'static str, Vec<Card>); 4] {
     let shown: Vec<_> =
         themes().unwrap_or_default().into_iter().flat_map(|theme| theme.cards).collect();
     let pictured = shown.iter().filter_map(|it| Card::of_run(it.built_in()?, Some(&it.shows)));
     let others =
         BUILT_IN.into_iter().filter(|built_in| shown.iter().all(|it| it.scenario != built_in.name));
     [
+        (text!("Teach: with a presenter\u{2019}s remote"), vec![Card::of_tour()]),
         (
             text!("Learn: guess first, then see"),
             LESSONS.iter().copied().filter_map(Card::of_lesson).collect(),
@@ -43,6 +51,14 @@ pub(super) fn sections() -> [(&'static str, Vec<Card>); 3] {
 }
 
 impl Card {
+    fn of_tour() -> Self {
+        let title = text!("The ten-minute tour").to_owned();
+        let note =
+            text!("Votes, CAP, a conflict, three repairs, a sloppy quorum and a join.").to_owned();
+        let words = format!("tour demo {title} {note}").to_lowercase();
+        Self { name: "tour", title, note, words, opens: Opens::Tour, has_picture: false }
+    }
+
     fn of_lesson(name: &'static str) -> Option<Self> {
         let lesson = built_in(name)?.ok()?;
         let title = translated(lesson.text.get("title")).to_owned();
@@ -50,7 +66,7 @@ impl Card {
         let words =
             format!("{name} {title} {}", translated(lesson.text.get("goal"))).to_lowercase();
         let note = format!("{questions}, {} min", lesson.minutes);
-        Some(Self { name, title, note, words, built_in: None, has_picture: false })
+        Some(Self { name, title, note, words, opens: Opens::Lesson, has_picture: false })
     }
 
     /// Returns the card of a scenario; `shows` is what its picture shows, if it has one.
@@ -65,7 +81,7 @@ impl Card {
             title,
             note,
             words,
-            built_in: Some(built_in),
+            opens: Opens::Scenario(built_in),
             has_picture: shows.is_some(),
         })
     }
@@ -77,22 +93,25 @@ impl Card {
 
     /// Renders the card as a link, which another tab can open as well.
     pub(super) fn render(&self, runtime: &Runtime) -> Html {
-        let (runtime, name, built_in) = (runtime.clone(), self.name, self.built_in);
+        let &Self { name, opens, .. } = self;
+        let runtime = runtime.clone();
         let onclick = move |event: MouseEvent| {
             if event.ctrl_key() || event.meta_key() || event.shift_key() {
                 return;
             }
             event.prevent_default();
             runtime.send(LayoutMessage::ShowDialog(None));
-            match built_in {
-                Some(built_in) => runtime.send(RunMessage::OpenBuiltIn(built_in)),
-                None => runtime.send(LessonMessage::Open(name.to_owned())),
+            match opens {
+                Opens::Tour => runtime.send(RunMessage::OpenTour(0)),
+                Opens::Lesson => runtime.send(LessonMessage::Open(name.to_owned())),
+                Opens::Scenario(built_in) => runtime.send(RunMessage::OpenBuiltIn(built_in)),
             }
         };
-        let href = with_fragment(&format!(
-            "?{}={name}",
-            if built_in.is_some() { "scenario" } else { "lesson" }
-        ));
+        let href = with_fragment(&match opens {
+            Opens::Tour => "?tour=1".to_owned(),
+            Opens::Lesson => format!("?lesson={name}"),
+            Opens::Scenario(_) => format!("?scenario={name}"),
+        });
         let picture = format!("gallery/{name}.svg");
         html! {
             <li key={name} class="gallery-card">

@@ -1,10 +1,10 @@
-//! The bar at the top: the run's title, and the ways to other runs.
+//! The bar at the top: the run's title, Undo and Reset, and the ways to other runs.
 
 use ringside_language::{text, translated};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::story::Phase;
-use ringside_viewer::{LayoutMessage, View};
+use ringside_viewer::{LayoutMessage, Message, View};
 use yew::prelude::*;
 
 use super::menus::{MAIN_MENU, main_menu};
@@ -42,6 +42,9 @@ pub(crate) fn bar(runtime: &Runtime, view: &View) -> Html {
                 </span>
             }
             { notices(runtime, view) }
+            if !view.is_taught() {
+                { undo_and_reset(runtime, view.can_undo) }
+            }
             <button type="button" aria-haspopup="dialog" onclick={runtime.sends(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
             </button>
@@ -51,6 +54,21 @@ pub(crate) fn bar(runtime: &Runtime, view: &View) -> Html {
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
             { main_menu(runtime, view) }
         </header>
+    }
+}
+
+fn undo_and_reset(runtime: &Runtime, can_undo: bool) -> Html {
+    html! {
+        <>
+            <button type="button" class="bar-action" disabled={!can_undo} title={text!("Undo (Ctrl+Z)")}
+                aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.sends(Message::Undo)}>
+                { icon(Picture::Undo) }<span>{ text!("Undo") }</span>
+            </button>
+            <button type="button" class="bar-action" title={text!("Begin this run again")}
+                aria-label={text!("Reset")} onclick={runtime.sends(RunMessage::Reset)}>
+                { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
+            </button>
+        </>
     }
 }
 

@@ -1,7 +1,6 @@
 //! Notices to the user.
 
 use ringside_language::text;
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::notice::{Notice, Tone};
 use ringside_viewer::{Message, View};
 use yew::prelude::*;
@@ -46,7 +45,7 @@ fn shown(runtime: &Runtime, notice: &Notice) -> Html {
         <p {class}>
             <span>{ &notice.text }</span>
             if notice.can_undo {
-                <button type="button" onclick={runtime.sends(RunMessage::Undo)}>{ text!("Undo") }</button>
+                <button type="button" onclick={runtime.sends(Message::Undo)}>{ text!("Undo") }</button>
             }
             <button type="button" class="icon-button" aria-label={text!("Dismiss")}
                 onclick={runtime.sends(Message::DismissNotice)}>

@@ -1,22 +1,22 @@
 //! The sentence above the picture: a question, a caption, or what the picture shows.
 
 use ringside_lab::copies::Sentence;
-use ringside_lab::story::opening::OpeningStage;
 use ringside_language::{text, translated};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::slide::Slide;
 use ringside_viewer::state::story::Phase;
-use ringside_viewer::{LayoutMessage, TimeMessage, View};
+use ringside_viewer::{LayoutMessage, Message, View};
 use yew::prelude::*;
 
+use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
 /// The element id of the place under a question, into which a lesson renders its choices.
 pub(crate) const CHOICES: &str = "caption-choices";
 
-/// Renders the sentence, with the act that it offers. `story_bar` is the way through a story, if one is told.
+/// Renders the sentence, with the actions that it offers. `story_bar` is the way through a story, if one is told.
 pub(crate) fn sentence(runtime: &Runtime, view: &View, story_bar: Html) -> Html {
     let snapshot = &view.snapshot;
     let shown = snapshot.lens_sentence.as_ref().unwrap_or(&snapshot.copies.sentence);
@@ -37,7 +37,7 @@ pub(crate) fn sentence(runtime: &Runtime, view: &View, story_bar: Html) -> Html 
                 { story_bar }
                 <div id={CHOICES} />
                 if matches!(view.embedding, None | Some(Embedding::Acting)) && !view.is_taught() {
-                    { offer(runtime, view) }
+                    { offers(runtime, view) }
                 }
             </div>
         </div>
@@ -74,7 +74,7 @@ fn words(view: &View, shown: &Sentence) -> Html {
             _ => return html! { <p>{ translated(&view.scenario.title) }</p> },
         }
     }
-    html! { <p><b>{ &shown.point }</b>{ " " }{ &shown.detail }</p> }
+    html! { <p><b>{ &shown.point }</b>{ " " }<span class="caption-detail">{ &shown.detail }</span></p> }
 }
 
 /// Renders a question with its last sentence large, and for a room its choices with the hands for each.
@@ -103,30 +103,44 @@ fn question(slide: &Slide, has_choices: bool) -> Html {
     }
 }
 
-/// Renders the act that answers the sentence, if there is one.
-fn offer(runtime: &Runtime, view: &View) -> Html {
+/// Renders the actions that the caption offers, with the words that lead to them.
+fn offers(runtime: &Runtime, view: &View) -> Html {
     let snapshot = &view.snapshot;
-    let is_stale = snapshot.copies.answer.as_ref().is_some_and(|it| it.missed.is_some());
-    // The panel that has the whole summary of a jump names its place too.
-    let has_no_panel = view.embedding.is_none() && view.layout.panel != Some(SidePanel::Time);
-    let jump = view.time.jump.as_ref().filter(|it| has_no_panel && !it.place.is_empty());
-    let r = snapshot.frame.quorum.r();
-    html! {
-        if view.layout.lens == Lens::Ring && snapshot.opening == Some(OpeningStage::Answered) && is_stale {
-            <span>{ text!("What if one more copy had to answer?") }</span>
-            <button type="button" class="primary" onclick={runtime.sends(TimeMessage::ContinueOpening)}>
-                { format!("R {r} \u{2192} {}", r + 1) }
-            </button>
-        } else if let Some(jump) = jump {
-            <span role="status">{ &jump.place }</span>
-            <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
-                { text!("What changed?") }
-            </button>
-        } else if snapshot.is_fault_unnoticed && view.following.is_some() {
-            <span>{ text!("Nothing stands in yet.") }</span>
-            <button type="button" class="link" onclick={runtime.sends(TimeMessage::RunUntilSuspected)}>
-                { text!("Run on until they notice") }
+    let offer = |(offer, index): (&Offer, u8)| {
+        let is_main = index == 0 && !matches!(offer, Offer::SkipAhead | Offer::SkipToSuspicion);
+        html! {
+            <button type="button" class={if is_main { "primary" } else { "link" }} onclick={runtime.sends(*offer)}>
+                { offer.label() }
             </button>
         }
+    };
+    // The panel that has the whole summary of a jump names its place too.
+    let has_no_panel = view.embedding.is_none() && view.layout.panel != Some(SidePanel::Time);
+    let jump = view.time.jump.as_ref().filter(|jump| has_no_panel && !jump.place.is_empty());
+    html! {
+        <div class="offers" role="group" aria-label={text!("Next")}>
+            if let Some(tour) = view.tour {
+                <span>{ tour.words() }</span>
+            } else if snapshot.opening.is_some() && !snapshot.offers.is_empty() {
+                <span>{ text!("What if one more replica had to answer?") }</span>
+            } else if let Some(jump) = jump {
+                <span role="status">{ &jump.place }</span>
+                <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
+                    { text!("What changed?") }
+                </button>
+            }
+            <>{ for snapshot.offers.iter().zip(0..).map(offer) }</>
+            if let Some(tour) = view.tour {
+                if tour.is_left {
+                    <button type="button" class="link" onclick={runtime.sends(Offer::TourPart(tour.part))}>
+                        { text!("Back to the tour") }
+                    </button>
+                }
+                <button type="button" class="icon-button" aria-label={text!("Leave the tour")}
+                    title={text!("Leave the tour")} onclick={runtime.sends(Message::CloseTour)}>
+                    { icon(Picture::Close) }
+                </button>
+            }
+        </div>
     }
 }

@@ -35,6 +35,7 @@ pub(super) fn Columns(Props { line, behind, alerts }: &Props) -> Html {
             place.checked_sub(1).and_then(|index| columns.get(index)).cloned(),
         ));
     });
+    let labels = quorum_labels(line, alerts);
     let here = behind.checked_sub(1).and_then(|index| line.get(index));
     html! {
         <div style={format!("--columns:{};--behind:{behind}", line.len() + 1)}>
@@ -44,7 +45,7 @@ pub(super) fn Columns(Props { line, behind, alerts }: &Props) -> Html {
                     <path d={strokes(line, HIGH, |it| (it.writes > 0 && it.reads == 0 && !has_value(it)).then_some(0.0))} />
                     <path class="is-stale" d={strokes(line, LOW, stale_height)} />
                 </svg>
-                { for line.iter().enumerate().filter_map(|(index, it)| signs(it, index, alerts.contains(&index))) }
+                { for line.iter().enumerate().filter_map(|(index, it)| signs(it, index, alerts.contains(&index), labels[index].clone())) }
             </div>
             <input type="range" aria-label={text!("Operations")} min="0" max={line.len().to_string()}
                 value={behind.to_string()} {oninput}
@@ -69,22 +70,42 @@ const fn has_value(column: &Column) -> bool {
     column.writes == 1 && column.events <= 2
 }
 
+/// Returns the label of each column that changes N, R or W. A label is left out where it would touch a later one, which
+/// names the numbers that were in force in the end.
+fn quorum_labels(line: &[Column], alerts: &[usize]) -> Vec<Option<String>> {
+    // A label is as wide as three columns at their widest, and as a third of a phone's timeline.
+    let apart = (line.len() / 3).max(3);
+    let mut labels = vec![None; line.len()];
+    let mut later = None;
+    for (index, column) in line.iter().enumerate().rev() {
+        let is_near_alert = alerts.iter().any(|alert| alert.abs_diff(index) <= apart / 2);
+        if let Some(quorum) = column.quorum
+            && !is_near_alert
+            && later.is_none_or(|later| later - index >= apart)
+        {
+            labels[index] = Some(format!("N{} R{} W{}", quorum.n(), quorum.r(), quorum.w()));
+            later = Some(index);
+        }
+    }
+    labels
+}
+
 /// Renders what a column has beside its reads, or returns `None` if it has nothing.
-fn signs(column: &Column, index: usize, has_alert: bool) -> Option<Html> {
+fn signs(column: &Column, index: usize, has_alert: bool, label: Option<String>) -> Option<Html> {
     let has_value = has_value(column);
     let has_failure = column.failed > 0 && column.stale == 0;
     let is_plain =
         !(has_value || has_failure || has_alert || column.has_fault) && column.quorum.is_none();
     (!is_plain).then(|| html! {
         <span key={column.entry} style={format!("--index:{index}")}
-            class={classes!(has_failure.then_some("has-failure"), column.has_fault.then_some("has-fault"))}>
+            class={classes!(has_failure.then_some("has-failure"), (column.has_fault || column.quorum.is_some()).then_some("has-fault"))}>
             if has_value {
                 { column.value.as_ref().map_or_else(|| icon(Picture::Tombstone), |it| value_mark(it.as_str())) }
             }
             if has_alert {
                 <small class="line-alert">{ "!" }</small>
-            } else if let Some(quorum) = column.quorum {
-                <small>{ format!("R {} W {}", quorum.r(), quorum.w()) }</small>
+            } else if let Some(label) = label {
+                <small>{ label }</small>
             }
         </span>
     })
@@ -93,7 +114,7 @@ fn signs(column: &Column, index: usize, has_alert: bool) -> Option<Html> {
 fn spoken(column: &Column) -> String {
     let Column { reads, stale, writes, failed, .. } = column;
     text!(
-        "{at}. Reads: {reads}, old: {stale}, writes: {writes}, failed: {failed}.",
+        "{at}. Reads: {reads}, stale: {stale}, writes: {writes}, failed: {failed}.",
         at = format::moment(column.at)
     )
 }

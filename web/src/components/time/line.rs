@@ -1,4 +1,4 @@
-//! The line of time: Play, a mark for every operation, and the count of old reads.
+//! The timeline: Play, a mark for every operation, and the count of stale reads.
 
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::READS_FOR_A_RATE;
@@ -51,15 +51,16 @@ pub(crate) fn time_line(runtime: &Runtime, view: &View) -> Html {
             <p class="line-count">
                 if reads > 0 {
                     <b>{ counted }</b>{ " " }
-                    <small>{ text!("old with R {r}, W {w}", r = quorum.r(), w = quorum.w()) }</small>
+                    <small>{ text!("stale with R {r}, W {w}", r = quorum.r(), w = quorum.w()) }</small>
                 }
+                { legend(position) }
             </p>
             <button type="button" class="line-clock" title={SidePanel::Time.title()}
                 onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
                 <span class="visually-hidden">{ format!("{}: ", SidePanel::Time.title()) }</span>
                 { format::seconds(snapshot.frame.now) }
                 if let Some(passed) = snapshot.passed {
-                    <small>{ text!("{time} later", time = format::length(passed.length(snapshot.frame.now))) }</small>
+                    <small>{ text!("{time} skipped", time = format::length(passed.length(snapshot.frame.now))) }</small>
                 }
             </button>
             <span class="visually-hidden" role="timer" aria-label={text!("Virtual time")}>
@@ -72,6 +73,16 @@ pub(crate) fn time_line(runtime: &Runtime, view: &View) -> Html {
             }
         </footer>
     }
+}
+
+/// Says what the red signs on the timeline stand for, if it has any.
+fn legend(position: &TimelinePosition) -> Html {
+    let failed: u64 = position.line.iter().map(|column| column.failed).sum();
+    let failed =
+        (failed > 0).then(|| text!("\u{d7} {number} failed", number = format::thousands(failed)));
+    let alert = (!position.alerts.is_empty()).then(|| text!("! SLO alert").to_owned());
+    let signs: Vec<String> = failed.into_iter().chain(alert).collect();
+    html! { <small class="line-legend">{ signs.join(" \u{b7} ") }</small> }
 }
 
 /// The most planned acts that have a mark.

@@ -3,7 +3,6 @@
 use ringside_lab::Instant;
 use ringside_language::text;
 use ringside_viewer::TimeMessage;
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::pace::{Pace, Passed};
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::time::Stride;
@@ -46,7 +45,6 @@ pub(crate) fn Transport(props: &Props) -> Html {
         let stride = Stride::ALL.into_iter().find(|stride| stride.name() == value);
         runtime.send(TimeMessage::SetStride(stride.unwrap_or_default()));
     });
-    let on_reset = runtime.sends(RunMessage::Reset);
     let on_speed = use_callback(runtime.clone(), |speed, runtime| {
         runtime.send(TimeMessage::SetSpeed(speed));
     });
@@ -62,9 +60,6 @@ pub(crate) fn Transport(props: &Props) -> Html {
                     { icon(Picture::Step) }<span>{ text!("Forward") }</span>
                 </button>
                 <Select label={text!("Step by")} choices={strides()} value={stride.name()} on_choose={on_stride} />
-                <button type="button" title={text!("Restart the same scenario from zero")} onclick={on_reset}>
-                    { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
-                </button>
             </div>
             <SpeedControl speed={*speed} pace={*pace} on_set={on_speed} />
             <Clock now={*now} passed={props.passed} />

@@ -166,12 +166,12 @@ fn plan(props: &Props) -> String {
         lineage.unseen.iter().map(|index| lineage.versions[*index].name()).collect();
     if names.is_empty() {
         return text!(
-            "Resolving is one put {path}. You have seen {context}, so the put replaces all siblings.",
+            "Resolving is one put {path}. Ann has seen {context}, so the put replaces all siblings.",
             context = lineage.seen
         );
     }
     text!(
-        "Resolving is a get {path}, then a put. You have not seen {versions} there: a put alone would become one more sibling. The put carries what the get returns as its context, and replaces exactly that.",
+        "Resolving is a get {path}, then a put. Ann has not seen {versions} there: a put alone would become one more sibling. The put carries what the get returns as its context, and replaces exactly that.",
         versions = list(&names)
     )
 }

@@ -23,6 +23,8 @@ pub(crate) enum Picture {
     Later,
     /// An arrow in a circle.
     Reset,
+    /// An arrow that turns back.
+    Undo,
     /// An arrow down into a tray.
     Export,
     /// A cross.
@@ -66,6 +68,7 @@ impl Picture {
             Self::ToStart => "M1.5 2.5h2v11h-2zM9 2.5v11L3.8 8zM14.5 2.5v11L9.3 8z",
             Self::ToEnd => "M14.5 2.5h-2v11h2zM7 2.5v11L12.2 8zM1.5 2.5v11L6.7 8z",
             Self::Reset => "M13.4 9.2A5.6 5.6 0 1 1 12 4.1M12.6 1.5v3.2H9.4",
+            Self::Undo => "M5.6 2.6L2.4 5.8l3.2 3.2M2.6 5.8h7.2a3.8 3.8 0 0 1 0 7.6H6.4",
             Self::Export => "M8 2v8M4.6 6.8L8 10.2l3.4-3.4M2.5 11v2.8h11V11",
             Self::Close => "M3.5 3.5l9 9M12.5 3.5l-9 9",
             Self::Tick => "M3 8.5l3.5 3.5L13 4.5",
@@ -91,6 +94,7 @@ impl Picture {
     const fn class(self) -> &'static str {
         match self {
             Self::Reset
+            | Self::Undo
             | Self::Earlier
             | Self::Later
             | Self::Export

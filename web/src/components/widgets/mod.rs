@@ -42,4 +42,4 @@ pub(crate) use stepper::Stepper;
 pub(crate) use switch::Switch;
 pub(crate) use table_section::TableSection;
 pub(crate) use term::{Explained, label_text};
-pub(crate) use value_text::{lettered_mark, value_mark, value_text};
+pub(crate) use value_text::{lettered_mark, mark_of, set_marks, value_mark, value_text};

@@ -1,8 +1,8 @@
-//! The messages between the copies, with what they carry.
+//! The messages between the nodes, with what they carry.
 
 use ringside_sim::{ClientId, Contents, InFlight};
 use ringside_sorted::sort_by;
-use ringside_store::RequestId;
+use ringside_store::{Key, RequestId};
 
 use crate::lab::Lab;
 
@@ -21,17 +21,21 @@ pub struct ShownMessage {
 }
 
 impl Lab {
-    /// Lists by number the messages about a key or of an operation, those that are held, and some of the background.
+    /// Lists by number the messages about a key or of an operation, those that repair the key or stream keys, those that
+    /// are held, and some of the background.
     pub fn shown_messages(
         &self,
         key: Option<&str>,
         operation: Option<RequestId>,
     ) -> Vec<ShownMessage> {
+        let repair = key.and_then(|key| self.repair_task(key));
+        let key = key.map(Key::new);
         let (mut near, mut far) = (Vec::new(), Vec::new());
-        for (flight, contents, about) in self.run.cluster.in_flight_with_contents() {
-            let is_near = Some(flight.request) == operation
+        for (flight, contents, about) in self.run.cluster.in_flight_with_contents(key.as_ref()) {
+            let is_near = [operation, repair].contains(&Some(flight.request))
                 || flight.held.is_some()
-                || about.is_some_and(|about| Some(about.name()) == key);
+                || matches!(contents, Contents::Keys(_))
+                || (about.is_some() && about == key.as_ref());
             if is_near || ClientId::of(flight.request).is_background() {
                 let gone = flight.held.unwrap_or(self.now()).since(flight.sent).as_us();
                 let whole = flight.arrives.since(flight.sent).as_us().max(1);

@@ -1,30 +1,49 @@
-//! The copies of one key: which have the write, which answered the read, and what that means in plain words.
+//! The replicas of one key: which have the write, which answered the read, and the caption that explains them.
 
+mod answer;
+mod caption;
+mod changes;
+mod history;
+mod holdings;
+mod join;
 mod messages;
-mod words;
+mod repairs;
+mod requests;
 
+pub use answer::{Answer, Votes};
+pub use caption::{Narration, Sentence, Topic};
+pub use join::Join;
 pub use messages::ShownMessage;
-pub use words::{Answer, Sentence};
+pub use repairs::{Repair, RepairKind};
 
-use ringside_sim::{EntryKind, Intervention, Outcome};
-use ringside_store::version::Siblings;
-use ringside_store::{Event, Instant, Key, NodeId, Operation, RequestId, Response};
+use ringside_language::text;
+use ringside_sim::EntryKind;
+use ringside_store::{Event, Instant, Key, NodeId, Operation, RequestId};
 
 use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, versions};
 use super::promises::Strength;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
+use history::History;
+use holdings::Holdings;
+use requests::Request;
 
-/// The copies of the selected key, with the selected operation.
+/// The replicas of the selected key, with the selected operation.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct CopiesFrame {
-    /// The replicas by number, and then the nodes that stand in for them.
+    /// The replicas by number, and then their fallbacks.
     pub copies: Vec<CopyFrame>,
-    /// Whether the copies are marked with the worst that can happen, and not with what did.
+    /// Whether the replicas are marked with the worst that can happen, and not with what did.
     pub is_forecast: bool,
-    /// The operation as its client sees it, or `None` if none on this key is selected.
+    /// The operation as its client sees it, or `None` if the caption is about something else.
     pub answer: Option<Answer>,
-    /// The picture in words.
+    /// The replicas that lack a version which another replica holds.
+    pub stale: Vec<NodeId>,
+    /// Whether the replicas together hold several versions, none of which replaces the others.
+    pub has_conflict: bool,
+    /// What the caption is about.
+    pub topic: Topic,
+    /// The caption.
     pub sentence: Sentence,
 }
 
@@ -50,45 +69,42 @@ impl CopyFrame {
     }
 }
 
-/// The last write that was acknowledged before a read began.
-struct LastWrite {
-    request: RequestId,
-    invoked: Instant,
-    version: VersionFrame,
-}
-
 impl Lab {
-    /// Returns the copies of the key that a frame of the present moment has selected.
-    pub fn copies(&self, frame: &Frame) -> CopiesFrame {
-        let mut copies = frame.key.as_ref().map(|key| self.holders(key)).unwrap_or_default();
-        let is_on_key =
-            |it: &&OperationFrame| frame.key.as_ref().is_some_and(|key| key.key == it.key);
-        let operation = frame.operation.as_ref().filter(is_on_key);
-        let last = operation
-            .filter(|it| it.operation == Operation::Get)
-            .and_then(|it| self.last_write(it));
-        let answer = operation.map(|it| words::answer(it, last.as_ref()));
-        let change = self.change_after(operation);
-        // The marks come from the journal, which keeps only the latest entries.
+    /// Returns the replicas of the key that a frame of the present moment has selected.
+    pub fn copies(&self, frame: &Frame, narration: Narration) -> CopiesFrame {
+        let Some(key) = &frame.key else {
+            let sentence = Sentence::new(text!("No key is selected."), "");
+            return CopiesFrame { is_forecast: true, sentence, ..CopiesFrame::default() };
+        };
+        let holdings = self.key_holdings(&Key::new(&key.key));
+        // The marks and the caption come from the journal, which keeps only the latest entries.
         let first = self.journal(0..u64::MAX).next();
-        let is_kept = |it: &&OperationFrame| {
-            first.is_some_and(|first| first.number == 0 || first.at < it.invoked)
-        };
-        let Some(operation) = operation.filter(|_| change.is_none()).filter(is_kept) else {
-            self.forecast(frame, &mut copies);
-            let sentence = words::of_cluster(frame, change);
-            return CopiesFrame { copies, is_forecast: true, answer, sentence };
-        };
-        if operation.operation == Operation::Get {
-            self.mark_read(operation, last.as_ref(), &mut copies);
+        let operation = frame.operation.as_ref().filter(|operation| {
+            let is_kept =
+                first.is_some_and(|first| first.number == 0 || first.at < operation.invoked);
+            is_kept && operation.key == key.key
+        });
+        let subject = self.subject(&holdings, operation, narration);
+
+        let mut copies = self.holders(key);
+        let (answer, sentence) = if let Some(operation) = subject.operation() {
+            let history = self.history(operation, &holdings.key);
+            self.mark_operation(operation, &history, &mut copies);
+            let request = Request { operation, history: &history, copies: &copies };
+            (Some(request.answer()), request.sentence(self, subject.repair().as_ref()))
         } else {
-            let stored = self.stored(operation.request, operation.invoked, frame.now);
-            for copy in &mut copies {
-                copy.is_written = stored.contains(&copy.node) || has_counted(operation, copy.node);
-            }
+            self.forecast(frame, &holdings, &mut copies);
+            (None, self.cluster_sentence(frame, &holdings, &subject))
+        };
+        CopiesFrame {
+            copies,
+            is_forecast: answer.is_none(),
+            answer,
+            stale: holdings.stale(),
+            has_conflict: holdings.newest.len() > 1,
+            topic: subject.topic(self),
+            sentence,
         }
-        let sentence = words::of_operation(self, operation, last.as_ref(), &copies);
-        CopiesFrame { copies, is_forecast: false, answer, sentence }
     }
 
     /// Lists the replicas of a key, and the other nodes that keep a hint of it.
@@ -113,28 +129,15 @@ impl Lab {
         replicas
     }
 
-    /// Returns the latest change of the cluster, unless the operation has ended after it or is still open.
-    fn change_after(&self, operation: Option<&OperationFrame>) -> Option<&Intervention> {
-        let ended = operation.map_or(Some(Instant::ZERO), |it| Some(it.outcome.as_ref()?.at))?;
-        let mut since = self.interventions().rev().take_while(|entry| entry.at >= ended);
-        since.find_map(|entry| match &entry.kind {
-            EntryKind::Intervention(change) if words::is_told(change) => Some(change),
-            _ => None,
-        })
-    }
-
     /// Marks W and R of the copies that are up, which share as few as they can.
-    fn forecast(&self, frame: &Frame, copies: &mut [CopyFrame]) {
+    fn forecast(&self, frame: &Frame, holdings: &Holdings, copies: &mut [CopyFrame]) {
         // Levels count by data centre, which two numbers don't tell.
-        let by_centre = frame.promise.has_levels && frame.placement.is_some();
-        let Some(key) = frame.key.as_ref().filter(|_| !by_centre) else { return };
-        let (name, order) = (Key::new(&key.key), frame.settings.versions.order);
-        let is_replica = |node: NodeId| key.replicas.iter().any(|it| it.node == node);
-        let replicas = self.run.cluster.nodes().filter(|view| is_replica(view.id));
-        let held: Vec<Siblings> =
-            replicas.map(|view| view.disk.get(&name).cloned().unwrap_or_default()).collect();
-        let is_newest = |index: &usize| held.iter().all(|other| held[*index].covers(other, order));
-        let (mut ranked, behind): (Vec<usize>, Vec<usize>) = (0..held.len()).partition(is_newest);
+        if frame.promise.has_levels && frame.placement.is_some() {
+            return;
+        }
+        let stale = holdings.stale();
+        let (behind, mut ranked): (Vec<usize>, Vec<usize>) =
+            (0..holdings.replicas.len()).partition(|index| stale.contains(&copies[*index].node));
         let is_up = |index: &usize| frame.nodes[copies[*index].node.index()].up;
         ranked.retain(is_up);
         let mut written = usize::from(frame.quorum.w());
@@ -150,10 +153,28 @@ impl Lab {
         }
     }
 
-    /// Marks the copies of a read. The oracle has decided whether it is stale: then no copy that counted had the write.
-    fn mark_read(&self, read: &OperationFrame, last: Option<&LastWrite>, copies: &mut [CopyFrame]) {
-        let stored =
-            last.map(|it| self.stored(it.request, it.invoked, read.invoked)).unwrap_or_default();
+    /// Marks the replicas that have stored a write, or those that took part in a read.
+    fn mark_operation(
+        &self,
+        operation: &OperationFrame,
+        history: &History,
+        copies: &mut [CopyFrame],
+    ) {
+        if operation.operation == Operation::Get {
+            return self.mark_read(operation, history, copies);
+        }
+        let stored = self.stored(operation.request, operation.invoked, self.now());
+        for copy in copies {
+            copy.is_written = stored.contains(&copy.node) || has_counted(operation, copy.node);
+        }
+    }
+
+    /// Marks the replicas of a read. The oracle has decided whether it is stale: then none that counted had the write.
+    fn mark_read(&self, read: &OperationFrame, history: &History, copies: &mut [CopyFrame]) {
+        let stored = match history.last_write {
+            Some((write, invoked)) => self.stored(write, invoked, read.invoked),
+            None => Vec::new(),
+        };
         let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
         let returned = read.outcome.as_ref().map_or(&[][..], |it| &it.versions);
         for copy in copies {
@@ -164,33 +185,6 @@ impl Lab {
             copy.is_written =
                 !(is_stale && copy.is_read) && (has_answer || stored.contains(&copy.node));
         }
-    }
-
-    /// Finds the last write before a read, as far as the journal reaches back.
-    fn last_write(&self, read: &OperationFrame) -> Option<LastWrite> {
-        let mut acknowledged = Vec::new();
-        for entry in self.journal(0..u64::MAX).rev().skip_while(|entry| entry.at > read.invoked) {
-            match &entry.kind {
-                EntryKind::Returned {
-                    request,
-                    outcome: Outcome::Answered(Response::Stored { version }),
-                } => {
-                    acknowledged.push((*request, version));
-                }
-                EntryKind::Invoked { request, key, .. } => {
-                    let Some(index) = acknowledged.iter().position(|it| it.0 == *request) else {
-                        continue;
-                    };
-                    let (request, version) = acknowledged.swap_remove(index);
-                    if key.name() == read.key {
-                        let version = versions(&Siblings::of(version.clone())).pop()?;
-                        return Some(LastWrite { request, invoked: entry.at, version });
-                    }
-                }
-                _ => {}
-            }
-        }
-        None
     }
 
     /// Lists the nodes that stored a write, or a hint of it, between two moments.

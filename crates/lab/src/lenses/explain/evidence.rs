@@ -138,6 +138,14 @@ impl<'lab> Evidence<'lab> {
         })
     }
 
+    /// Returns the entry by which the client of a write learned that it had failed, or `None` if it has not failed.
+    pub(super) fn failure_of(&self, name: Dot) -> Option<&'lab Entry> {
+        let write = self.request_of(self.naming(name)?.0);
+        self.all.iter().copied().find(|entry| {
+            matches!(&entry.kind, EntryKind::Returned { request, outcome } if *request == write && !outcome.is_ok())
+        })
+    }
+
     /// Returns the entries of a request's messages of these kinds to a node, oldest first.
     pub(super) fn messages(
         &self,

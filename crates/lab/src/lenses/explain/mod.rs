@@ -113,6 +113,16 @@ impl Explanation {
             result = read_result(answer)
         );
         self.add(text, &[entry], &lit);
+        for version in answer.iter() {
+            if let Some(failure) = evidence.failure_of(version.dot) {
+                let text = text!(
+                    "{name} is from a write that failed at {at}. A failed write is not undone.",
+                    name = name(version),
+                    at = moment(failure.at)
+                );
+                self.add(text, &[failure], &[]);
+            }
+        }
         let Some((acknowledged, newest)) = evidence.newest_before() else {
             self.nothing_before(is_stale);
             return;
@@ -140,8 +150,10 @@ impl Explanation {
             }
         } else {
             self.title = text!("this read was fresh");
-            let text = if contains(answer, newest) {
+            let text = if answer.iter().any(|held| held.dot == newest.dot) {
                 text!("It has the newest write that was acknowledged before: {write}.")
+            } else if contains(answer, newest) {
+                text!("Its answer replaces the newest write that was acknowledged before: {write}.")
             } else if answer.values().next().is_none() {
                 text!(
                     "The newest write before it may have been deleted or have expired by then: {write}."

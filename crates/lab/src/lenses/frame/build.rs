@@ -92,6 +92,17 @@ impl Lab {
         self.run.schedule.iter().map(|due| due.number).filter(|number| *number < events).collect()
     }
 
+    /// Whether anything but the user acts on the run: a workload, a schedule or random faults.
+    pub fn acts_by_itself(&self) -> bool {
+        self.run.load.on || self.run.schedule.next_at().is_some() || self.run.cluster.chaos() > 0.0
+    }
+
+    /// Returns the numbers of the writes, reads and deletes that are still to come, by the scenario or by a plan.
+    pub fn requests_ahead(&self) -> Vec<u32> {
+        let requests = self.run.schedule.iter().filter(|due| due.command.request().is_some());
+        requests.map(|due| due.number).collect()
+    }
+
     fn plans(&self) -> Vec<PlanFrame> {
         let plan = |due: &Due| {
             let Due { number, at, command } = due;

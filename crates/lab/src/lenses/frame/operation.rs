@@ -317,7 +317,7 @@ impl OperationFrame {
                 stand_ins => text!(
                     "ok: {replicas} and {stand_ins} acknowledged, {needed} needed",
                     replicas = count!((lit - stand_ins) as u64, "# replica", "# replicas"),
-                    stand_ins = count!(stand_ins as u64, "# stand-in", "# stand-ins")
+                    stand_ins = count!(stand_ins as u64, "# fallback", "# fallbacks")
                 ),
             },
             Outcome::Answered(Response::Found { siblings, .. }) => {

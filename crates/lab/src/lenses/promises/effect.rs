@@ -46,7 +46,7 @@ mod tests {
     fn effect((n, r, w): (u16, u16, u16), exceptions: Vec<Exception>) -> String {
         let quorum = Quorum::new(n, r, w).expect("possible sizes");
         let (shared, is_moving, has_levels) = (quorum.overlap(), false, false);
-        Promise { shared, exceptions, is_moving, has_levels }.effect(quorum)
+        Promise { shared, exceptions, is_moving, has_levels, is_sloppy: false }.effect(quorum)
     }
 
     #[test]

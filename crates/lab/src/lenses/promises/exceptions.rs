@@ -49,23 +49,23 @@ impl Lab {
     /// Whether a member is joining or leaving, or has still to fetch a range and does so.
     pub(super) fn ranges_move(&self) -> bool {
         let streams = self.run.cluster.settings().streaming.on;
-        self.members().any(|view| {
+        self.member_views().any(|view| {
             let fetches = streams && view.node.is_some_and(|node| node.fetching() > 0);
             view.disk.status().is_moving() || fetches
         })
     }
 
-    fn members(&self) -> impl Iterator<Item = NodeView<'_>> {
+    fn member_views(&self) -> impl Iterator<Item = NodeView<'_>> {
         self.run.cluster.nodes().filter(|view| !view.disk.status().is_gone())
     }
 
     /// Lists the members that another one believes to be down.
     fn suspected(&self) -> Vec<NodeId> {
-        let running = || self.members().filter_map(|view| view.node);
+        let running = || self.member_views().filter_map(|view| view.node);
         let is_suspected = |of: NodeId| {
             running().any(|node| node.ring().nodes().contains(&of) && !node.believes_up(of))
         };
-        self.members().map(|view| view.id).filter(|id| is_suspected(*id)).collect()
+        self.member_views().map(|view| view.id).filter(|id| is_suspected(*id)).collect()
     }
 
     /// Counts the keys of which so many replicas lack an acknowledged write that a read can miss it.
@@ -105,7 +105,7 @@ impl Lab {
             let members = node.members().filter(|member| member.status == Status::Removed);
             members.map(|member| member.node).collect()
         };
-        let mut views = self.members().filter_map(|view| view.node).map(removed);
+        let mut views = self.member_views().filter_map(|view| view.node).map(removed);
         let Some(first) = views.next() else { return false };
         views.any(|other| other != first)
     }
@@ -113,12 +113,12 @@ impl Lab {
     /// Whether some replica holds a value that will expire.
     fn values_expire(&self) -> bool {
         let expires = |versions: &Siblings| versions.iter().any(|it| it.expires.is_some());
-        self.members().any(|view| view.disk.iter().any(|(_, versions)| expires(versions)))
+        self.member_views().any(|view| view.disk.iter().any(|(_, versions)| expires(versions)))
     }
 
     /// Lists the members whose wall clocks are off.
     pub(super) fn clocks_off(&self) -> Vec<NodeId> {
         let is_off = |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
-        self.members().filter(is_off).map(|view| view.id).collect()
+        self.member_views().filter(is_off).map(|view| view.id).collect()
     }
 }

@@ -40,6 +40,8 @@ pub struct Promise {
     pub is_moving: bool,
     /// Whether consistency levels are in force. The sets can share replicas then although R + W is not above N.
     pub has_levels: bool,
+    /// Whether fallbacks can vote in place of replicas.
+    pub is_sloppy: bool,
 }
 
 /// The extent of a promise.
@@ -75,20 +77,16 @@ impl Exception {
     /// Describes the reason in a sentence.
     pub fn words(&self) -> String {
         match self {
-            Self::StandIns(down) if down.is_empty() => text!(
-                "The quorum is sloppy: a stand-in answers for a node that is believed to be down."
-            )
-            .to_owned(),
+            Self::StandIns(down) if down.is_empty() => {
+                text!("Sloppy quorum: fallbacks vote in place of suspected nodes.").to_owned()
+            }
             Self::StandIns(down) if down.len() > NAMED => text!(
-                "The quorum is sloppy: stand-ins answer for {number} nodes that others believe to \
-                 be down.",
+                "Sloppy quorum: fallbacks vote in place of {number} nodes.",
                 number = down.len()
             ),
-            Self::StandIns(down) => text!(
-                "The quorum is sloppy: stand-ins answer for {nodes}, which others believe to be \
-                 down.",
-                nodes = list(down)
-            ),
+            Self::StandIns(down) => {
+                text!("Sloppy quorum: fallbacks vote in place of {nodes}.", nodes = list(down))
+            }
             Self::FewCopies(keys) => count!(
                 *keys,
                 "# key has its last write on too few replicas.",
@@ -149,6 +147,7 @@ impl Promise {
     /// Describes the promise without terms.
     pub fn plain_words(&self) -> &'static str {
         match self.strength() {
+            _ if self.is_sloppy => text!("With fallbacks, any read can be stale."),
             Strength::Absent => text!("A read can miss the last write."),
             Strength::Broken => text!("A read can miss the last write for now."),
             Strength::Kept => text!("Every read sees the last write."),
@@ -206,6 +205,8 @@ impl Lab {
     /// Returns the promise of sets that share this many replicas. `reads` are the answers that a read can need.
     fn promise_of(&self, shared: i32, quorum: Quorum, reads: &[Needed]) -> Promise {
         let exceptions = if shared > 0 { self.exceptions(quorum, reads) } else { Vec::new() };
-        Promise { shared, exceptions, is_moving: self.ranges_move(), has_levels: false }
+        let settings = self.run.cluster.settings();
+        let is_sloppy = settings.quorum.sloppy && settings.gossip.on;
+        Promise { shared, exceptions, is_moving: self.ranges_move(), has_levels: false, is_sloppy }
     }
 }

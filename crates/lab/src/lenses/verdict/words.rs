@@ -1,10 +1,10 @@
 //! Operations and values as text.
 
 use ringside_language::{Label, label, text};
-use ringside_sim::ClientId;
 use ringside_store::Operation;
 use ringside_store::version::Version;
 
+use crate::Person;
 use crate::observers::verdict::{Answer, KeyOperation, Versions};
 
 /// Names an operation, as `client 2's read of v17 (A4)` or `the write of blue (B1) through B`.
@@ -20,8 +20,9 @@ pub(super) fn name(key_operation: &KeyOperation) -> String {
     };
     match client.node() {
         Some(node) => text!("the {what} through {node}"),
-        None if client == ClientId::USER => text!("your {what}"),
-        None if client == ClientId::OTHER => text!("the other person\u{2019}s {what}"),
+        None if let Some(person) = Person::of(client) => {
+            text!("{who}\u{2019}s {what}", who = person.name())
+        }
         None => text!("client {number}'s {what}", number = client.0),
     }
 }

@@ -44,7 +44,8 @@ pub enum Course {
 pub enum Selection {
     /// The highlights, one after the other.
     Following,
-    /// The user's own selection. Its operation comes first, if there is one, and others pass more quickly.
+    /// The user's own selection, with the task that comes first: her operation, or a repair of her key. Other
+    /// operations pass more quickly.
     Held(Option<RequestId>),
 }
 

@@ -6,9 +6,11 @@
 
 mod follower;
 mod preview;
+mod watcher;
 
 pub use follower::{Course, Follower, Selection};
 pub use preview::{Highlight, Preview};
+pub use watcher::Watcher;
 
 use ringside_sim::{ClientId, Endpoint, InFlight};
 use ringside_sorted::sort_by;
@@ -69,6 +71,11 @@ impl Stretch {
             return self;
         }
         Self { us_per_ms: ratio * REAL_TIME, skips: false, ..self }
+    }
+
+    /// Whether the run is at least as fast as real time, at which a message passes within a few frames.
+    pub fn is_too_fast_for_messages(self) -> bool {
+        self.us_per_ms >= REAL_TIME
     }
 
     /// Returns the stretch with an end that is not after `limit`.

@@ -19,7 +19,7 @@ use super::navigation::RunMessage;
 use crate::state::history::Origin;
 use crate::state::lens::Lens;
 use crate::state::lesson::{LessonPlace, Section};
-use crate::state::story::{Phase, Place};
+use crate::state::story::{Place, StoryState};
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 
 /// The number of journal entries that a trial or a grader examines between two readings of the clock.
@@ -42,7 +42,7 @@ pub enum LessonMessage {
     CountHands(usize, u32),
     /// Ends the lesson, and opens its scenario for free play.
     TryFreely,
-    /// Grades the run of the challenge, and then copies its link.
+    /// Runs the challenge to its end, grades it, and then copies its link.
     CheckAndShare,
     /// Ends the lesson, and shows the answer of a calculator in the Versions lens.
     ShowCalculated(Rc<Result<Scenario, ScenarioError>>),
@@ -59,10 +59,14 @@ pub struct LessonFrame {
     pub builds_on: Vec<Arc<Lesson>>,
     /// In a run of the lesson: the progress through its questions.
     pub progress: Option<Progress>,
+    /// Whether the run is shown. A question that arithmetic answers has no picture.
+    pub has_picture: bool,
     /// The answer to the open question, once it is known.
     pub solved: Option<Rc<Solved>>,
     /// The grade of the challenge, or the reason why the run can't be graded.
     pub grade: Option<Rc<Result<Grading, String>>>,
+    /// Whether the challenge is being run to its end, or graded.
+    pub is_checking: bool,
 }
 
 /// The feature of the lessons.
@@ -73,6 +77,8 @@ pub struct Lessons {
     quiz: Option<Quiz>,
     /// The unfinished grading, and whether the link is copied after it.
     grader: Option<(Grader, bool)>,
+    /// Whether the link is copied, if the challenge is on its way to the end at which it is graded.
+    check_at_end: Option<bool>,
     grade: Option<Rc<Result<Grading, String>>>,
 }
 
@@ -120,6 +126,7 @@ impl Lessons {
 
     fn forget_grade(&mut self) {
         self.grader = None;
+        self.check_at_end = None;
         self.grade = None;
     }
 
@@ -167,7 +174,7 @@ impl Lessons {
         match place.section {
             Section::Goal => self.begin_run(session, &lesson, &place, 0),
             Section::Run(index) => {
-                if let Some(index) = self.next_in_run(session, index) {
+                if let Some(index) = self.next_in_run(session, &lesson, index) {
                     self.begin_run(session, &lesson, &place, index);
                 }
             }
@@ -175,6 +182,9 @@ impl Lessons {
                 let challenge = Some(place.at(Section::Challenge));
                 if self.open_run(session, lesson.challenge.scenario(), challenge) {
                     session.show_lens(Lens::Ring);
+                    session.reset_form();
+                    session.challenge = Some(lesson);
+                    session.go_to_challenge_start();
                 }
             }
             Section::Challenge => self.check(session, false),
@@ -182,40 +192,63 @@ impl Lessons {
     }
 
     /// Goes on in the run with this index. Returns the index of a run if that run has to be begun now.
-    fn next_in_run(&mut self, session: &mut Session, index: usize) -> Option<usize> {
+    fn next_in_run(
+        &mut self,
+        session: &mut Session,
+        lesson: &Lesson,
+        index: usize,
+    ) -> Option<usize> {
         // A step that is being sought may have a question, which must not be passed over.
         session.complete_seek();
         self.update(session);
-        let progress = &mut self.quiz.as_mut()?.progress;
-        let is_over = session.story.as_ref().is_some_and(|story| story.phase == Phase::Over);
+        let quiz = self.quiz.as_mut()?;
+        let questions = &lesson.runs[index].questions;
+        let is_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
         let next_place = session.story.as_ref().and_then(|story| story.beside(true));
-        match progress.stage {
-            Some(Stage::Think) => progress.apply(Event::ShowChoices),
-            Some(Stage::Choose) => {
-                progress.apply(Event::Reveal);
+        match quiz.progress.stage {
+            Some(Stage::Think) => quiz.progress.apply(Event::ShowChoices),
+            Some(Stage::Choose) if quiz.has_picture(questions) => {
+                quiz.progress.apply(Event::Reveal);
                 session.set_playing(true);
             }
-            Some(Stage::Await) => {
-                // Nobody has to wait for the picture.
-                progress.apply(Event::Answered);
+            // Nobody has to wait for the picture.
+            Some(Stage::Choose | Stage::Await) => {
+                quiz.continue_solving(&session.deadline(f64::INFINITY));
+                let place = quiz.answering_step(session, questions).map(Place::Step).or(next_place);
+                quiz.progress.apply(Event::Reveal);
+                quiz.progress.apply(Event::Answered);
                 session.set_playing(false);
-                session.go_in_story(next_place?, false);
+                session.go_in_story(place?, false);
             }
             Some(Stage::Explain) => {
-                progress.apply(Event::GoOn);
+                quiz.progress.apply(Event::GoOn);
                 session.set_playing(!is_over);
             }
             None if session.story.is_none() => return Some(index),
             None if is_over => return Some(index + 1),
-            None => session.go_in_story(next_place?, next_place != Some(Place::End)),
+            None => session.go_in_story(next_place?, true),
         }
         None
     }
 
-    /// Begins to grade the run so far, as `ringside grade` grades its link.
+    /// Runs the challenge to its end, and grades it there.
     fn check(&mut self, session: &mut Session, copies_link: bool) {
-        let Some((lesson, _)) = self.open_lesson(session) else { return };
         session.complete_seek();
+        self.forget_grade();
+        if session.challenge.is_none() {
+            return;
+        }
+        if session.is_challenge_over() {
+            self.begin_grading(session, copies_link);
+        } else {
+            session.measure();
+            self.check_at_end = Some(copies_link);
+        }
+    }
+
+    /// Begins to grade the run so far, as `ringside grade` grades its link.
+    fn begin_grading(&mut self, session: &mut Session, copies_link: bool) {
+        let Some((lesson, _)) = self.open_lesson(session) else { return };
         let grader =
             session.run.timeline.link().map_err(|error| error.to_string()).and_then(|link| {
                 let link = format!("{link}?lesson={}", challenge_mark(&lesson.name));
@@ -295,7 +328,14 @@ impl Feature for Lessons {
         self.quiz.take_if(|quiz| session.lesson.as_ref() != Some(&quiz.place));
         let Some((lesson, place)) = self.open_lesson(session) else { return };
         match place.section {
-            Section::Challenge => session.challenge = Some(lesson),
+            Section::Challenge => {
+                session.challenge = Some(lesson);
+                if let Some(copies_link) = self.check_at_end.take_if(|_| !session.is_playing())
+                    && session.is_challenge_over()
+                {
+                    self.begin_grading(session, copies_link);
+                }
+            }
             // A file may have replaced the lesson by a shorter one since the run was left.
             Section::Run(index) if index >= lesson.runs.len() => {
                 session.set_lesson(Some(place.at(Section::Goal)));
@@ -319,13 +359,21 @@ impl Feature for Lessons {
             }
             _ => Vec::new(),
         };
+        let has_picture = match (&lesson, &place.section, &self.quiz) {
+            (Some(lesson), Section::Run(index), Some(quiz)) => {
+                quiz.has_picture(&lesson.runs[*index].questions)
+            }
+            _ => true,
+        };
         snapshot.lesson = Some(Rc::new(LessonFrame {
             place,
             lesson,
             builds_on,
+            has_picture,
             progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
             solved: self.quiz.as_ref().and_then(|quiz| quiz.solved.clone()),
             grade: self.grade.clone(),
+            is_checking: self.check_at_end.is_some() || self.grader.is_some(),
         }));
     }
 }

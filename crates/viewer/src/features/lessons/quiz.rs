@@ -60,13 +60,43 @@ impl Quiz {
         if is_other_question {
             self.begin_trial(session, questions);
         }
-        if self.solved.as_ref().is_some_and(|solved| session.lab().now() >= solved.shown_at()) {
+        let shown = session.story.as_ref().and_then(|story| story.shown);
+        if self
+            .answering_step(session, questions)
+            .zip(shown)
+            .is_some_and(|(step, shown)| shown >= step)
+        {
             self.progress.apply(Event::Answered);
         }
         // The run stands still at a question and at its answer.
         let has_changed = is_other_question || self.progress.stage != stage_before;
         if has_changed && matches!(self.progress.stage, Some(Stage::Think | Stage::Explain)) {
             session.set_playing(false);
+        }
+    }
+
+    /// Returns the index of the step at which the open question is explained, or `None` while that is not known.
+    pub(super) fn answering_step(
+        &self,
+        session: &Session,
+        questions: &[Question],
+    ) -> Option<usize> {
+        let open = self.progress.open()?;
+        let steps = &session.story.as_ref()?.told.as_ref()?.telling.steps;
+        let decided = || {
+            let at = self.solved.as_ref()?.shown_at();
+            Some(steps.partition_point(|step| step.at < at).max(questions[open].index() + 1))
+        };
+        let latest =
+            questions.get(open + 1).map_or(usize::MAX, Question::index).min(steps.len() - 1);
+        Some(questions[open].shown_index().or_else(decided)?.min(latest))
+    }
+
+    /// Whether the run is shown now. Arithmetic is asked without a picture, and so is all of a run that has nothing else.
+    pub(super) fn has_picture(&self, questions: &[Question]) -> bool {
+        match self.progress.open() {
+            Some(open) => questions[open].has_picture(),
+            None => questions.is_empty() || questions.iter().any(Question::has_picture),
         }
     }
 

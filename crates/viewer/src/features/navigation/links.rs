@@ -1,5 +1,6 @@
 //! Opening the run that an address describes.
 
+use ringside_lab::story::opening;
 use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, clean_link};
 use ringside_language::text;
 
@@ -28,6 +29,10 @@ impl Link {
         if !link.starts_with('?') || view == ViewParams::default() {
             let (lab, moment) = Lab::open_link(&link).map_err(|error| error.to_string())?;
             return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });
+        }
+        if view.tour.is_some() {
+            let lab = Lab::open(opening::scenario()).map_err(|error| error.to_string())?;
+            return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
         let name = view.scenario.as_deref().unwrap_or(BUILT_IN[0].name);
         let Some(built_in) = BuiltIn::find(name) else {
@@ -67,8 +72,11 @@ impl Session {
 
     /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
     fn show_linked_view(&mut self, view: ViewParams, replay: Option<Replay>) {
+        let tour = view.tour;
         self.adopt(view);
-        if replay.is_none() {
+        if let Some(number) = tour {
+            self.begin_tour(number.saturating_sub(1));
+        } else if replay.is_none() {
             self.begin_scenario();
         }
     }
@@ -79,6 +87,7 @@ impl Session {
         fragment: Option<String>,
         marked: Option<HistoryEntry>,
     ) {
+        self.address.is_changing = false;
         self.address.fragment.clone_from(&fragment);
         if let Some(entry) = marked {
             if entry.run == self.address.entry.run {

@@ -7,6 +7,7 @@ mod stories;
 use std::rc::Rc;
 
 use ringside_lab::orders::{Question, Shortest};
+use ringside_lab::story::opening;
 use ringside_lab::{BuiltIn, Lab, Scenario};
 use ringside_language::{text, translated};
 
@@ -16,6 +17,7 @@ use crate::state::history::{HistoryEntry, Origin};
 use crate::state::lens::Lens;
 use crate::state::notice::Notice;
 use crate::state::story::Place;
+use crate::state::tour::TourPlace;
 use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
 
 /// A way to another run, or to a link of the present one.
@@ -42,8 +44,10 @@ pub enum RunMessage {
     OpenFirstVisit,
     /// Opens the shortest run that answers a question of model checking, and tells it.
     OpenShortest(Question, Rc<Shortest>),
-    /// Opens the same scenario again at its beginning.
+    /// Opens the same scenario again at its beginning, with the person, the key and the value that it begins with.
     Reset,
+    /// Opens the part of the tour with this index.
+    OpenTour(usize),
     /// Restores the run that was left last.
     Undo,
     /// Puts the link to the run into the address bar and on the clipboard.
@@ -105,21 +109,58 @@ impl Session {
                 self.open_with_undo(scenario, origin, is_playing);
             }
             RunMessage::OpenFirstVisit => {
-                if self.open_with_undo(ringside_lab::story::opening::scenario(), Origin::Own, false)
-                {
+                if self.open_with_undo(opening::scenario(), Origin::Own, false) {
                     self.show_lens(Lens::Ring);
+                    self.reset_form();
                     self.begin_opening();
                 }
             }
+            RunMessage::OpenTour(part) => self.open_tour(part),
             RunMessage::OpenShortest(question, run) => self.show_shortest(question, &run),
-            RunMessage::Reset => {
-                self.reset(text!("The run was reset to zero."));
-                self.set_playing(is_playing);
-            }
-            RunMessage::Undo => self.undo(),
+            RunMessage::Reset => self.start_over(),
+            RunMessage::Undo => self.return_to_previous_run(),
             RunMessage::CopyLink => self.copy_link(),
             RunMessage::CopyEmbedding(embedding) => self.copy_embedding(embedding),
         }
+    }
+
+    /// Resets the run and the form. The run of a first visit and that of a challenge then wait for the user.
+    fn start_over(&mut self) {
+        let is_playing = self.is_playing();
+        let challenge = self.challenge.clone();
+        self.reset(text!("The run was reset."));
+        self.reset_form();
+        if opening::is_scenario(&self.run.scenario) {
+            self.show_first_value();
+        } else if challenge.is_some() {
+            self.challenge = challenge;
+            self.go_to_challenge_start();
+        } else {
+            self.set_playing(is_playing);
+        }
+    }
+
+    fn open_tour(&mut self, part: usize) {
+        self.layout.dialog = None;
+        let is_open = if self.tour.is_some() {
+            self.open_scenario(opening::scenario(), Origin::Own)
+        } else {
+            self.open_with_undo(opening::scenario(), Origin::Own, false)
+        };
+        if is_open {
+            self.begin_tour(part);
+        }
+    }
+
+    /// Begins a part of the tour in the run of a first visit, which was just opened.
+    fn begin_tour(&mut self, part: usize) {
+        self.set_lesson(None);
+        self.show_panel(None);
+        self.show_lens(Lens::Ring);
+        self.speed = self.speed.automatic(true);
+        self.reset_form();
+        self.show_first_value();
+        self.tour = Some(TourPlace::start(part));
     }
 
     fn open_built_in(&mut self, built_in: BuiltIn) {
@@ -127,6 +168,7 @@ impl Session {
         match built_in.scenario() {
             Ok(scenario) => {
                 if self.open_with_undo(scenario, Origin::BuiltIn(built_in.name), false) {
+                    self.reset_form();
                     self.begin_scenario();
                 }
             }
@@ -213,6 +255,9 @@ impl Session {
         self.save_address();
         let entry = self.next_entry(origin);
         self.switch_run(Run::new(lab, origin), None, entry);
+        if let Some(previous) = &mut self.address.previous {
+            previous.is_undoable = true;
+        }
         match self.fragment() {
             Ok(fragment) if self.count_address() => {
                 self.address.fragment = Some(fragment.clone());
@@ -228,12 +273,21 @@ impl Session {
         let view = self.view_params();
         let (run, replay) = self.replace_run(run, replay);
         let left = std::mem::replace(&mut self.address.entry, entry);
-        self.address.previous =
-            Some(Box::new(PreviousRun { entry: left, run, replay, view, is_behind: true }));
+        self.address.previous = Some(Box::new(PreviousRun {
+            entry: left,
+            run,
+            replay,
+            view,
+            is_behind: true,
+            is_undoable: false,
+        }));
         self.address.is_too_long = false;
     }
 
-    fn undo(&mut self) {
+    fn return_to_previous_run(&mut self) {
+        if !self.address.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
+            return;
+        }
         match self.address.previous.take_if(|previous| !previous.is_behind) {
             Some(previous) => self.restore(*previous, self.address.entry),
             None if self.address.previous.is_some() => {

@@ -67,7 +67,6 @@ pub(super) fn host_name(end: Endpoint) -> String {
 /// Names a lane in as few letters as its margin has room for.
 pub(super) fn lane_name(end: Endpoint) -> String {
     match end {
-        Endpoint::Client(ClientId::OTHER) => text!("other" in "person").to_owned(),
         Endpoint::Client(client) if let Some(node) = client.node() => {
             text!("client {number}", number = node)
         }

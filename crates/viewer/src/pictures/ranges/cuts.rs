@@ -1,6 +1,7 @@
 //! Cut links in words: the sides of a partition, or single links.
 
 use ringside_lab::NodeId;
+use ringside_lab::faults::clean_sides;
 
 use crate::format;
 
@@ -47,7 +48,7 @@ impl Cuts {
         if links.is_empty() {
             return Self::default();
         }
-        Self { sides: sides(members, blocked), links, members: members.to_vec() }
+        Self { sides: clean_sides(members, blocked), links, members: members.to_vec() }
     }
 
     /// Describes the cut as `A, B | C, D, E`, or link by link; returns `None` if no link is cut.
@@ -79,34 +80,6 @@ impl Cuts {
         let gaps = (0..count).filter(|&place| side_of(place) != side_of((place + 1) % count));
         (gaps.collect(), count)
     }
-}
-
-/// Finds the sides of a clean cut, in which every link between sides is cut in both directions and none
-/// within a side. Returns an empty list if the cut is not clean or has fewer than two sides.
-fn sides(members: &[NodeId], blocked: impl Fn(usize, usize) -> bool) -> Vec<Vec<NodeId>> {
-    let count = members.len();
-    let mut side_of = vec![usize::MAX; count];
-    let mut found = Vec::new();
-    for first in 0..count {
-        if side_of[first] != usize::MAX {
-            continue;
-        }
-        // In a clean cut, a node's side is the set of nodes that the node reaches.
-        let side: Vec<usize> =
-            (first..count).filter(|&node| node == first || !blocked(first, node)).collect();
-        for &node in &side {
-            side_of[node] = found.len();
-        }
-        found.push(side);
-    }
-    let clean = (0..count).all(|from| {
-        (0..count).all(|to| from == to || blocked(from, to) == (side_of[from] != side_of[to]))
-    });
-    if !clean || found.len() < 2 {
-        return Vec::new();
-    }
-    let named = |side: Vec<usize>| side.into_iter().map(|place| members[place]).collect();
-    found.into_iter().map(named).collect()
 }
 
 #[cfg(test)]

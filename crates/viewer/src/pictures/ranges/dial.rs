@@ -2,6 +2,7 @@
 
 use std::f64::consts::TAU;
 
+use ringside_lab::scenario::Tokens;
 use ringside_lab::{Endpoint, NodeId};
 
 use super::{HUB, SVG};
@@ -81,6 +82,8 @@ pub struct Dial {
     members: Vec<NodeId>,
     /// The nodes' places, in the same order.
     places: Vec<Point>,
+    /// The positions of the nodes' tokens if they stand there, and otherwise empty.
+    positions: Vec<u32>,
     node_radius: f64,
 }
 
@@ -116,10 +119,39 @@ impl Dial {
             .into_iter()
             .filter_map(|(one, other)| Some(places.get(one)?.distance(*places.get(other)?) * 0.46));
         let node_radius = nearest.fold(LARGEST_NODE, f64::min);
-        Self { members, places, node_radius }
+        Self { members, places, positions: Vec::new(), node_radius }
     }
 
-    /// Lists the nodes on the dial, clockwise from the top.
+    /// Places each node at its one token, if the scenario gives their positions and the nodes have room there.
+    /// Otherwise it places them evenly.
+    pub fn at_tokens(members: Vec<NodeId>, tokens: &Tokens) -> Self {
+        let even = Self::new(members);
+        let Tokens::Placed(placed) = tokens else { return even };
+        let position = |node: &NodeId| placed.at.get(node.index()).copied();
+        let Some(positions) = even.members.iter().map(position).collect::<Option<Vec<u32>>>()
+        else {
+            return even;
+        };
+        let place = |position: &u32| {
+            Point::polar(f64::from(*position) / f64::from(placed.ring), SINGLE_ROW)
+        };
+        let places: Vec<Point> = positions.iter().map(place).collect();
+        let is_apart = |(index, one): (usize, &Point)| {
+            places[..index].iter().all(|other| one.distance(*other) > 2.0 * even.node_radius)
+        };
+        if places.iter().enumerate().all(is_apart) {
+            Self { places, positions, ..even }
+        } else {
+            even
+        }
+    }
+
+    /// Returns the position of a node's token in the scenario's units, or `None` if the nodes are placed evenly.
+    pub fn position(&self, node: NodeId) -> Option<u32> {
+        self.positions.get(self.members.binary_search(&node).ok()?).copied()
+    }
+
+    /// Lists the nodes on the dial by number.
     pub fn members(&self) -> &[NodeId] {
         &self.members
     }

@@ -258,6 +258,10 @@ impl Tab {
         }
     }
 
+    pub(crate) fn real_time_ms(&self) -> f64 {
+        self.browser.now_ms.get()
+    }
+
     pub(crate) fn has_timer(&self, timer: Timer) -> bool {
         self.timers.iter().any(|(other, _)| *other == timer)
     }

@@ -38,6 +38,7 @@ pub(super) const LESSONS: [&str; 3] = ["stale", "quorums", "hints"];
 pub(super) enum Action {
     Send(Message),
     ClickPartition,
+    TakeOffer(Index),
     /// Partitions the nodes whose bits are set.
     DrawPartition(u8),
     Scrub(Index),
@@ -67,6 +68,7 @@ impl Action {
         let message: Option<Message> = match self {
             Self::Send(message) => Some(message.clone()),
             Self::ClickPartition => snapshot.partition.clone().map(Message::from),
+            Self::TakeOffer(index) => pick(*index, &snapshot.offers).map(Message::from),
             Self::DrawPartition(bits) => {
                 let side = (0..5).filter(|node| bits & (1 << node) != 0).map(NodeId);
                 Some(Command::Partition(side.collect()).into())
@@ -152,9 +154,10 @@ fn requests() -> BoxedStrategy<Action> {
     prop_oneof![
         3 => one_of([Verb::Put, Verb::Put, Verb::Get, Verb::Get, Verb::Delete].map(Message::Request)),
         1 => one_of(through),
+        2 => one_of([Verb::Put, Verb::Put, Verb::Get].map(Message::RequestAcross)),
+        2 => any::<Index>().prop_map(Action::TakeOffer),
         1 => one_of([
-            FormMessage::CrossPartition(true),
-            FormMessage::CrossPartition(false),
+            FormMessage::SetPerson(Person::You),
             FormMessage::SetPerson(Person::Other),
             FormMessage::SetThrough(Some(NodeId(0))),
             FormMessage::SetThrough(None),
@@ -172,13 +175,18 @@ fn changes() -> BoxedStrategy<Action> {
             Message::Plan(Command::Restart(node), delay),
         ]
     });
+    let mechanisms = Mechanism::MAIN.into_iter().chain([Mechanism::Gossip]);
+    let switches = mechanisms
+        .flat_map(|mechanism| [true, true, false].map(|on| Message::Switch(mechanism, on)));
     prop_oneof![
         3 => Just(Action::ClickPartition),
         2 => (1..31_u8).prop_map(Action::DrawPartition),
         1 => one_of([Shortcut::Heal]),
         3 => one_of(faults),
         2 => (1..=4_u16, 1..=3_u16, 1..=3_u16).prop_map(|(n, r, w)| Action::Send(Command::Quorum { n, r, w }.into())),
-        1 => one_of([Mechanism::Gossip, Mechanism::AntiEntropy].map(Message::SwitchOn)),
+        3 => one_of(switches),
+        1 => one_of([Message::AddNode]),
+        2 => one_of([Message::Undo]),
         1 => any::<Index>().prop_map(Action::HoldMessage),
     ]
     .boxed()
@@ -203,8 +211,6 @@ fn time() -> BoxedStrategy<Action> {
             TimeMessage::ToPreviousMark,
             TimeMessage::SwitchBranch(0),
             TimeMessage::SwitchBranch(1),
-            TimeMessage::RunUntilSuspected,
-            TimeMessage::ContinueOpening,
             TimeMessage::Measure,
         ]),
     ]
@@ -216,6 +222,7 @@ fn guides() -> BoxedStrategy<Action> {
         6 => one_of([Shortcut::Stride { forward: true }]),
         1 => one_of([Shortcut::Stride { forward: false }, Shortcut::TellStory]),
         2 => one_of([StoryMessage::Close, StoryMessage::Resume(Place::Step(1)), StoryMessage::Resume(Place::End)]),
+        1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
         1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),
         1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::TryFreely, LessonMessage::CheckAndShare]),
     ]
@@ -253,7 +260,7 @@ fn navigation() -> BoxedStrategy<Action> {
     prop_oneof![
         2 => select(&SCENARIOS[..]).prop_map(Action::OpenScenario),
         1 => select(&SCENARIOS[..]).prop_map(Action::EnterScenario),
-        3 => one_of([RunMessage::Reset, RunMessage::Undo, RunMessage::OpenFirstVisit, RunMessage::CopyLink]),
+        3 => one_of([RunMessage::Reset, RunMessage::OpenTour(2), RunMessage::OpenFirstVisit, RunMessage::CopyLink]),
         3 => Just(Action::Reload),
         2 => select(vec![Action::Back, Action::Back, Action::Forward]),
     ]

@@ -52,6 +52,7 @@ impl Laws {
         a_paused_viewer_asks_for_no_frame(before, action, tab);
         a_request_starts_on_the_side_of_its_person(before, action, tab);
         the_answer_shown_is_the_one_in_the_run(tab);
+        super::captions::every_caption_agrees_with_the_run(&tab.view());
         self.no_notice_outlives_its_cause(action, tab);
     }
 
@@ -99,13 +100,13 @@ impl Laws {
             writes.any(|write| lab.is_writing(write.key, write.client))
         };
         let causes: [(&str, &dyn Fn() -> bool); 9] = [
-            ("Your last put is still on its way", &is_writing),
+            ("The last write is still on its way", &is_writing),
             ("Type a key first", &|| view.form.key.is_empty()),
             ("This is the start of the run", &|| lab.written() == 0),
             ("The schedule was to", &|| !lab.refusals().is_empty()),
             ("is kept: its line leads back", &|| view.snapshot.position.shown > 0),
             ("No link is cut", &|| view.playing || lab.cluster().cuts().is_empty()),
-            ("The challenge is judged up to here", &|| view.lesson.is_some()),
+            ("The challenge has ended", &|| view.lesson.is_some()),
             ("is not allowed here", &|| view.lesson.is_some()),
             ("There is no mark", &|| self.notice.1 == position(lab)),
         ];

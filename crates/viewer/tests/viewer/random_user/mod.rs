@@ -1,6 +1,7 @@
 //! A random user: whatever she does, in whatever order parts and answers arrive, nothing panics and the laws hold.
 
 mod actions;
+mod captions;
 mod laws;
 
 use proptest::prelude::*;

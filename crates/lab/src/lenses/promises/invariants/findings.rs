@@ -5,6 +5,7 @@ use ringside_language::text;
 use ringside_sim::ClientId;
 
 use super::{Evidence, Finding, Invariant};
+use crate::Person;
 use crate::lab::Lab;
 use crate::lenses::verdict::{Breach, Verdict};
 use crate::observers::{Anomaly, FirstAnomaly};
@@ -82,10 +83,12 @@ impl From<FirstAnomaly> for Evidence {
         let is_write = matches!(anomaly, Anomaly::Lost { .. } | Anomaly::Overwritten { .. });
         let anomaly = anomaly.words();
         let why = match (request.map(ClientId::of), is_write) {
-            (Some(ClientId::OTHER), true) => text!("The other person\u{2019}s write: {anomaly}."),
-            (Some(ClientId::OTHER), false) => text!("The other person\u{2019}s read: {anomaly}."),
-            (Some(ClientId::USER), true) => text!("Your write: {anomaly}."),
-            (Some(ClientId::USER), false) => text!("Your read: {anomaly}."),
+            (Some(client), true) if let Some(person) = Person::of(client) => {
+                text!("{who}\u{2019}s write: {anomaly}.", who = person.name())
+            }
+            (Some(client), false) if let Some(person) = Person::of(client) => {
+                text!("{who}\u{2019}s read: {anomaly}.", who = person.name())
+            }
             (Some(client), true) if let Some(node) = client.node() => {
                 text!("The write through {node}: {anomaly}.")
             }

@@ -1,0 +1,93 @@
+//! An operation as its client sees it: the votes, and then the answer.
+
+use ringside_language::text;
+use ringside_store::{NodeId, Operation, RequestId};
+
+use super::requests::Request;
+use crate::Person;
+use crate::observers::{Anomaly, joined_words};
+use crate::words::{capital, length};
+
+/// An operation as its client sees it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Answer {
+    /// The operation.
+    pub request: RequestId,
+    /// The coordinator, once a node has accepted the request.
+    pub coordinator: Option<NodeId>,
+    /// The person who made the request, or `None` for another client.
+    pub person: Option<Person>,
+    /// The count of the votes, from the coordinator's acceptance until the client has its answer.
+    pub votes: Option<Votes>,
+    /// The outcome in a word or two, such as `Ann read`, or `None` while the client waits.
+    pub verb: Option<String>,
+    /// The values that were read or written; `None` stands for a delete.
+    pub values: Option<Vec<Option<String>>>,
+    /// The value of an acknowledged write that a read has missed; `None` stands for a delete. It has one entry at most.
+    pub missed: Vec<Option<String>>,
+    /// The value that all siblings of a read have replaced, if the journal still has it.
+    pub parent: Option<String>,
+    /// Whether it has failed or has missed a write.
+    pub is_warning: bool,
+    /// Its anomalies, or else the time that it took.
+    pub detail: String,
+}
+
+/// The votes that a coordinator has counted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Votes {
+    /// The number of votes that count.
+    pub counted: usize,
+    /// The size of the quorum.
+    pub needed: usize,
+    /// The number of nodes that were asked.
+    pub asked: usize,
+}
+
+impl Request<'_> {
+    pub(super) fn answer(&self) -> Answer {
+        let operation = self.operation;
+        let is_read = operation.operation == Operation::Get;
+        let outcome = operation.outcome.as_ref();
+        let person = Person::of(operation.client);
+        let votes = Votes {
+            counted: operation.lamps.len(),
+            needed: usize::from(operation.needed),
+            asked: operation.replicas.len(),
+        };
+        let missed = self.missed();
+        let parent = self.history.parent.as_ref().and_then(|parent| parent.value.as_ref());
+        Answer {
+            request: operation.request,
+            coordinator: operation.coordinator,
+            person,
+            votes: (outcome.is_none() && operation.coordinator.is_some()).then_some(votes),
+            verb: outcome.map(|outcome| match (outcome.ok, is_read, person) {
+                (false, ..) => text!("failed").to_owned(),
+                (_, true, Some(person)) => text!("{who} read", who = person.name()),
+                (_, true, None) => text!("it read").to_owned(),
+                (_, false, Some(person)) => text!("{who} wrote", who = person.name()),
+                (_, false, None) => text!("written").to_owned(),
+            }),
+            values: outcome.filter(|outcome| outcome.ok).map(|outcome| {
+                let read = outcome.versions.iter().filter_map(|version| version.value.clone());
+                if is_read { read.map(Some).collect() } else { vec![operation.value.clone()] }
+            }),
+            is_warning: self.is_stale()
+                || missed.is_some()
+                || outcome.is_some_and(|outcome| !outcome.ok),
+            missed: Vec::from_iter(
+                missed.map(|version| Some(version.value.as_ref()?.as_str().to_owned())),
+            ),
+            parent: parent.map(|value| value.as_str().to_owned()),
+            detail: match (outcome, operation.anomalies.as_slice()) {
+                (None, _) => String::new(),
+                (Some(outcome), []) => text!("It took {time}.", time = length(outcome.latency)),
+                (_, [Anomaly::Stale { age, .. }]) => {
+                    text!("A newer write was confirmed {time} before.", time = length(*age))
+                }
+                (_, anomalies) => format!("{}.", capital(&joined_words(anomalies))),
+            },
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! The versions of a key that its replicas hold now.
+
+use ringside_language::{count, text};
+use ringside_store::settings::Order;
+use ringside_store::version::Siblings;
+use ringside_store::{Key, NodeId};
+
+use super::caption::{names, values_of};
+use crate::lab::Lab;
+
+/// The versions of a key at each of its replicas.
+pub(super) struct Holdings {
+    pub(super) key: Key,
+    /// The replicas by number, each with its versions.
+    pub(super) replicas: Vec<(NodeId, Siblings)>,
+    /// The versions that are left when those of all replicas are merged.
+    pub(super) newest: Siblings,
+    order: Order,
+}
+
+impl Lab {
+    pub(super) fn key_holdings(&self, key: &Key) -> Holdings {
+        let cluster = self.cluster();
+        let order = cluster.settings().versions.order;
+        let preferred = cluster.preference_list(key);
+        let mut replicas = Vec::new();
+        let mut newest = Siblings::new();
+        for view in cluster.nodes().filter(|view| preferred.contains(&view.id)) {
+            let held = view.disk.get(key).cloned().unwrap_or_default();
+            newest.merge(&held, order);
+            replicas.push((view.id, held));
+        }
+        Holdings { key: key.clone(), replicas, newest, order }
+    }
+}
+
+impl Holdings {
+    /// Returns the versions at a node, or `None` if it is no replica.
+    pub(super) fn at(&self, node: NodeId) -> Option<&Siblings> {
+        self.replicas.iter().find(|(replica, _)| *replica == node).map(|(_, held)| held)
+    }
+
+    /// Whether both nodes are replicas, and `node` lacks a version that `other` holds.
+    pub(super) fn lacks(&self, node: NodeId, other: NodeId) -> bool {
+        self.at(node).zip(self.at(other)).is_some_and(|(own, other)| !own.covers(other, self.order))
+    }
+
+    /// Lists the replicas that lack a version which another replica holds.
+    pub(super) fn stale(&self) -> Vec<NodeId> {
+        let stale = self.replicas.iter().filter(|(_, held)| !held.covers(&self.newest, self.order));
+        stale.map(|(node, _)| *node).collect()
+    }
+
+    /// Says whether the replicas agree.
+    pub(super) fn words(&self) -> String {
+        let stale = self.stale();
+        let value = values_of(&self.newest);
+        if stale.is_empty() && self.newest.is_live() {
+            text!("Every replica has {value}.")
+        } else if stale.is_empty() {
+            text!("No replica has a value for it.").to_owned()
+        } else if self.newest.values().count() > 1 {
+            text!("The replicas hold conflicting versions: {value}.")
+        } else {
+            let nodes = names(&stale);
+            count!(
+                stale.len() as u64,
+                "{nodes} is stale: it lacks the newest version.",
+                "{nodes} are stale: they lack the newest version."
+            )
+        }
+    }
+}

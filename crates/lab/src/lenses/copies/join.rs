@@ -1,0 +1,74 @@
+//! A node that joins: the keys that it takes over, and how many of them have arrived.
+
+use ringside_language::{count, text};
+use ringside_store::{Key, NodeId, Status};
+
+use super::caption::Sentence;
+use crate::lab::Lab;
+
+/// The progress of a join.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Join {
+    /// The new node.
+    pub node: NodeId,
+    /// The number of keys in the cluster.
+    pub keys: u64,
+    /// The number of keys of which the new node becomes a replica.
+    pub taken: u64,
+    /// The number of these that it holds.
+    pub arrived: u64,
+    /// Whether the node owns its ranges.
+    pub is_complete: bool,
+}
+
+impl Lab {
+    /// Returns the number of keys that their replicas hold, deleted keys included.
+    pub fn key_count(&self) -> u64 {
+        self.held_keys().count() as u64
+    }
+
+    fn held_keys(&self) -> impl Iterator<Item = &Key> {
+        let statuses = self.judge.instruments.key_statuses();
+        statuses.filter(|status| status.is_held()).map(|status| status.key())
+    }
+
+    /// Returns the progress of a node that has begun to join, or `None` if it is down or is leaving again.
+    pub(super) fn join(&self, node: NodeId) -> Option<Join> {
+        let view = self.cluster().nodes().nth(node.index())?;
+        let status = view.disk.status();
+        if !matches!(status, Status::Joining | Status::Normal) {
+            return None;
+        }
+        let ring = view.node?.ring_after_transition();
+        let n = self.cluster().quorum().n();
+        let mut join =
+            Join { node, keys: 0, taken: 0, arrived: 0, is_complete: status == Status::Normal };
+        for key in self.held_keys() {
+            join.keys += 1;
+            if ring.preference_list(key.position(), n).contains(&node) {
+                join.taken += 1;
+                join.arrived += u64::from(view.disk.get(key).is_some());
+            }
+        }
+        Some(join)
+    }
+}
+
+impl Join {
+    pub(super) fn sentence(self, is_streaming_on: bool) -> Sentence {
+        let Self { node, keys, taken, arrived, is_complete } = self;
+        let point = count!(
+            keys,
+            "{node} takes over {taken} of # key.",
+            "{node} takes over {taken} of # keys."
+        );
+        let detail = if !is_streaming_on {
+            text!("Streaming is off, so {node} fetches none of them.")
+        } else if is_complete {
+            text!("Streaming is complete. All other keys stay where they were.").to_owned()
+        } else {
+            text!("Streaming from their old replicas: {arrived} of {taken} have arrived.")
+        };
+        Sentence::new(point, detail)
+    }
+}

@@ -1,0 +1,80 @@
+//! Faults as a class sees them: the sides of a partition, and whether the nodes have noticed a fault.
+
+use std::cmp::Reverse;
+
+use ringside_sorted::sort_by_key;
+use ringside_store::NodeId;
+
+use crate::lab::Lab;
+
+impl Lab {
+    /// Returns the nodes on the ring, by number. A node that joins is among them before it owns any token.
+    pub fn members(&self) -> Vec<NodeId> {
+        let cluster = self.cluster();
+        let members = cluster.nodes().filter(|view| {
+            let has_left = view.disk.status().is_gone() || cluster.is_gone(view.id);
+            !has_left || cluster.ring().nodes().contains(&view.id)
+        });
+        members.map(|view| view.id).collect()
+    }
+
+    /// Returns the sides of a clean partition, or an empty list if there is none.
+    ///
+    /// Ann is on the first side, which is the largest, and Ben on the second. Of two sides of one size, the side with
+    /// the lowest-numbered node comes first.
+    pub fn sides(&self) -> Vec<Vec<NodeId>> {
+        let cuts = self.cluster().cuts();
+        if cuts.is_empty() {
+            return Vec::new();
+        }
+        let members = self.members();
+        let mut sides =
+            clean_sides(&members, |from, to| cuts.contains(&(members[from], members[to])));
+        sort_by_key(&mut sides, |side| (Reverse(side.len()), side[0]));
+        sides
+    }
+
+    /// Whether gossip is on, and a running node does not yet suspect a member that is down or cut off from it.
+    pub fn is_fault_unnoticed(&self) -> bool {
+        let cluster = self.cluster();
+        let has_fault = !cluster.cuts().is_empty() || cluster.nodes().any(|view| !view.up);
+        if !has_fault || !cluster.settings().gossip.on {
+            return false;
+        }
+        let running = cluster.nodes().filter(|view| !view.paused && !view.disk.status().is_gone());
+        running.filter_map(|view| view.node).any(|node| {
+            cluster.nodes().any(|peer| {
+                let is_silent = !peer.up || cluster.cuts().contains(&(peer.id, node.id()));
+                is_silent && node.believes_up(peer.id) && node.ring().nodes().contains(&peer.id)
+            })
+        })
+    }
+}
+
+/// Finds the sides of a clean partition, in which every link between sides is cut in both directions and none
+/// within a side. Returns an empty list if there is no such partition. `blocked` takes indices into `members`.
+pub fn clean_sides(members: &[NodeId], blocked: impl Fn(usize, usize) -> bool) -> Vec<Vec<NodeId>> {
+    let count = members.len();
+    let mut side_of = vec![usize::MAX; count];
+    let mut found = Vec::new();
+    for first in 0..count {
+        if side_of[first] != usize::MAX {
+            continue;
+        }
+        // In a clean partition, a node's side is the set of nodes that the node reaches.
+        let side: Vec<usize> =
+            (first..count).filter(|&node| node == first || !blocked(first, node)).collect();
+        for &node in &side {
+            side_of[node] = found.len();
+        }
+        found.push(side);
+    }
+    let clean = (0..count).all(|from| {
+        (0..count).all(|to| from == to || blocked(from, to) == (side_of[from] != side_of[to]))
+    });
+    if !clean || found.len() < 2 {
+        return Vec::new();
+    }
+    let named = |side: Vec<usize>| side.into_iter().map(|place| members[place]).collect();
+    found.into_iter().map(named).collect()
+}

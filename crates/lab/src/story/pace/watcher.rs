@@ -1,0 +1,117 @@
+//! The watcher: plays a run in which only the user acts, and shows what becomes of one key.
+
+use ringside_sim::Contents;
+use ringside_store::{Duration, Instant, RequestId, Status};
+
+use super::{Attention, OTHER_MS, REAL_TIME, Stretch};
+use crate::lab::Lab;
+
+/// The real time in which a caption is read before time is skipped, in milliseconds.
+const READING_MS: f64 = 2_000.0;
+/// The speeds while a caption is read and while time is skipped, in virtual microseconds per real millisecond.
+const READING_SPEED: f64 = 30.0;
+const SKIPPING_SPEED: f64 = 2_000.0;
+/// The virtual time after the last command from which nothing is waited for any more.
+const PATIENCE: Duration = Duration::from_ms(60_000);
+/// The number of keys that a new node receives in slow motion. The rest of them are skipped.
+const WATCHED_KEYS: u32 = 60;
+
+/// What a run does that concerns a key.
+enum Activity {
+    /// Messages of the user's request, or of a repair of the key, are on their way.
+    Messages(Stretch),
+    /// Keys are on their way to a new node.
+    Streaming(Stretch),
+    /// Something will happen by itself: a hint, a repair, a suspicion, or the next step of a join.
+    Waiting,
+    Idle,
+}
+
+/// The pace of a run without a workload and without a schedule. It shows the user's request and the repairs of a key
+/// in slow motion, and skips the time in between.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Watcher {
+    /// The real time since the last request or repair was shown, in milliseconds.
+    since_ms: f64,
+}
+
+impl Watcher {
+    /// Adds real time that has passed, in milliseconds at the default pace.
+    pub fn pass(&mut self, real_ms: f64) {
+        self.since_ms += real_ms;
+    }
+
+    /// Returns the next stretch of the run. `request` is the operation that is shown. Call [`Watcher::pass`] with the
+    /// real time that the stretch took, and then ask again.
+    pub fn stretch(&mut self, lab: &Lab, key: &str, request: Option<RequestId>) -> Stretch {
+        let until = lab.next_event();
+        match lab.activity(key, request) {
+            Activity::Messages(stretch) => {
+                self.since_ms = 0.0;
+                stretch.until(until)
+            }
+            Activity::Streaming(stretch) => stretch.until(until),
+            Activity::Waiting if self.since_ms < READING_MS => {
+                Stretch { until, us_per_ms: READING_SPEED, skips: false }
+            }
+            Activity::Waiting => Stretch { until, us_per_ms: SKIPPING_SPEED, skips: true },
+            Activity::Idle => Stretch { until, us_per_ms: REAL_TIME, skips: false },
+        }
+    }
+}
+
+impl Lab {
+    /// Returns the next moment at which the run can change, or `None` if all that concerns a key and a request is over.
+    pub fn next_step_to_rest(&self, key: &str, request: Option<RequestId>) -> Option<Instant> {
+        (!matches!(self.activity(key, request), Activity::Idle)).then(|| self.next_event())
+    }
+
+    /// Returns the time of the next event, but at most a second ahead.
+    fn next_event(&self) -> Instant {
+        let now = self.now();
+        let latest = now + Duration::from_secs(1);
+        self.next_due().unwrap_or(latest).clamp(now + Duration::from_us(1), latest)
+    }
+
+    fn activity(&self, key: &str, request: Option<RequestId>) -> Activity {
+        if let Some(request) = request.filter(|request| self.is_under_way(*request)) {
+            return Activity::Messages(self.pace(Attention::Operation(request)));
+        }
+        if let Some(task) = self.repair_task(key) {
+            return Activity::Messages(self.pace(Attention::Aside(task)));
+        }
+        let cluster = self.cluster();
+        let last_command = self.commands().last().map_or(Instant::ZERO, |(at, _)| *at);
+        if self.now().since(last_command) > PATIENCE {
+            return Activity::Idle;
+        }
+        if let Some(newcomer) =
+            cluster.nodes().find(|view| view.up && view.disk.status() == Status::Joining)
+        {
+            let parts =
+                cluster.in_flight_with_contents(None).filter_map(|(flight, contents, _)| {
+                    (matches!(contents, Contents::Keys(_)) && flight.held.is_none())
+                        .then_some(flight)
+                });
+            return match self.show(parts, |_| OTHER_MS) {
+                Some(stretch) if newcomer.disk.live_keys() < WATCHED_KEYS => {
+                    Activity::Streaming(stretch)
+                }
+                _ => Activity::Waiting,
+            };
+        }
+        // A coordinator asks for hints when its time for the silent replicas is up.
+        let awaits_hint = cluster.settings().hints.on
+            && request.is_some_and(|request| {
+                cluster
+                    .nodes()
+                    .filter_map(|view| view.node)
+                    .any(|node| node.is_coordinating(request))
+            });
+        if awaits_hint || self.is_repair_expected(key) || self.is_fault_unnoticed() {
+            Activity::Waiting
+        } else {
+            Activity::Idle
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! The actions that the caption offers, as they follow from the state of the run or from the tour.
+
+use ringside_lab::copies::{Answer, CopiesFrame, Topic};
+use ringside_lab::frame::Frame;
+use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::{Command, Operation, Person};
+
+use super::{LONGEST_SKIP, Session};
+use crate::features::merkle::{MerkleMessage, Watched};
+use crate::features::navigation::RunMessage;
+use crate::state::embedding::Embedding;
+use crate::state::lens::Lens;
+use crate::state::offer::Offer;
+use crate::state::request_form::Verb;
+use crate::state::tour::TourPlace;
+
+/// The sign between the parts of a merged value.
+const MERGED: &str = "+";
+
+impl Session {
+    /// Lists what the caption offers now, the likeliest action first.
+    pub(super) fn offers(&self, frame: &Frame, copies: &CopiesFrame) -> Vec<Offer> {
+        let is_watched = matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::Screen));
+        if is_watched || self.lesson.is_some() || self.is_story_leading() {
+            return Vec::new();
+        }
+        if let Some(tour) = self.tour.filter(|tour| !tour.is_left) {
+            return vec![if self.is_at_rest(frame) { tour.next() } else { Offer::SkipAhead }];
+        }
+        if self.layout.lens != Lens::Ring || self.run.timeline.is_in_the_past() {
+            return Vec::new();
+        }
+        if let Some(stage) = self.opening_stage() {
+            let is_stale = copies.answer.as_ref().is_some_and(|answer| answer.is_warning);
+            let r = frame.quorum.r();
+            let is_offered = stage == OpeningStage::Answered && is_stale;
+            return Vec::from_iter(is_offered.then_some(Offer::ChangeR(r, r + 1)));
+        }
+        if frame.promise.is_sloppy && self.lab().is_fault_unnoticed() && !self.skips_idle_time() {
+            return vec![Offer::SkipToSuspicion];
+        }
+        match copies.topic {
+            // The view moves on to another key before anybody could click.
+            _ if self.follows() && self.lab().acts_by_itself() => Vec::new(),
+            Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
+            _ if self.is_at_rest(frame) => self.offers_at_rest(frame, copies),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether the shown request is over, and nothing more will happen to the key by itself.
+    fn is_at_rest(&self, frame: &Frame) -> bool {
+        let request = frame.operation.as_ref().map(|operation| operation.request);
+        self.lab()
+            .next_step_to_rest(self.selection.shown_key().unwrap_or_default(), request)
+            .is_none()
+    }
+
+    fn offers_at_rest(&self, frame: &Frame, copies: &CopiesFrame) -> Vec<Offer> {
+        let own = copies.answer.as_ref().filter(|answer| answer.person.is_some());
+        let is_read =
+            frame.operation.as_ref().is_some_and(|operation| operation.operation == Operation::Get);
+        if own.is_some_and(has_siblings) {
+            return vec![Offer::Merge];
+        }
+        if !self.lab().sides().is_empty() {
+            return match own.and_then(|answer| answer.person) {
+                Some(Person::You) if !is_read => vec![Offer::WriteAcross],
+                Some(_) => vec![Offer::Heal],
+                None if copies.stale.is_empty() => vec![Offer::Write],
+                None => vec![Offer::Heal],
+            };
+        }
+        if let Some(down) = copies.stale.iter().find(|node| !frame.nodes[node.index()].up) {
+            return vec![Offer::Restart(*down)];
+        }
+        if copies.has_conflict {
+            let n = frame.quorum.n();
+            let r = frame.quorum.r();
+            return match own.filter(|_| is_read) {
+                Some(answer) if answer.values.is_some() && r < n => vec![Offer::ChangeR(r, n)],
+                Some(_) => Vec::new(),
+                None => vec![Offer::Read],
+            };
+        }
+        match copies.stale.first() {
+            Some(stale) => vec![Offer::ReadFrom(*stale), Offer::CompareTrees],
+            None => Vec::new(),
+        }
+    }
+
+    /// Takes the first offer, as a presenter's remote does. Returns `false` if there is none.
+    pub(super) fn take_first_offer(&mut self) -> bool {
+        self.complete_seek();
+        let first = self.snapshot().offers.first().copied();
+        first.inspect(|offer| self.take_offer(*offer)).is_some()
+    }
+
+    /// Does what an offer says. If it is the next step of the tour, the tour goes on.
+    pub(super) fn take_offer(&mut self, offer: Offer) {
+        self.complete_seek();
+        let tour = self.tour.filter(|tour| !tour.is_left && tour.next() == offer);
+        let quorum = self.lab().cluster().quorum();
+        match offer {
+            Offer::ChangeR(_, r) => {
+                _ = self.act(Command::Quorum { n: quorum.n(), r, w: quorum.w() })
+            }
+            Offer::ChangeW(_, w) => {
+                _ = self.act(Command::Quorum { n: quorum.n(), r: quorum.r(), w })
+            }
+            Offer::Write => self.request(Verb::Put, None),
+            Offer::WriteAcross => self.request_across(Verb::Put),
+            Offer::Read => self.request(Verb::Get, None),
+            Offer::ReadFrom(node) => self.request(Verb::Get, Some(node)),
+            Offer::Merge => self.merge(),
+            Offer::Partition => self.partition_by_rule(),
+            Offer::Heal => _ = self.act(Command::Heal),
+            Offer::Crash(node) => _ = self.act(Command::Crash(node)),
+            Offer::Restart(node) => _ = self.act(Command::Restart(node)),
+            Offer::SwitchOn(mechanism) => self.switch(mechanism, true),
+            Offer::AddNode => self.add_node(),
+            Offer::CompareTrees => self.compare_trees(),
+            Offer::SkipToSuspicion => self.skip_to_suspicion(),
+            Offer::SkipAhead => self.skip_ahead(),
+            Offer::TourPart(part) => return self.post(RunMessage::OpenTour(part)),
+            Offer::EndTour => return self.tour = None,
+        }
+        if let Some(tour) = tour {
+            self.tour = Some(TourPlace { done: tour.done + 1, ..tour });
+        }
+    }
+
+    /// Goes back by one step of the tour. From the beginning of a part, it goes to the part before.
+    pub(super) fn step_back_in_tour(&mut self, tour: TourPlace) {
+        if tour.done > 0 {
+            self.undo();
+        } else if let Some(part) = tour.part.checked_sub(1) {
+            self.post(RunMessage::OpenTour(part));
+        }
+    }
+
+    /// Lets the person who has just read siblings write one value with the parts of all of them.
+    fn merge(&mut self) {
+        let Some(read) = self.selected_operation() else { return };
+        let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };
+        let mut parts: Vec<&str> = Vec::new();
+        for value in outcome.versions.iter().filter_map(|version| version.value.as_deref()) {
+            for part in value.split(MERGED) {
+                if !parts.contains(&part) {
+                    parts.push(part);
+                }
+            }
+        }
+        let value = Some(parts.join(MERGED));
+        let operation = Operation::Put;
+        _ = self.act(Command::Ask {
+            person,
+            operation,
+            key: read.key,
+            value,
+            through: None,
+            ttl: None,
+        });
+    }
+
+    fn compare_trees(&mut self) {
+        let watched = match self.snapshot().copies.topic {
+            Topic::Repair(repair) if repair.kind.is_anti_entropy() => {
+                Watched::Exchange(repair.task)
+            }
+            _ => Watched::Key,
+        };
+        self.show_lens(Lens::Merkle);
+        self.post(MerkleMessage::Watch(watched));
+    }
+
+    fn skip_ahead(&mut self) {
+        let key = self.selection.shown_key().unwrap_or_default().to_owned();
+        let request = self.selected_operation().map(|operation| operation.request);
+        let latest = self.run.timeline.now() + LONGEST_SKIP;
+        while let Some(next) =
+            self.lab().next_step_to_rest(&key, request).filter(|next| *next <= latest)
+        {
+            self.run.timeline.advance_to(next);
+        }
+    }
+}
+
+fn has_siblings(answer: &Answer) -> bool {
+    answer.values.as_ref().is_some_and(|values| values.len() > 1)
+}

@@ -1,0 +1,81 @@
+//! The switches of the mechanisms and "Add a node". Each turns on whatever it needs, by ordinary commands.
+
+use ringside_lab::scenario::Load;
+use ringside_lab::{Command, Duration, EntryKind, NodeId};
+
+use super::Session;
+use crate::Mechanism;
+
+/// The number of keys that a cluster is given before a join, if it has fewer than half as many.
+const KEYS_FOR_A_JOIN: u64 = 40;
+
+/// The rate at which these keys are written, per second. It leaves slow nodes time for each write.
+const WRITES_PER_SECOND: f64 = 100.0;
+
+/// The virtual time in which the last of these writes reaches all its replicas.
+const SETTLING: Duration = Duration::from_ms(500);
+
+impl Session {
+    pub(super) fn switch(&mut self, mechanism: Mechanism, on: bool) {
+        self.complete_seek();
+        _ = self.act(self.switch_command(mechanism, on));
+    }
+
+    fn switch_command(&self, mechanism: Mechanism, on: bool) -> Command {
+        let mut settings = self.lab().cluster().settings().clone();
+        mechanism.switch(&mut settings, on);
+        Command::Settings(Box::new(settings))
+    }
+
+    /// Lets the next node join. During a partition, it joins on Ann's side.
+    pub(super) fn add_node(&mut self) {
+        self.complete_instant();
+        let join = Command::Join(NodeId(self.lab().cluster().nodes().count() as u16));
+        let has_gossip = self.lab().cluster().settings().gossip.on;
+        let lacks_keys = self.lab().key_count() < KEYS_FOR_A_JOIN / 2;
+        let other_sides = self.lab().sides().into_iter().skip(1);
+        // A challenge counts every command, so the student gives only the one that she has asked for.
+        let is_prepared = self.challenge.is_some() || (has_gossip && !lacks_keys);
+        let first =
+            if is_prepared { join.clone() } else { self.switch_command(Mechanism::Gossip, true) };
+        if self.act(first).is_err() {
+            return;
+        }
+        if !is_prepared {
+            if lacks_keys {
+                self.add_keys(KEYS_FOR_A_JOIN.saturating_sub(self.lab().key_count()));
+            }
+            if let Err(error) = self.execute(join) {
+                return self.refuse(error.to_string());
+            }
+        }
+        for side in other_sides {
+            _ = self.execute(Command::Partition(side));
+        }
+    }
+
+    /// Lets the clients of a workload write this many new keys, and runs until they have.
+    fn add_keys(&mut self, count: u64) {
+        let before = self.lab().load().clone();
+        let inserts = Load {
+            on: true,
+            rate: WRITES_PER_SECOND,
+            read_share: 0.0,
+            insert_share: 1.0,
+            ..Load::default()
+        };
+        let started = self.execute(Command::Load(inserts));
+        assert!(started.is_ok(), "the workload is valid");
+        let mut begun = 0;
+        while begun < count {
+            let written = self.lab().written();
+            self.run.timeline.step();
+            let entries = self.lab().journal(written..u64::MAX);
+            begun += entries.filter(|entry| matches!(entry.kind, EntryKind::Invoked { .. })).count()
+                as u64;
+        }
+        let restored = self.execute(Command::Load(before));
+        assert!(restored.is_ok(), "the workload was in force before");
+        self.run.timeline.advance_to(self.run.timeline.now() + SETTLING);
+    }
+}

@@ -1,0 +1,70 @@
+//! Undo: taking back the user's actions, the last one first.
+
+use ringside_lab::RequestId;
+use ringside_lab::story::opening::Opening;
+
+use super::{Playback, Session};
+use crate::Change;
+use crate::features::navigation::RunMessage;
+use crate::state::request_form::ValueField;
+use crate::state::tour::TourPlace;
+use crate::state::view_params::Position;
+
+/// The state before an action. One action can give several commands.
+#[derive(Debug)]
+pub(super) struct UndoPoint {
+    /// The number of commands that the run had.
+    commands: usize,
+    position: Position,
+    /// The number of the branch that was shown.
+    branch: u32,
+    opening: Option<Opening>,
+    tour: Option<TourPlace>,
+    value: ValueField,
+    dismissed: Option<RequestId>,
+}
+
+impl Session {
+    pub(super) fn undo_point(&self) -> UndoPoint {
+        UndoPoint {
+            commands: self.lab().commands().len(),
+            position: self.run.position(),
+            branch: self.run.branches.name().number,
+            opening: self.run.opening,
+            tour: self.tour,
+            value: self.form.value.clone(),
+            dismissed: self.selection.dismissed,
+        }
+    }
+
+    /// Whether there is an action to take back, or a run to return to.
+    pub(super) fn can_undo(&self) -> bool {
+        let previous = self.address.previous.as_ref();
+        !self.run.undo.is_empty() || previous.is_some_and(|previous| previous.is_undoable)
+    }
+
+    /// Takes back the last action, and stops time at the moment before it.
+    pub(super) fn undo(&mut self) {
+        let Some(point) = self.run.undo.pop() else {
+            return self.post(RunMessage::Undo);
+        };
+        self.complete_seek();
+        self.leave_story();
+        self.set_playback(Playback::Paused);
+        // An action in the past has started a branch, and the run before it is kept.
+        if let Some(kept) = self.run.branches.discard_shown(point.branch) {
+            self.run.timeline = kept;
+        } else {
+            self.run.timeline.take_back(point.commands, point.position.at, point.position.written);
+        }
+        self.run.opening = point.opening;
+        self.tour = self.tour.and(point.tour);
+        self.form.value = point.value;
+        self.note_change(Change::Branch);
+        self.shown.forget_run(self.run.timeline.lab());
+        let nodes = self.lab().cluster().nodes().count();
+        self.selection.reset(nodes);
+        self.selection.dismissed = point.dismissed;
+        self.form.through.take_if(|node| node.index() >= nodes);
+    }
+}

@@ -1,0 +1,76 @@
+//! The next actions that a caption can offer.
+
+use ringside_lab::NodeId;
+use ringside_language::text;
+
+use super::mechanism::Mechanism;
+
+/// An action that stands as a button under the caption. A presenter's remote takes the first one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Offer {
+    /// Changes R from the first number to the second.
+    ChangeR(u16, u16),
+    /// Changes W from the first number to the second.
+    ChangeW(u16, u16),
+    /// Writes the value of the form.
+    Write,
+    /// Lets Ben write the value of the form.
+    WriteAcross,
+    /// Reads the key.
+    Read,
+    /// Reads the key with this node as the coordinator.
+    ReadFrom(NodeId),
+    /// Writes one value in place of the siblings that were just read.
+    Merge,
+    /// Partitions the network.
+    Partition,
+    /// Heals the network.
+    Heal,
+    /// Crashes a node.
+    Crash(NodeId),
+    /// Restarts a node.
+    Restart(NodeId),
+    /// Switches a mechanism on.
+    SwitchOn(Mechanism),
+    /// Lets a new node join.
+    AddNode,
+    /// Opens the Merkle trees of the replicas that differ.
+    CompareTrees,
+    /// Runs until the nodes suspect those that they can't reach.
+    SkipToSuspicion,
+    /// Runs until the request and its repairs are over.
+    SkipAhead,
+    /// Resets the run for the part of the tour with this index.
+    TourPart(usize),
+    /// Ends the tour.
+    EndTour,
+}
+
+impl Offer {
+    /// Returns the words on the button.
+    pub fn label(self) -> String {
+        let words = match self {
+            Self::ChangeR(from, to) => return format!("R {from} \u{2192} {to}"),
+            Self::ChangeW(from, to) => return format!("W {from} \u{2192} {to}"),
+            Self::ReadFrom(node) => return text!("Read from {node}"),
+            Self::Crash(node) => return text!("Crash {node}"),
+            Self::Restart(node) => return text!("Restart {node}"),
+            Self::SwitchOn(mechanism) => {
+                return text!("Switch on: {name}", name = mechanism.title());
+            }
+            Self::TourPart(index) => return text!("Reset for part {number}", number = index + 1),
+            Self::Write => text!("Write" in "button"),
+            Self::WriteAcross => text!("Write on the other side"),
+            Self::Read => text!("Read" in "button"),
+            Self::Merge => text!("Merge"),
+            Self::Partition => text!("Partition"),
+            Self::Heal => text!("Heal"),
+            Self::AddNode => text!("Add a node"),
+            Self::CompareTrees => text!("Compare Merkle trees"),
+            Self::SkipToSuspicion => text!("Skip until they suspect it"),
+            Self::SkipAhead => text!("Skip ahead"),
+            Self::EndTour => text!("End the tour"),
+        };
+        words.to_owned()
+    }
+}

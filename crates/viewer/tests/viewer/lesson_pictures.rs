@@ -1,0 +1,156 @@
+//! Every question of every lesson is asked over its own key and view, and its answer is shown by the picture.
+
+use ringside_lab::story::View as StoryView;
+use ringside_teaching::lesson::{Condition, LESSONS, Question};
+use ringside_viewer::features::lessons::Stage;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::lesson::Section;
+use ringside_viewer::{LensFrame, Shortcut, View};
+
+use crate::harness::{Browser, Tab};
+use crate::lessons::{section, stage};
+
+fn open_question(tab: &Tab) -> Question {
+    let frame = tab.view().snapshot.lesson.clone().expect("a lesson");
+    let (Section::Run(run), Some(lesson), Some(progress)) =
+        (section(tab), &frame.lesson, &frame.progress)
+    else {
+        panic!("no run of a lesson is open");
+    };
+    lesson.runs[run].questions[progress.open().expect("a question is open")].clone()
+}
+
+fn sorted(values: impl Iterator<Item = String>) -> Vec<String> {
+    let mut values: Vec<String> = values.collect();
+    values.sort();
+    values
+}
+
+/// Returns the values that the picture gives as the outcome: the living versions in Versions, and else a read's answer.
+fn shown_values(view: &View) -> Option<Vec<String>> {
+    if let LensFrame::Versions(_, Some(lineage)) = &view.snapshot.lens {
+        let current = lineage.current.iter().map(|index| &lineage.versions[*index]);
+        return Some(sorted(current.filter_map(|version| version.value.clone())));
+    }
+    let operation = view.snapshot.frame.operation.as_ref()?;
+    let values = view.snapshot.copies.answer.as_ref()?.values.clone()?;
+    (operation.operation == ringside_lab::Operation::Get)
+        .then(|| sorted(values.into_iter().flatten()))
+}
+
+/// Whether the picture shows that a condition holds, or `None` if the condition is about nothing in the picture.
+fn shows(view: &View, condition: &Condition) -> Option<bool> {
+    let key = view.snapshot.frame.key.as_ref()?;
+    match condition {
+        Condition::Returns(returned) => match shown_values(view) {
+            Some(values) => Some(values == sorted(returned.values.iter().cloned())),
+            // Without a read in the picture, the replicas must agree on the answer.
+            None => Some(key.replicas.iter().all(|replica| {
+                sorted(replica.versions.iter().filter_map(|version| version.value.clone()))
+                    == returned.values
+            })),
+        },
+        Condition::Holds(held) if held.key == key.key => {
+            let replica = key.replicas.iter().find(|replica| replica.node == held.node)?;
+            Some(
+                sorted(replica.versions.iter().filter_map(|version| version.value.clone()))
+                    == held.values,
+            )
+        }
+        Condition::Replicas { key: name, nodes } if *name == key.key => {
+            Some(key.replicas.iter().map(|replica| replica.node).eq(nodes.iter().copied()))
+        }
+        Condition::All(parts) => {
+            parts.iter().filter_map(|part| shows(view, part)).reduce(|one, other| one && other)
+        }
+        Condition::Any(parts) => {
+            parts.iter().filter_map(|part| shows(view, part)).reduce(|one, other| one || other)
+        }
+        _ => None,
+    }
+}
+
+fn right_condition(question: &Question) -> &Condition {
+    &question
+        .choices
+        .iter()
+        .find(|choice| choice.id == question.explains)
+        .expect("a right choice")
+        .when
+}
+
+fn check_question(view: &View, question: &Question) {
+    let id = &question.id;
+    assert_eq!(view.has_picture(), question.is_about_run(), "{id}");
+    if !question.is_about_run() {
+        return;
+    }
+    let lens = question.look.lens.unwrap_or_else(|| panic!("{id} names no view"));
+    assert_eq!(format!("{:?}", view.layout.lens), format!("{lens:?}"), "{id}");
+    if matches!(lens, StoryView::Ring | StoryView::Versions) {
+        assert_eq!(view.selection.shown_key(), question.look.key.as_deref(), "{id}");
+    }
+    // The answer to these two is that the living versions stay as they are.
+    if view.layout.lens == Lens::Versions && !matches!(id.as_str(), "after-hints" | "update") {
+        assert_ne!(
+            shows(view, right_condition(question)),
+            Some(true),
+            "{id} stands over its answer"
+        );
+    }
+}
+
+fn check_answer(view: &View, question: &Question) {
+    let id = &question.id;
+    let step = view.story.as_ref().and_then(|story| story.shown);
+    assert_eq!(
+        step,
+        Some(question.shown_index().unwrap_or_else(|| panic!("{id} names no step"))),
+        "{id}"
+    );
+    if let Some(key) = &question.look.key {
+        assert_eq!(view.selection.shown_key(), Some(key.as_str()), "{id}");
+    }
+    assert_ne!(shows(view, right_condition(question)), Some(false), "the picture contradicts {id}");
+}
+
+/// Goes through a lesson with the remote, and waits for each outcome or skips to it.
+fn go_through(name: &str, waits: bool) {
+    let mut tab = Browser::default().open(&format!("?lesson={name}&speed=auto~4"));
+    let lesson = tab.view().snapshot.lesson.as_ref().and_then(|frame| frame.lesson.clone());
+    let mut counts = [0, 0];
+    while section(&tab) != Section::Challenge {
+        match stage(&tab.view()) {
+            Some(Stage::Think) => {
+                check_question(&tab.view(), &open_question(&tab));
+                counts[0] += 1;
+            }
+            Some(Stage::Await) if waits => {
+                tab.wait_until(|view| stage(view) == Some(Stage::Explain));
+                continue;
+            }
+            Some(Stage::Explain) => {
+                check_answer(&tab.view(), &open_question(&tab));
+                counts[1] += 1;
+            }
+            _ => {}
+        }
+        tab.send(Shortcut::Stride { forward: true });
+        tab.wait_until(|view| view.story.as_ref().is_none_or(|story| story.told.is_some()));
+    }
+    assert_eq!(counts, [lesson.expect("a lesson").questions(); 2], "{name}");
+}
+
+#[test]
+fn after_skip_to_the_outcome() {
+    for name in LESSONS {
+        go_through(name, false);
+    }
+}
+
+#[test]
+fn after_waiting_for_the_outcome() {
+    for name in LESSONS {
+        go_through(name, true);
+    }
+}

@@ -1,0 +1,223 @@
+//! The law about captions: it reads the words as a student would, and looks each claim up in the cluster.
+
+use ringside_lab::frame::{Frame, OperationFrame, VersionFrame};
+use ringside_lab::{Anomaly, NodeId, Operation, Person, Status};
+use ringside_viewer::{Mechanism, View};
+
+pub(super) fn every_caption_agrees_with_the_run(view: &View) {
+    let snapshot = &view.snapshot;
+    let sentence = &snapshot.copies.sentence;
+    let claims = Claims { frame: &snapshot.frame, sides: &snapshot.sides };
+    let point = claims.of_request(&sentence.point).or_else(|| claims.of_cluster(&sentence.point));
+    assert_eq!(point, Some(true), "{sentence:?} is unknown or untrue");
+    let detail =
+        claims.of_request(&sentence.detail).or_else(|| claims.of_cluster(&sentence.detail));
+    assert_ne!(detail, Some(false), "{sentence:?} is untrue");
+}
+
+/// Returns the parts of a text that stand where a pattern has `*`, or `None` if the text has another form.
+fn parts<'text, const COUNT: usize>(
+    mut text: &'text str,
+    pattern: &str,
+) -> Option<[&'text str; COUNT]> {
+    let mut fixed = pattern.split('*');
+    text = text.strip_prefix(fixed.next()?)?;
+    let mut found = Vec::new();
+    for next in fixed {
+        let is_last = found.len() + 1 == COUNT;
+        let (part, rest) =
+            if is_last { (text.strip_suffix(next)?, "") } else { text.split_once(next)? };
+        found.push(part);
+        text = rest;
+    }
+    found.try_into().ok()
+}
+
+/// Splits `A, B and C` into its items, in alphabetical order.
+fn items(list: &str) -> Vec<String> {
+    let mut items: Vec<String> =
+        list.replace(" and ", ", ").split(", ").map(str::to_owned).collect();
+    items.sort();
+    items
+}
+
+/// Whether a caption names exactly the values of these versions.
+fn names_values(named: &str, versions: &[VersionFrame]) -> bool {
+    let mut values: Vec<String> =
+        versions.iter().filter_map(|version| version.value.clone()).collect();
+    values.sort();
+    match values.len() {
+        0 => matches!(named, "nothing" | "the delete"),
+        1..=3 if named.contains('\u{2026}') => values.iter().any(|value| value.len() > 20),
+        1..=3 => items(named) == items(&values.join(", ")),
+        many => named == format!("{many} values"),
+    }
+}
+
+struct Claims<'view> {
+    frame: &'view Frame,
+    sides: &'view [Vec<NodeId>],
+}
+
+impl Claims<'_> {
+    fn node(&self, name: &str) -> &ringside_lab::frame::NodeFrame {
+        self.frame
+            .nodes
+            .iter()
+            .find(|node| node.id.to_string() == name)
+            .expect("the caption names a node")
+    }
+
+    /// Returns the versions of the key at a node, or `None` if it is no replica.
+    fn held(&self, name: &str) -> Option<&[VersionFrame]> {
+        let replicas = &self.frame.key.as_ref()?.replicas;
+        Some(&replicas.iter().find(|replica| replica.node.to_string() == name)?.versions)
+    }
+
+    /// Judges a sentence about the selected operation, or returns `None` if it is none.
+    fn of_request(&self, text: &str) -> Option<bool> {
+        let operation = self.frame.operation.as_ref()?;
+        let who = Person::of(operation.client).map(Person::name);
+        let is_read = operation.operation == Operation::Get;
+        let Some(outcome) = &operation.outcome else {
+            let does = match &operation.value {
+                _ if is_read => "reads".to_owned(),
+                Some(value) => format!("writes {value}"),
+                None => "deletes the value".to_owned(),
+            };
+            return (text == format!("{} {does}.", who.unwrap_or("A client"))).then_some(true);
+        };
+        let whose = who.map_or("The".to_owned(), |who| format!("{who}\u{2019}s"));
+        let verb = if is_read { "read" } else { "write" };
+        let has = |is_it: fn(&Anomaly) -> bool| operation.anomalies.iter().any(is_it);
+        let is_stale = has(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
+        let gets = |named: &str| is_read && outcome.ok && names_values(named, &outcome.versions);
+        Some(if text.ends_with(" succeeds.") || text.ends_with(" fails.") {
+            text == format!("{whose} {verb} {}.", if outcome.ok { "succeeds" } else { "fails" })
+        } else if text == "The write was confirmed, and is lost." {
+            has(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
+        } else if let Some([value]) = parts(text, "The read gets *, a stale value.")
+            .or(parts(text, "The read gets *, and misses a write."))
+        {
+            gets(value) && is_stale
+        } else if let Some([value, _]) = parts(text, "The read gets *, and misses its sibling *.") {
+            gets(value)
+        } else if let Some([values]) = parts(text, "The read gets siblings: *.") {
+            gets(values) && outcome.versions.len() > 1 && !is_stale
+        } else if let Some([value]) = parts(text, "The read gets *, from the write that failed.") {
+            gets(value) && self.frame.totals.writes.failed > 0
+        } else if let Some([value]) = parts(text, "The read gets *.") {
+            gets(value) && !is_stale
+        } else if let Some([nodes]) = parts(text, "The answer came from *.") {
+            items(nodes) == voters(operation)
+        } else if let Some((nodes, _)) = text.split_once(" confirmed it.") {
+            items(nodes) == voters(operation)
+        } else if let Some([node]) = parts(text, "Sloppy quorum: the fallback * counts as a vote.")
+        {
+            voters(operation).contains(&node.to_owned()) && !operation.hints.is_empty()
+        } else {
+            return None;
+        })
+    }
+
+    /// Judges a sentence about the cluster, or returns `None` if it is none.
+    fn of_cluster(&self, text: &str) -> Option<bool> {
+        let frame = self.frame;
+        let Some(key) = &frame.key else { return (text == "No key is selected.").then_some(true) };
+        let quorum = frame.quorum;
+        let on_side = |side: usize| {
+            key.replicas.iter().filter(|replica| self.sides[side].contains(&replica.node)).count()
+        };
+        let number = |digits: &str| digits.parse::<usize>().expect("a number");
+        Some(
+            if let Some([count, _, name]) =
+                parts(text, "* of these * a replica of the key \u{201c}*\u{201d}.")
+            {
+                number(count) == key.replicas.len() && name == key.key
+            } else if let Some([value]) = parts(text, "Every replica has *.") {
+                key.replicas.iter().all(|replica| names_values(value, &replica.versions))
+            } else if let Some([node]) = parts(text, "* is stale: it lacks the newest version.") {
+                !key.agreed && self.held(node).is_some()
+            } else if let Some(sizes) =
+                parts::<3>(text, "A write waits for * of * replicas, and a read for *.")
+            {
+                sizes.map(number) == [quorum.w(), quorum.n(), quorum.r()].map(usize::from)
+            } else if let Some([node]) = parts(text, "* is down. Its disk stays.") {
+                !self.node(node).up
+            } else if let Some([node]) = parts(text, "* is down, and its disk is empty.") {
+                !self.node(node).up && self.node(node).keys == 0
+            } else if let Some([node]) = parts(text, "* is back.") {
+                self.node(node).up
+            } else if let Some(counts) =
+                parts::<3>(text, "A partition: Ann reaches * of * replicas, and Ben *.")
+            {
+                counts.map(number) == [on_side(0), key.replicas.len(), on_side(1)]
+            } else if text == "No heartbeat gets across, so the sides suspect each other." {
+                let is_member = |node: &NodeId| frame.nodes[node.index()].status == Status::Normal;
+                let watched = frame.cuts.iter().filter(|(from, to)| {
+                    is_member(from) && is_member(to) && frame.nodes[to.index()].up
+                });
+                watched.clone().all(|(from, to)| frame.nodes[to.index()].suspects.contains(from))
+            } else if matches!(text, "Some links are cut." | "The network is healed.") {
+                frame.cuts.is_empty() == text.ends_with("healed.")
+            } else if let Some([node, taken, all]) =
+                parts(text.trim_end_matches(['s', '.']), "* takes over * of * key")
+            {
+                self.node(node).up && number(taken) <= number(all)
+            } else {
+                return self.of_mechanism(text);
+            },
+        )
+    }
+
+    fn of_mechanism(&self, text: &str) -> Option<bool> {
+        let frame = self.frame;
+        let is_on = |title: &str| {
+            let mechanism =
+                Mechanism::MAIN.into_iter().find(|mechanism| mechanism.title() == title);
+            mechanism.expect("the caption names a mechanism").is_on(&frame.settings)
+        };
+        let keeps_hint = |holder: &str, target: &str| {
+            self.node(holder).hints.iter().any(|(node, _)| node.to_string() == target)
+        };
+        let differ = |one: &str, other: &str| {
+            self.held(one).zip(self.held(other)).is_some_and(|(one, other)| one != other)
+        };
+        Some(if let Some([kind]) = parts(text, "The quorum is *.") {
+            (kind == "sloppy") == frame.settings.quorum.sloppy
+                || kind.starts_with(|letter: char| letter.is_ascii_digit())
+        } else if let Some([title]) = parts(text, "* is on.") {
+            is_on(title)
+        } else if let Some([title]) = parts(text, "* is off.") {
+            !is_on(title)
+        } else if let Some([_, node, value]) = parts(text, "* has updated *, which now has *.") {
+            self.held(node).is_none_or(|held| names_values(value, held))
+        } else if let Some([holder, target]) = parts(text, "Hinted handoff: * keeps a hint for *.")
+        {
+            keeps_hint(holder, target)
+        } else if let Some([holder, target]) =
+            parts(text, "Hinted handoff: * delivers its hint to *.")
+        {
+            keeps_hint(holder, target) && self.node(target).up
+        } else if let Some([_, holder]) =
+            parts(text, "Hinted handoff: * asks * to keep the write as a hint.")
+        {
+            self.node(holder).up
+        } else if let Some([one, other]) =
+            parts(text, "Anti-entropy: * and * compare their Merkle trees.")
+        {
+            differ(one, other)
+        } else if let Some([_, from, to]) = parts(text, "*: * sends * the version that it lacks.") {
+            self.node(to).up && from != to
+        } else {
+            return None;
+        })
+    }
+}
+
+fn voters(operation: &OperationFrame) -> Vec<String> {
+    let mut voters: Vec<String> =
+        operation.lamps.iter().map(|lamp| lamp.node.to_string()).collect();
+    voters.sort();
+    voters
+}

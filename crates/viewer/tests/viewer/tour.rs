@@ -1,0 +1,97 @@
+//! The ten-minute tour, and the offers that a presenter's remote takes.
+
+use ringside_lab::Command;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::{Message, Shortcut};
+
+use crate::harness::{Browser, C, Tab, assert_says};
+
+const NEXT: Shortcut = Shortcut::Stride { forward: true };
+const BACK: Shortcut = Shortcut::Stride { forward: false };
+
+fn offers(tab: &Tab) -> Vec<Offer> {
+    tab.view().snapshot.offers.clone()
+}
+
+/// Presses the remote until the tour is over, and returns the caption at the end of each part.
+fn last_captions(tab: &mut Tab, waits: bool) -> Vec<String> {
+    let mut captions = Vec::new();
+    while tab.view().tour.is_some() {
+        if waits {
+            tab.wait_until(|view| view.snapshot.offers != [Offer::SkipAhead]);
+        }
+        if matches!(offers(tab)[..], [Offer::TourPart(_) | Offer::EndTour]) {
+            captions.push(tab.caption());
+        }
+        tab.send(NEXT);
+    }
+    captions
+}
+
+#[test]
+fn the_remote_alone_gives_the_tour_whether_the_teacher_waits_or_not() {
+    for waits in [true, false] {
+        let mut tab = Browser::with_fixed_speed().open("?scenario=partition");
+        tab.send(RunMessage::OpenTour(0));
+        let began_ms = tab.real_time_ms();
+        let captions = last_captions(&mut tab, waits);
+        let ends = [
+            "after the quorum",
+            "Ben\u{2019}s write fails",
+            "One version replaces the siblings",
+            "Read repair has updated C",
+            "Hinted handoff has updated C",
+            "the fallback D counts as a vote",
+            "Anti-entropy has updated C",
+            "of 40 keys. Streaming is complete",
+        ];
+        assert_eq!(captions.len(), ends.len());
+        for (caption, end) in captions.iter().zip(ends) {
+            assert_says(caption, end);
+        }
+        assert!(
+            tab.real_time_ms() - began_ms < 300_000.0,
+            "half of the ten minutes is for talking"
+        );
+    }
+}
+
+#[test]
+fn the_teacher_can_leave_the_tour_play_on_and_come_back() {
+    let mut tab = Browser::default().open("?tour=4");
+    assert_eq!(offers(&tab), [Offer::Crash(C)]);
+    tab.send(NEXT);
+    tab.click_write();
+    assert!(tab.view().tour.is_some_and(|tour| tour.is_left) && !tab.is_up(C));
+    tab.wait_until(|view| view.snapshot.offers == [Offer::Restart(C)]);
+    tab.send(Offer::TourPart(3));
+    assert!(tab.is_up(C) && offers(&tab) == [Offer::Crash(C)]);
+    tab.send(NEXT);
+    tab.send(Message::CloseTour);
+    assert!(tab.view().tour.is_none() && !tab.is_up(C));
+}
+
+#[test]
+fn the_remote_goes_back_by_a_step_and_then_by_a_part() {
+    let mut tab = Browser::default().open("?tour=2");
+    tab.send(NEXT);
+    assert_eq!(tab.view().snapshot.sides.len(), 2);
+    tab.send(BACK);
+    assert!(tab.view().snapshot.sides.is_empty() && offers(&tab) == [Offer::Partition]);
+    tab.send(BACK);
+    assert_eq!(tab.view().tour.map(|tour| tour.part), Some(0));
+}
+
+#[test]
+fn outside_the_tour_the_remote_takes_what_the_caption_offers() {
+    let mut tab = Tab::first_visit();
+    tab.send(Command::Crash(C));
+    tab.click_write();
+    for offer in [Offer::Restart(C), Offer::ReadFrom(C)] {
+        tab.wait_until(|view| view.snapshot.offers.first() == Some(&offer));
+        tab.send(NEXT);
+    }
+    tab.wait_until(|view| view.snapshot.copies.stale.is_empty());
+    assert_says(tab.caption(), "Read repair has updated C");
+}

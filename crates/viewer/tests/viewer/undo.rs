@@ -1,0 +1,162 @@
+//! Undo and Reset, and the words that must not outlive their moment.
+
+use ringside_lab::{Command, Person};
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::{FormMessage, Mechanism, Message, TimeMessage};
+
+use crate::harness::{A, Browser, C, D, Tab, assert_says};
+
+fn at_first_answer() -> Tab {
+    let mut tab = Tab::first_visit();
+    tab.wait_until(|view| !view.playing);
+    tab
+}
+
+#[test]
+fn undo_takes_back_one_whole_action_after_the_other() {
+    let mut tab = at_first_answer();
+    assert!(!tab.view().can_undo);
+    let actions: [Message; 5] = [
+        Message::Request(Verb::Put),
+        Message::Switch(Mechanism::SloppyQuorum, true),
+        Offer::Partition.into(),
+        Message::RequestAcross(Verb::Put),
+        Message::AddNode,
+    ];
+    let mut before = Vec::new();
+    for action in actions {
+        before.push((tab.moment(), tab.view().form.clone(), tab.view().snapshot.offers.clone()));
+        tab.send(action);
+        tab.wait_ms(1_000);
+        tab.pause();
+    }
+    while let Some(state) = before.pop() {
+        tab.send(Message::Undo);
+        assert_eq!(
+            (tab.moment(), tab.view().form.clone(), tab.view().snapshot.offers.clone()),
+            state
+        );
+        assert_eq!((tab.view().snapshot.position.furthest, tab.view().playing), (tab.now(), false));
+        assert_eq!(Browser::default().open(&tab.share()).moment(), tab.moment());
+    }
+    assert!(!tab.view().can_undo);
+    assert_says(tab.caption(), "a stale value");
+}
+
+#[test]
+fn undo_of_an_action_in_the_past_returns_to_the_run_with_its_future() {
+    let mut tab = Tab::quiet();
+    tab.write_at(C, "one");
+    let end = tab.moment();
+    tab.send(TimeMessage::StepBack(ringside_viewer::state::time::Stride::Event));
+    tab.send(Command::Crash(A));
+    assert_eq!(tab.view().snapshot.position.runs.len(), 2);
+    tab.send(Message::Undo);
+    tab.send(TimeMessage::ToEnd);
+    assert_eq!((tab.view().snapshot.position.runs.len(), tab.moment()), (1, end));
+}
+
+#[test]
+fn undo_returns_from_a_reset_once_and_never_leaves_the_app() {
+    let mut tab = at_first_answer();
+    tab.send(Command::Crash(C));
+    tab.send(RunMessage::Reset);
+    assert!(tab.is_up(C) && tab.view().can_undo);
+    tab.send(Message::Undo);
+    assert!(!tab.is_up(C));
+    tab.send(Message::Undo);
+    assert!(tab.is_up(C) && !tab.view().can_undo);
+}
+
+#[test]
+fn reset_and_the_logo_forget_the_person_the_key_and_the_value() {
+    for message in [RunMessage::Reset, RunMessage::OpenFirstVisit] {
+        let mut tab = at_first_answer();
+        tab.send(FormMessage::SetPerson(Person::Other));
+        tab.send(FormMessage::SetThrough(Some(D)));
+        tab.send(FormMessage::SetValue("milk and eggs".to_owned()));
+        tab.type_key("cart");
+        tab.click_write();
+        tab.send(message);
+        let form = tab.view().form.clone();
+        assert_eq!((form.person, form.key.as_str(), form.through), (Person::You, "colour", None));
+        assert_ne!(form.value, "milk and eggs");
+        assert_says(tab.caption(), "Every replica has blue.");
+    }
+}
+
+#[test]
+fn back_after_the_first_actions_leads_to_the_opening_and_forward_to_the_run() {
+    let mut tab = at_first_answer();
+    tab.send(Command::Crash(C));
+    tab.wait_ms(1_000);
+    assert_eq!(tab.history_length(), 2);
+    tab.back();
+    assert!(tab.is_up(C) && tab.view().snapshot.opening.is_some());
+    tab.forward();
+    assert!(!tab.is_up(C));
+}
+
+#[test]
+fn a_write_in_the_past_of_the_opening_keeps_the_caption() {
+    let mut tab = at_first_answer();
+    let line = tab.view().snapshot.position.line.clone();
+    tab.send(TimeMessage::ToColumn(Some(line[line.len() - 2].clone())));
+    tab.click_write();
+    tab.wait_ms(30_000);
+    assert_says(tab.caption(), "Ann\u{2019}s write succeeds.");
+    assert_eq!(tab.view().snapshot.reads, (0, 0), "the opening's read is cancelled");
+}
+
+#[test]
+fn only_a_change_of_the_quorum_lets_the_opening_go_on() {
+    let mut tab = at_first_answer();
+    tab.set_quorum(3, 2, 2);
+    tab.wait_ms(3_000);
+    tab.click_partition();
+    let operations = tab.view().snapshot.position.line.len();
+    tab.wait_ms(20_000);
+    assert_eq!(
+        (tab.view().snapshot.opening, tab.view().snapshot.position.line.len()),
+        (None, operations)
+    );
+}
+
+#[test]
+fn an_answer_ends_with_a_change_of_the_cluster_or_a_measurement() {
+    for message in [Message::from(Command::Crash(D)), TimeMessage::Measure.into()] {
+        let mut tab = at_first_answer();
+        assert!(tab.view().snapshot.copies.answer.is_some());
+        tab.send(message);
+        tab.wait_ms(500);
+        assert_eq!(tab.view().snapshot.copies.answer, None);
+    }
+}
+
+#[test]
+fn skipped_time_is_reported_for_a_few_seconds() {
+    let mut tab = at_first_answer();
+    tab.send(Message::Switch(Mechanism::SloppyQuorum, true));
+    tab.click_partition();
+    tab.wait_until(|view| view.snapshot.passed.is_some_and(|passed| passed.to.is_some()));
+    tab.wait_ms(3_500);
+    assert_eq!(tab.view().snapshot.passed, None);
+}
+
+#[test]
+fn a_drawn_line_lasts_as_long_as_its_partition() {
+    let mut tab = at_first_answer();
+    let line = [Point { x: -300.0, y: 60.0 }, Point { x: 300.0, y: 90.0 }];
+    tab.send(Message::DrawPartition(vec![C, D], line));
+    tab.type_key("cart");
+    assert_eq!(
+        (tab.view().snapshot.drawn_line, &tab.view().snapshot.sides[1][..]),
+        (Some(line), &[C, D][..])
+    );
+    tab.send(Command::Heal);
+    tab.send(Command::Partition(vec![C, D]));
+    assert_eq!(tab.view().snapshot.drawn_line, None);
+}

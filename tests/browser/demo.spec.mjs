@@ -1,0 +1,104 @@
+// The live demo: once by mouse on the main screen, and once as the tour with a presenter's remote on Stage.
+import { expect, test } from '@playwright/test';
+import { violations } from './axe.mjs';
+import { Ringside } from './ringside.mjs';
+
+test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1280, height: 720 } });
+
+/** The time for an operation at the pace of the eye, on a busy machine. */
+const SLOWLY = { timeout: 40_000 };
+
+test('a teacher gives the whole demo by mouse', async ({ page }) => {
+  await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto~4'));
+  await page.goto('./');
+  const ringside = new Ringside(page);
+  const control = (name) => page.locator('.side').getByRole('button', { name, exact: true }).click(SLOWLY);
+  const offer = (name) => page.getByRole('group', { name: 'Next' }).getByRole('button', { name, exact: true }).click(SLOWLY);
+  const says = (words) => expect(ringside.sentence).toContainText(words, SLOWLY);
+  const reset = async () => {
+    await ringside.press('Reset');
+    await says('Every replica has blue.');
+  };
+  const missWrite = async () => {
+    await control('Crash a node');
+    await control('Write');
+    await offer('Restart C');
+  };
+
+  await says('a stale value');
+  await control('Write');
+  await says('came late, after the quorum');
+
+  await reset();
+  await control('Partition');
+  await control('Write');
+  await says('Ann’s write succeeds.');
+  await control('Write on the other side');
+  await expect(ringside.ring).toContainText('Ben1 of 2', SLOWLY);
+  await says('Ben’s write fails.');
+  await page.keyboard.press('Control+z');
+  await says('Ann’s write succeeds.');
+
+  await reset();
+  for (const name of ['Decrease W', 'Partition', 'Write']) await control(name);
+  for (const name of ['Write on the other side', 'Heal', 'Read']) await offer(name);
+  await says('and misses its sibling');
+  for (const name of ['R 1 → 3', 'Read']) await offer(name);
+  await expect(ringside.ring).toContainText('parentblue', SLOWLY);
+  await offer('Merge');
+  await says('One version replaces the siblings');
+
+  await reset();
+  await missWrite();
+  await offer('Read from C');
+  await says('The read gets blue, a stale value. Read repair has updated C');
+
+  await reset();
+  await ringside.switch('Hinted handoff').click();
+  await missWrite();
+  await says('Hinted handoff has updated C');
+
+  await reset();
+  await ringside.switch('Sloppy quorum').click();
+  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('With fallbacks, any read can be stale.');
+  await control('Partition');
+  await says('the sides suspect each other');
+  await control('Write on the other side');
+  await says('the fallback D counts as a vote');
+  expect(await violations(page)).toEqual([]);
+
+  await reset();
+  await missWrite();
+  await ringside.switch('Anti-entropy').click();
+  await says('Anti-entropy has updated C');
+
+  await reset();
+  await control('Add a node');
+  await expect(page.getByRole('button', { name: /to F: stream part$/ }).first()).toContainText(/\d keys?/, SLOWLY);
+  await says(/F takes over \d+ of 40 keys\. Streaming is complete\./);
+});
+
+test('a remote alone gives the tour on Stage, and all of the side column stays in sight', async ({ page }) => {
+  await page.goto('./');
+  const ringside = new Ringside(page);
+  await ringside.button('Runs').click(SLOWLY);
+  await page.getByRole('link', { name: 'The ten-minute tour' }).click();
+  const next = page.getByRole('group', { name: 'Next' });
+  await expect(next).toContainText('Part 1 of 8');
+  await ringside.press('Stage');
+
+  const endings = [];
+  while (await next.getByText(/^Part \d of 8/).isVisible()) {
+    const before = await next.innerText();
+    if (/Reset for part|End the tour/.test(before)) {
+      endings.push(await ringside.sentence.innerText());
+      await expect(ringside.switch('Sloppy quorum')).toBeInViewport({ ratio: 0.99 });
+      await expect(page.getByRole('region', { name: 'Quorum' }).getByRole('img')).toBeInViewport({ ratio: 0.99 });
+      if (before.includes('part 3')) expect(await violations(page)).toEqual([]);
+    }
+    await page.keyboard.press('PageDown');
+    await page.waitForFunction((before) => document.querySelector('.offers').innerText !== before, before);
+  }
+  const ends = [/after the quorum/, /Ben’s write fails/, /One version/, /Read repair/, /Hinted handoff/, /fallback D/, /Anti-entropy/, /40 keys/];
+  expect(endings).toEqual(ends.map((end) => expect.stringMatching(end)));
+});

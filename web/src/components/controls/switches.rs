@@ -1,0 +1,27 @@
+//! The switches of the four mechanisms that a lecture needs.
+
+use ringside_lab::Settings;
+use ringside_language::text;
+use ringside_viewer::{Mechanism, Message};
+use yew::prelude::*;
+
+use crate::runtime::Runtime;
+
+/// Renders the switches. Each turns on whatever its mechanism needs.
+pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
+    let switch = |mechanism: Mechanism| {
+        let on = mechanism.is_on(settings);
+        html! {
+            <button type="button" class="switch" role="switch" aria-checked={on.to_string()}
+                onclick={runtime.sends(Message::Switch(mechanism, !on))}>
+                <span class="switch-track"><span class="switch-thumb" /></span>
+                { mechanism.title() }
+            </button>
+        }
+    };
+    html! {
+        <div class="switches" role="group" aria-label={text!("Repairs and fallbacks")}>
+            { for Mechanism::MAIN.map(switch) }
+        </div>
+    }
+}

@@ -1,0 +1,109 @@
+//! A person on the ring: her name, the votes that her request has, and then her answer.
+
+use ringside_lab::copies::{Answer, Votes};
+use ringside_lab::words::shortened;
+use ringside_lab::{ClientId, Person};
+use ringside_language::text;
+use ringside_viewer::format;
+use yew::prelude::*;
+
+use super::drawing::{label, mark, path, values};
+use crate::graphics::ring::{Arrangement, CLIENT, Seat, pair};
+
+/// The most votes that are drawn one by one.
+const VOTES_MAX: usize = 5;
+
+/// The most letters of a value within a person.
+const ANSWER_LETTERS_MAX: usize = 12;
+
+/// Returns the index of the seat that gets an answer.
+pub(super) fn seat_of(ring: &Arrangement, answer: &Answer) -> usize {
+    let own = usize::from(answer.person == Some(Person::Other)).min(ring.seats.len() - 1);
+    let node = answer.coordinator.or(ClientId::of(answer.request).node());
+    node.map_or(own, |node| ring.seat_of(node))
+}
+
+/// Renders the person on a seat. If there is only one seat, `next` is the person on it while nobody has an answer.
+pub(super) fn client(
+    ring: &Arrangement,
+    seat: usize,
+    answer: Option<&Answer>,
+    next: Person,
+) -> Html {
+    let answer = answer.filter(|answer| seat_of(ring, answer) == seat);
+    let Seat { centre, radius, note } = ring.seats[seat];
+    let who = match answer {
+        Some(answer) => answer.person.map_or(text!("a client"), Person::name),
+        None if ring.seats.len() == 1 => next.name(),
+        None => Person::ALL[seat].name(),
+    };
+    let face = match answer {
+        Some(Answer { votes: Some(counted), .. }) => votes(who, *counted),
+        Some(Answer { verb: Some(verb), values: Some(found), .. }) => html! {
+            <>{ label("soft", 0.0, -27.0, verb.clone()) }{ values(found, 0.0, ANSWER_LETTERS_MAX) }</>
+        },
+        Some(Answer { verb: Some(verb), .. }) => html! {
+            <>{ label("soft", 0.0, -20.0, who.to_owned()) }{ label("name", 0.0, 8.0, verb.clone()) }</>
+        },
+        _ => label("word", 0.0, 0.0, who.to_owned()),
+    };
+    let is_warning = answer.is_some_and(|answer| answer.is_warning);
+    html! {
+        <g>
+            <g class={classes!("client", is_warning.then_some("is-warning"))}
+                transform={format!("translate({}) scale({:.2})", pair(centre), radius / CLIENT)}>
+                <circle class="disc is-large" r={CLIENT.to_string()} />
+                { face }
+            </g>
+            if let (Some(place), Some(answer)) = (note, answer) {
+                <g transform={format!("translate({})", pair(place))}>{ other_value(answer) }</g>
+            }
+        </g>
+    }
+}
+
+/// Renders the count, a circle for each node that was asked, and a bar after the last vote that is needed.
+fn votes(who: &str, Votes { counted, needed, asked }: Votes) -> Html {
+    let step = if asked > 3 { 17.0 } else { 25.0 };
+    let x = |index: usize| {
+        let beyond_bar = if index >= needed { 4.0 } else { -2.0 };
+        (index as f64 - (asked as f64 - 1.0) / 2.0) * step + beyond_bar
+    };
+    let vote = |index: usize| {
+        html! {
+            <circle class={classes!("vote", (index < counted).then_some("is-counted"))}
+                cx={x(index).to_string()} cy="26" r={(step * 0.34).to_string()} />
+        }
+    };
+    html! {
+        <>
+            { label("soft", 0.0, -30.0, who.to_owned()) }
+            { label("name", 0.0, -3.0, text!("{counted} of {needed}")) }
+            if asked <= VOTES_MAX {
+                { for (0..asked).map(vote) }
+                if (1..asked).contains(&needed) {
+                    { path("vote", format!("M{} 14v24", f64::midpoint(x(needed - 1), x(needed)))) }
+                }
+            }
+        </>
+    }
+}
+
+/// Renders the write that a read has missed, or else the common parent of its siblings.
+fn other_value(answer: &Answer) -> Html {
+    let (role, value) = match (answer.missed.first(), &answer.parent) {
+        (Some(missed), _) => (text!("missed" in "value"), missed.as_deref()),
+        (None, Some(parent)) => (text!("parent" in "version"), Some(parent.as_str())),
+        (None, None) => return Html::default(),
+    };
+    let word =
+        shortened(&value.map_or_else(|| text!("deleted").to_owned(), format::client_text), 11);
+    let left = -4.4 * word.chars().count() as f64;
+    html! {
+        <>
+            { label("soft", 0.0, -12.0, role.to_owned()) }
+            { mark(value, left - 4.0, 11.0, 21.0) }
+            <g class="is-right">{ label("word", left + 11.0, 11.0, word) }</g>
+        </>
+    }
+}

@@ -1,0 +1,345 @@
+//! The places of nodes, people and messages in the picture of a key's replicas.
+//!
+//! The unit is that of the picture's SVG, with the origin in its middle. A node has its angle from its place in the list
+//! of members alone, so a partition moves the pieces of the ring apart and never reorders them.
+
+mod boundary;
+mod seats;
+
+use std::f64::consts::PI;
+
+use ringside_lab::{Endpoint, NodeId};
+use ringside_viewer::pictures::ranges::Point;
+
+use boundary::Boundary;
+pub(crate) use seats::Seat;
+
+/// The size of the picture.
+pub(crate) const WIDTH: f64 = 660.0;
+pub(crate) const HEIGHT: f64 = 520.0;
+/// The radius of the client.
+pub(crate) const CLIENT: f64 = 58.0;
+/// The radius of a copy on the ring.
+pub(crate) const COPY: f64 = 44.0;
+/// The radius of the ring.
+const RING: f64 = 180.0;
+/// The distance by which a piece of the ring stands apart.
+const APART: f64 = 20.0;
+/// The most nodes among which copies fit on the ring. Among more, up to `INSIDE_MAX` copies step inside.
+const ON_RING_MAX: usize = 10;
+const INSIDE_MAX: usize = 8;
+
+/// The place of a node.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Spot {
+    pub(crate) node: NodeId,
+    /// Its place on the ring.
+    pub(crate) anchor: Point,
+    /// Its centre: the anchor, unless it has stepped inside.
+    pub(crate) centre: Point,
+    pub(crate) radius: f64,
+    /// Whether it is large enough for a value.
+    pub(crate) is_large: bool,
+    /// Whether its neighbours leave no room for words.
+    pub(crate) is_crowded: bool,
+    /// The index of its group: of its side of a partition, or else of its data centre.
+    pub(crate) group: usize,
+}
+
+/// The ring in one piece or several, with its nodes.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Arrangement {
+    pub(crate) spots: Vec<Spot>,
+    /// The pieces of the ring, as an SVG path.
+    pub(crate) track: String,
+    /// The lines between the pieces, as an SVG path.
+    pub(crate) gaps: String,
+    /// The straight line between the pieces, if there are exactly two.
+    boundary: Option<Boundary>,
+    /// The client in the middle, or the seats of Ann and Ben during a partition.
+    pub(crate) seats: Vec<Seat>,
+}
+
+/// What the ring shows.
+#[derive(Clone, Copy)]
+pub(crate) struct Plan<'view> {
+    /// The nodes, clockwise from the top, each with the index of its group.
+    pub(crate) places: &'view [(NodeId, usize)],
+    /// The nodes that hold the key.
+    pub(crate) copies: &'view [NodeId],
+    /// Whether the groups are the sides of a partition, with Ann on the first and Ben on the second.
+    pub(crate) is_partitioned: bool,
+    /// Two points on the line along which the user has drawn the partition, if she has.
+    pub(crate) drawn_line: Option<[Point; 2]>,
+}
+
+impl Arrangement {
+    /// Places the nodes evenly. Neighbours of one group stand on one piece of the ring.
+    pub(crate) fn new(plan: Plan<'_>) -> Self {
+        let places = plan.places;
+        let count = places.len();
+        let step = 1.0 / count.max(1) as f64;
+        let begins_piece =
+            |index: &usize| places[*index].1 != places[(index + count - 1) % count].1;
+        let starts: Vec<usize> = (0..count).filter(begins_piece).collect();
+        let mut ring = Self::default();
+        let mut shifts = vec![Point::default(); count];
+        if let [one, other] = starts[..] {
+            let boundary = Boundary::between(places, [one, other], plan.drawn_line);
+            ring.track = boundary.track();
+            ring.gaps = boundary.path();
+            for (index, shift) in shifts.iter_mut().enumerate() {
+                *shift = boundary.shift(Point::polar(index as f64 * step, RING));
+            }
+            ring.boundary = Some(boundary);
+        } else if starts.is_empty() {
+            ring.track = arc([0.0, 0.5, 1.0].map(|turn| Point::polar(turn, RING)));
+        } else {
+            for (number, first) in starts.iter().enumerate() {
+                let end = starts.get(number + 1).copied().unwrap_or(starts[0] + count);
+                let from = (*first as f64 - 0.5) * step;
+                let to = (end as f64 - 0.5) * step;
+                let middle = f64::midpoint(from, to);
+                let shift = Point::polar(middle, APART);
+                ring.track +=
+                    &arc([from, middle, to].map(|turn| sum(Point::polar(turn, RING), shift)));
+                let [near, far] = [140.0, 245.0].map(|radius| pair(Point::polar(to, radius)));
+                ring.gaps.extend([format!("M{near}L{far}")]);
+                for index in *first..end {
+                    shifts[index % count] = shift;
+                }
+            }
+        }
+        ring.place_nodes(plan, &shifts);
+        ring.seats = seats::place(&ring.spots, ring.boundary, plan.is_partitioned);
+        ring
+    }
+
+    fn place_nodes(&mut self, Plan { places, copies, .. }: Plan<'_>, shifts: &[Point]) {
+        let step = 1.0 / places.len().max(1) as f64;
+        let is_crowded = places.len() > ON_RING_MAX;
+        let small = (0.85 * PI * RING * step).min(16.0);
+        let mut inside = 0.0;
+        for (index, &(node, group)) in places.iter().enumerate() {
+            let anchor = sum(Point::polar(index as f64 * step, RING), shifts[index]);
+            let is_large = copies.contains(&node) && (!is_crowded || copies.len() <= INSIDE_MAX);
+            let (centre, radius) = if !is_large {
+                (anchor, small)
+            } else if is_crowded {
+                inside += 1.0;
+                (Point::polar((inside - 0.5) / copies.len() as f64, 116.0), 28.0)
+            } else {
+                (anchor, COPY)
+            };
+            self.spots.push(Spot { node, anchor, centre, radius, is_large, is_crowded, group });
+        }
+    }
+
+    /// Whether one straight line shows which side each node is on.
+    pub(crate) const fn has_straight_boundary(&self) -> bool {
+        self.boundary.is_some()
+    }
+
+    /// Returns the index of the seat from which a node is asked.
+    pub(crate) fn seat_of(&self, node: NodeId) -> usize {
+        self.spot(node).map_or(0, |spot| spot.group.min(self.seats.len() - 1))
+    }
+
+    pub(crate) fn spot(&self, node: NodeId) -> Option<&Spot> {
+        self.spots.iter().find(|spot| spot.node == node)
+    }
+
+    /// Returns the way of a message from edge to edge, or `None` if a node is not in the picture.
+    pub(crate) fn way(&self, from: Endpoint, to: Endpoint) -> Option<Way> {
+        let disc = |end, other| match (end, other) {
+            (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
+            (_, Endpoint::Node(node)) => {
+                self.seats.get(self.seat_of(node)).map(|it| (it.centre, it.radius))
+            }
+            _ => None,
+        };
+        let (start, end) = (disc(from, to)?, disc(to, from)?);
+        let through = |bend: Point| {
+            let edge = |(centre, radius): (Point, f64)| {
+                centre.towards(bend, (radius / centre.distance(bend)).min(1.0))
+            };
+            Way([edge(start), bend, edge(end)])
+        };
+        let middle = start.0.towards(end.0, 0.5);
+        if !matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
+            return Some(through(middle));
+        }
+        // It goes around the people, and beside what comes the other way.
+        let off = middle.distance(Point::default());
+        let outwards = if off < 1.0 { Point { x: -start.0.y, y: start.0.x } } else { middle };
+        let lane = if from < to { 0.0 } else { 44.0 };
+        let wanted = (2.0 * (CLIENT + 26.0) - off).max(0.7 * off);
+        let bent = |distance: f64| {
+            through(
+                Point::default().towards(outwards, distance / outwards.distance(Point::default())),
+            )
+        };
+        let is_clear = |distance: &f64| {
+            let way = bent(*distance);
+            let is_beside =
+                |seat: &Seat, part| way.at(part).distance(seat.centre) > seat.radius + 10.0;
+            self.seats
+                .iter()
+                .all(|seat| [0.3, 0.5, 0.7].into_iter().all(|part| is_beside(seat, part)))
+        };
+        let distance = [0.0, 60.0, 120.0].map(|more| wanted + more).into_iter().find(is_clear);
+        Some(bent(distance.unwrap_or(wanted) + lane))
+    }
+
+    /// Returns the nodes on the smaller side of the line through two places; none if all are on one side.
+    pub(crate) fn beyond(&self, from: Point, to: Point) -> Vec<NodeId> {
+        let is_left =
+            |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
+        let left = self.spots.iter().filter(|spot| is_left(spot.anchor)).count();
+        let side =
+            self.spots.iter().filter(|spot| is_left(spot.anchor) == (2 * left < self.spots.len()));
+        side.map(|spot| spot.node).collect()
+    }
+}
+
+/// The way of a message: a quadratic curve.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Way([Point; 3]);
+
+impl Way {
+    pub(crate) fn at(self, part: f64) -> Point {
+        let [start, bend, end] = self.0;
+        start.towards(bend, part).towards(bend.towards(end, part), part)
+    }
+
+    /// Returns the way as an SVG path.
+    pub(crate) fn path(self) -> String {
+        let [start, bend, end] = self.0.map(pair);
+        format!("M{start}Q{bend} {end}")
+    }
+}
+
+fn sum(one: Point, other: Point) -> Point {
+    Point { x: one.x + other.x, y: one.y + other.y }
+}
+
+/// Returns the SVG path that leads clockwise along the ring through three points.
+fn arc(points: [Point; 3]) -> String {
+    let [start, half, end] = points.map(pair);
+    format!("M{start}A{RING} {RING} 0 0 1 {half}A{RING} {RING} 0 0 1 {end}")
+}
+
+/// Writes a place for SVG.
+pub(crate) fn pair(place: Point) -> String {
+    format!("{:.1} {:.1}", place.x, place.y)
+}
+
+/// Writes a place as the properties by which the stylesheet lays an element over the picture.
+pub(crate) fn over(place: Point, radius: f64) -> String {
+    format!("--x:{:.1};--y:{:.1};--r:{radius:.1}", place.x, place.y)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn nodes(range: std::ops::Range<u16>) -> Vec<NodeId> {
+        range.map(NodeId).collect()
+    }
+
+    /// Arranges `count` nodes, of which those in `bens` are on the second side of a partition.
+    fn arranged(
+        count: u16,
+        bens: &[NodeId],
+        copies: u16,
+        drawn_line: Option<[Point; 2]>,
+    ) -> Arrangement {
+        let places: Vec<_> = nodes(0..count)
+            .into_iter()
+            .map(|node| (node, usize::from(bens.contains(&node))))
+            .collect();
+        let copies = nodes(0..copies);
+        Arrangement::new(Plan {
+            places: &places,
+            copies: &copies,
+            is_partitioned: !bens.is_empty(),
+            drawn_line,
+        })
+    }
+
+    #[test]
+    fn no_nodes_overlap_and_all_are_in_the_picture() {
+        for count in 2..=100 {
+            let every_other: Vec<NodeId> = nodes(0..count).into_iter().skip(1).step_by(2).collect();
+            for bens in [Vec::new(), nodes(count / 2..count), every_other] {
+                let spots = arranged(count, &bens, count.min(8), None).spots;
+                for (index, spot) in spots.iter().enumerate() {
+                    assert!(spot.centre.y.abs() + spot.radius < HEIGHT / 2.0);
+                    let is_apart = |other: &Spot| {
+                        other.centre.distance(spot.centre) > other.radius + spot.radius
+                    };
+                    assert!(spots[..index].iter().all(is_apart), "{count} nodes");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn messages_between_nodes_go_around_the_client() {
+        for count in 2..=10 {
+            let ring = arranged(count, &[], 2, None);
+            for to in nodes(1..count) {
+                let way = ring
+                    .way(Endpoint::Node(NodeId(0)), Endpoint::Node(to))
+                    .expect("both are there");
+                assert!(
+                    (0..=20)
+                        .all(|step| way.at(f64::from(step) / 20.0).distance(Point::default())
+                            > CLIENT)
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn any_partition_leaves_the_nodes_at_their_places_and_gives_each_person_a_free_seat() {
+        for count in 2..=8_u16 {
+            let whole = arranged(count, &[], count, None);
+            for bits in
+                (1..(1_u32 << count) - 1).filter(|bits| 2 * bits.count_ones() <= u32::from(count))
+            {
+                let bens: Vec<NodeId> =
+                    nodes(0..count).into_iter().filter(|node| bits & (1 << node.0) != 0).collect();
+                let ring = arranged(count, &bens, count, None);
+                for (spot, before) in ring.spots.iter().zip(&whole.spots) {
+                    assert!(spot.centre.distance(before.centre) <= APART + 0.1);
+                    assert_eq!(ring.seat_of(spot.node), usize::from(bens.contains(&spot.node)));
+                    let is_apart =
+                        |seat: &Seat| seat.centre.distance(spot.centre) > seat.radius + spot.radius;
+                    assert!(ring.seats.iter().all(is_apart), "{bens:?} of {count} nodes");
+                }
+                let [ann, ben] = ring.seats[..] else { panic!("two people") };
+                assert!(ann.centre.distance(ben.centre) > ann.radius + ben.radius);
+                if let Some(boundary) = ring.boundary {
+                    assert!(
+                        boundary.depth(ann.centre) < -ann.radius
+                            && boundary.depth(ben.centre) > ben.radius,
+                        "{bens:?} of {count}"
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_drawn_line_cuts_off_the_smaller_side_and_stays_where_it_was_drawn() {
+        let ring = arranged(5, &[], 0, None);
+        let level = |y| ring.beyond(Point { x: -300.0, y }, Point { x: 300.0, y });
+        assert_eq!([level(70.0), level(-100.0), level(250.0)], [nodes(2..4), nodes(0..1), vec![]]);
+
+        let line = [Point { x: -200.0, y: 130.0 }, Point { x: 250.0, y: -10.0 }];
+        let bens = ring.beyond(line[0], line[1]);
+        let boundary = arranged(5, &bens, 3, Some(line)).boundary.expect("two pieces");
+        assert!(line.iter().all(|point| boundary.depth(*point).abs() < 0.01));
+    }
+}
