@@ -110,7 +110,7 @@ impl<T> Queue<T> {
                 taken.extend(slot.take());
             }
         }
-        taken.sort_unstable_by_key(|(order, _)| *order);
+        ringside_sorted::sort_by_key(&mut taken, |(order, _)| *order);
         // The keys of the removed events must go at once: their slots may be reused.
         let slots = &self.slots;
         for dues in self.buckets.iter_mut().chain([&mut self.sorted]) {

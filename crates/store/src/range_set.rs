@@ -18,7 +18,7 @@ impl RangeSet {
             .flat_map(Range::intervals)
             .map(|interval| (*interval.start(), *interval.end()))
             .collect();
-        intervals.sort_unstable();
+        ringside_sorted::sort_by(&mut intervals, Ord::cmp);
         let mut joined: Vec<(Position, Position)> = Vec::with_capacity(intervals.len());
         for (low, high) in intervals {
             match joined.last_mut() {

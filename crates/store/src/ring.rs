@@ -86,7 +86,7 @@ impl Ring {
         place: impl FnOnce(&[NodeId]) -> Vec<Token>,
     ) -> Self {
         let mut nodes: Vec<NodeId> = nodes.into_iter().collect();
-        nodes.sort_unstable();
+        ringside_sorted::sort_by(&mut nodes, Ord::cmp);
         nodes.dedup();
         let mut tokens = place(&nodes);
         tokens.sort_unstable();

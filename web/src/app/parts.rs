@@ -39,27 +39,28 @@ pub(crate) fn load(part: Part) -> Loading<Code> {
         Part::Advisor => lazy!(staleness: Code = both::<Advisor>(lenses::advisor)),
         Part::Files => lazy!(navigation: Code = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: Code = components(dialogs::runs)),
-        Part::Dialog(Dialog::Find) => lazy!(promises: Code = both::<Find>(dialogs::find)),
+        Part::Dialog(Dialog::Find) => lazy!(panels: Code = both::<Find>(dialogs::find)),
         Part::Dialog(Dialog::Help) => lazy!(input: Code = components(dialogs::help)),
         Part::Panel(panel) => load_panel(panel),
         Part::Lens(lens) => load_lens(lens),
     }
 }
 
+/// The small panels share a file, in which they compress better.
 fn load_panel(panel: SidePanel) -> Loading<Code> {
     match panel {
-        SidePanel::Request => lazy!(request: Code = components(panels::request)),
+        SidePanel::Request => lazy!(panels: Code = components(panels::request)),
         SidePanel::Operation => lazy!(operation: Code = both::<Explanations>(panels::operation)),
-        SidePanel::Promises => lazy!(promises: Code = components(panels::promises)),
-        SidePanel::Objectives => lazy!(objectives: Code = components(panels::objectives)),
-        SidePanel::Log => lazy!(log: Code = components(panels::log)),
-        SidePanel::Faults => lazy!(faults: Code = components(panels::faults)),
-        SidePanel::Load => lazy!(workload: Code = components(panels::workload)),
-        SidePanel::Network => lazy!(network: Code = components(panels::network)),
-        SidePanel::Mechanisms => lazy!(mechanisms: Code = components(panels::mechanisms)),
-        SidePanel::Time => lazy!(time: Code = components(panels::time)),
+        SidePanel::Promises => lazy!(panels: Code = components(panels::promises)),
+        SidePanel::Objectives => lazy!(panels: Code = components(panels::objectives)),
+        SidePanel::Log => lazy!(panels: Code = components(panels::log)),
+        SidePanel::Faults => lazy!(panels: Code = components(panels::faults)),
+        SidePanel::Load => lazy!(panels: Code = components(panels::workload)),
+        SidePanel::Network => lazy!(panels: Code = components(panels::network)),
+        SidePanel::Mechanisms => lazy!(panels: Code = components(panels::mechanisms)),
+        SidePanel::Time => lazy!(panels: Code = components(panels::time)),
         SidePanel::Run => lazy!(run: Code = components(panels::run)),
-        SidePanel::Checklist => lazy!(checklist: Code = components(panels::checklist)),
+        SidePanel::Checklist => lazy!(panels: Code = components(panels::checklist)),
     }
 }
 

@@ -52,7 +52,8 @@ impl Sampler {
         while let Some((pivot, width, delay)) = slices.next() {
             let (up_to, quantiles) = if let Delay::Table(values) = delay {
                 let mut values = values.clone();
-                values.sort_by(|a, b| b.total_cmp(a));
+                values.sort_by(f64::total_cmp);
+                values.reverse();
                 let scale = values.len() as f64 / width;
                 (pivot, Quantiles::Table(values, scale))
             } else if let Some((up_to, second_width, second)) =

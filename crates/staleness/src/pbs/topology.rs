@@ -99,12 +99,12 @@ impl KeyLayout {
             if !sites.iter().any(is_near) {
                 sites = by_region.iter().map(|&near| CoordinatorSite::new(None, near)).collect();
             }
-            sites.sort_by_key(|site| !is_near(site));
+            ringside_sorted::sort_by_key(&mut sites, |site| !is_near(site));
         } else if sites.is_empty() {
             // If every node holds the key, a node that does not is outside all regions.
             sites.push(CoordinatorSite::new(None, 0));
         }
-        by_region.sort_unstable();
+        ringside_sorted::sort_by(&mut by_region, Ord::cmp);
         by_region.dedup();
         let with_local = sites.iter().filter(|site| is_near(site)).count();
         Self { up_to, regions: by_region, sites, with_local }

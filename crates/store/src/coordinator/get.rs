@@ -66,8 +66,9 @@ impl Node {
         }
         // The sort is stable and keeps ring order within each class: the node itself, nodes that
         // are believed to be up, the others.
-        candidates
-            .sort_by_key(|&node| (node != self.replica.id, !self.cluster_view.believes_up(node)));
+        ringside_sorted::sort_few_by_key(&mut candidates, |&node| {
+            (node != self.replica.id, !self.cluster_view.believes_up(node))
+        });
         let mut open = needed.clone();
         candidates.into_iter().partition(|node| open.take(*node))
     }

@@ -100,7 +100,7 @@ impl Lab {
         for (weight, nodes) in self.around_keys() {
             let mut around: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
             if let Some(others) = around.get_mut(distinct..) {
-                others.sort_unstable();
+                ringside_sorted::sort_few(others);
             }
             *weights.entry(around).or_default() += weight;
         }
