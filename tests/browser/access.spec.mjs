@@ -11,9 +11,9 @@ async function lively(page) {
   await ringside.stepToTheEnd();
   await ringside.choose('A');
   await ringside.press('Partition');
+  await ringside.press('Crash');
   await ringside.ask('Write', { value: 'red', through: 'B' });
   await ringside.stepToTheEnd();
-  await ringside.press('Crash');
   return ringside;
 }
 
@@ -288,7 +288,7 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   const ringside = await lively(page);
   await expect(ringside.node('A')).toHaveAccessibleName(/down/);
   await expect(ringside.ring).toContainText('down');
-  await expect(ringside.ring).toHaveAccessibleName(/cut:/);
+  await expect(ringside.ring).toHaveAccessibleName(/partitioned/);
 
   // The selected tab differs from the others, in the views and in the lists.
   const style = (locator, name) => locator.evaluate((it, name) => getComputedStyle(it)[name], name);

@@ -53,18 +53,18 @@ test('keys put, get, partition and heal', async ({ page }) => {
   await time.stepToTheEnd();
   await page.keyboard.press('e');
   await expect(time.operation).toContainText('get colour');
-  // Without a selection, the cut splits the replicas of the key.
+  // Without a selection, the partition splits the replicas of the key.
   await page.keyboard.press('x');
-  await expect(time.ring).toHaveAccessibleName(/cut: .* \| C, E/);
+  await expect(time.ring).toHaveAccessibleName(/partitioned: A, B, E \| C, D/);
   await page.keyboard.press('Shift+X');
   await time.choose('A', 'B', 'C', 'D', 'E');
   await page.keyboard.press('x');
   await expect(page.getByText('Select some nodes on the ring, but not all')).toBeVisible();
   await time.choose('C', 'D');
   await page.keyboard.press('x');
-  await expect(time.ring).toHaveAccessibleName(/cut: .*C, D/);
+  await expect(time.ring).toHaveAccessibleName(/partitioned: .*C, D/);
   await page.keyboard.press('Shift+X');
-  await expect(time.ring).not.toHaveAccessibleName(/cut: /);
+  await expect(time.ring).not.toHaveAccessibleName(/partitioned/);
   await show(page, 'Another value or key');
   await field(page, 'Key').fill('');
   await page.keyboard.press('p');

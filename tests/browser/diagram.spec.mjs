@@ -56,16 +56,16 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
 
   await diagram.picture.focus();
   await page.keyboard.press('ArrowLeft');
-  await expect(diagram.said).toContainText('put cart, you');
+  await expect(diagram.said).toContainText('put cart, Ann');
   await expect(diagram.said).toContainText(/\d+ kept events? may have led to it/);
   // The last event is the answer to the client, and the one before it on the same lane is its request.
-  await expect(diagram.said).toContainText(/^you, /);
+  await expect(diagram.said).toContainText(/^Ann, /);
   await page.keyboard.press('ArrowLeft');
-  await expect(diagram.said).toContainText('reply from A to you');
+  await expect(diagram.said).toContainText('reply from A to Ann');
   const delivered = await diagram.said.innerText();
   await page.keyboard.press('ArrowDown');
   await expect(diagram.said).toContainText(/^A, /);
-  await expect(diagram.said).toContainText('Reply from A to you is sent');
+  await expect(diagram.said).toContainText('Reply from A to Ann is sent');
   await diagram.press('Other end of the message');
   await expect(diagram.said).toHaveText(delivered, { useInnerText: true });
 
@@ -166,11 +166,11 @@ test('the table has the same events, and an event selected in it is selected in 
   await diagram.press('Table of events');
   const rows = diagram.table.getByRole('row');
   expect(await rows.count()).toBeGreaterThan(10);
-  await diagram.table.getByRole('button', { name: 'Request from you to A is sent' }).click();
-  await expect(diagram.said).toContainText('request from you to A, sent at');
+  await diagram.table.getByRole('button', { name: 'Request from Ann to A is sent' }).click();
+  await expect(diagram.said).toContainText('request from Ann to A, sent at');
   await diagram.press('Table of events');
   await expect(diagram.picture).toBeVisible();
-  await expect(diagram.said).toContainText('request from you to A, sent at');
+  await expect(diagram.said).toContainText('request from Ann to A, sent at');
 });
 
 test('a crash and a cut are described, and a lost message has its reason', async ({ page }) => {
@@ -214,7 +214,7 @@ test('the picture is saved as an SVG file that stands alone', async ({ page }) =
   }, text);
   expect(parsed.name).toBe('svg');
   expect(parsed.title).toMatch(/^Space and time from .* nodes, \d+ messages/);
-  expect(parsed.words).toEqual(expect.arrayContaining(['A', 'B', 'you', 'now']));
+  expect(parsed.words).toEqual(expect.arrayContaining(['A', 'B', 'Ann', 'now']));
   expect(text).not.toMatch(/var\(|NaN|url\(/);
 });
 

@@ -105,7 +105,7 @@ test('files are refused with the place of the error, and opened by a drop and by
     await dialog.getByRole('button', { name: 'Open a scenario file' }).click();
     const buffer = Buffer.from(JSON.stringify({ ...scenario, title: 'From my desk', seed: 77 }));
     await (await choosing).setFiles({ name: 'mine.json', mimeType: 'application/json', buffer });
-    await expect(page.getByTitle('This run')).toContainText('From my desk');
+    await expect(page.getByTitle('This run', { exact: true })).toContainText('From my desk');
     await show(page, 'This run');
     await expect(page.getByRole('textbox', { name: 'Seed' })).toHaveValue('77');
     await expect(ringside.node('A')).toBeVisible();

@@ -18,6 +18,7 @@ test.describe('on a first visit', () => {
     const list = await heard(page);
     // The page selects a key a moment after it is there.
     await expect(list).toContainText('a stale value');
+    await expect(list).toContainText('Hold the message');
     const text = await list.innerText();
     expect(`${text}\n`).toMatchSnapshot('first-visit.txt');
     const found = [...text.matchAll(/^ *(button|heading|textbox|region) "([^"]+)"/gm)];

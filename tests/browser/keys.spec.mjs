@@ -49,7 +49,8 @@ test('the listed keys reach the page, and none does when switched off', async ({
   for (const name of ['Time', 'What is shown', 'Acting']) {
     byGroup.push(await groups.and(page.getByLabel(name)).locator('kbd').allInnerTexts());
   }
-  const keys = byGroup.flat();
+  // A key with Ctrl is not a single key, so it always works.
+  const keys = byGroup.flat().filter((printed) => !printed.startsWith('Ctrl'));
   const tabs = await page.getByRole('tablist', { name: 'View' }).getByRole('tab', { includeHidden: true }).count();
   expect(keys.length).toBeGreaterThan(13 + tabs);
   await page.keyboard.press('Escape');

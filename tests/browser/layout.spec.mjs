@@ -99,7 +99,7 @@ test('nothing moves while counters grow, budgets appear and notices come', async
 
   // The notice has a room of its own.
   const shown = await box(page.locator('.notice'));
-  const covered = [page.getByTitle('This run'), ringside.sentence, ringside.button('Share')];
+  const covered = [page.getByTitle('This run', { exact: true }), ringside.sentence, ringside.button('Share')];
   for (const other of await Promise.all(covered.map(box))) {
     const apart =
       other.right <= shown.left || other.left >= shown.right || other.bottom <= shown.top || other.top >= shown.bottom;

@@ -198,6 +198,7 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
   await ringside.button('Write').focus();
   await page.keyboard.press('m');
   await expect(page.getByRole('group', { name: 'Mechanisms' })).toBeFocused();
+  await expect(ringside.group('Versions')).toBeVisible();
   await page.keyboard.press('Tab');
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');

@@ -214,7 +214,7 @@ test('a message can be selected where it is shown, also when zoomed in', async (
   await ring.press('Zoom in');
   // The request is at the start of its path from the middle to A.
   const node = await ring.node('A').boundingBox();
-  const middle = await page.getByText('you', { exact: true }).boundingBox();
+  const middle = await page.getByText('Ann', { exact: true }).boundingBox();
   await expect(dial).toBeVisible();
   await show(page, 'Log');
   const picked = page.getByRole('tab', { name: /In flight/ });

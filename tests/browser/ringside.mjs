@@ -20,6 +20,9 @@ const PANELS = {
   'This run': /^(Export|Edit scenario|Tell the story)$/,
 };
 
+/** The buttons whose names an offer under the caption can have too. */
+const ALSO_OFFERED = /^(Write|Write on the other side|Read|Partition|Heal|Restart \w+)$/;
+
 /** The entries of the bar's menu. */
 const IN_MENU = /^(Keys|(Dark|Light) colours|Deutsch|Second window|Keep for use offline)$/;
 
@@ -69,7 +72,7 @@ export class Ringside {
     this.replicas = page.getByRole('table', { name: 'What each replica holds' });
     this.sentence = page.getByRole('status', { name: 'What happens' });
     this.ring = page.getByRole('img', { name: /^A ring of/ });
-    this.title = page.getByTitle('This run');
+    this.title = page.getByTitle('This run', { exact: true });
     this.log = page.getByRole('log', { name: 'Event log' });
     this.digest = page.getByRole('status', { name: 'Digest' });
     this.clock = page.getByRole('timer', { name: 'Virtual time' });
@@ -98,7 +101,8 @@ export class Ringside {
   }
 
   button(name) {
-    return this.page.getByRole('button', { name, exact: true });
+    const named = this.page.getByRole('button', { name, exact: true });
+    return ALSO_OFFERED.test(name) ? named.and(this.page.locator(':not(.offers *)')) : named;
   }
 
   node(letter) {

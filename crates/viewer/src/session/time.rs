@@ -85,7 +85,7 @@ impl Session {
             (Stride::Message, Some(request)) => Landmark::Message(request),
             (Stride::Message, None) => {
                 return self.notify_of_moment(text!(
-                    "No operation is selected whose messages could be followed: put or get, \
+                    "No operation is selected whose messages could be followed: write or read, \
                      or select one in the event log."
                 ));
             }

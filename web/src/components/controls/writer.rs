@@ -30,11 +30,11 @@ const NAMED: usize = 2;
 
 fn words(reader: &Reader) -> String {
     let effect = match (reader.read.as_slice(), reader.unread.as_slice()) {
-        ([], []) => text!("A put writes the first version.").to_owned(),
-        (read, []) => text!("A put replaces {read}.", read = names(read)),
-        ([], unread) => text!("A put becomes a sibling of {unread}.", unread = names(unread)),
+        ([], []) => text!("A write creates the first version.").to_owned(),
+        (read, []) => text!("A write replaces {read}.", read = names(read)),
+        ([], unread) => text!("A write becomes a sibling of {unread}.", unread = names(unread)),
         (read, unread) => text!(
-            "A put replaces {read}, and becomes a sibling of {unread}.",
+            "A write replaces {read}, and becomes a sibling of {unread}.",
             read = names(read),
             unread = names(unread)
         ),
@@ -83,9 +83,9 @@ mod tests {
             let (read, unread) = (versions(read), versions(unread));
             words(&Reader { client: ClientId::USER, read, unread, is_writing })
         };
-        assert_eq!(said(&[], &[], false), "A put writes the first version.");
-        assert_eq!(said(&["blue"], &[], false), "A put replaces blue (A1).");
-        assert_eq!(said(&[], &["red"], false), "A put becomes a sibling of red (A1).");
+        assert_eq!(said(&[], &[], false), "A write creates the first version.");
+        assert_eq!(said(&["blue"], &[], false), "A write replaces blue (A1).");
+        assert_eq!(said(&[], &["red"], false), "A write becomes a sibling of red (A1).");
         assert!(said(&["a"], &["b", "c", "d"], false).ends_with("a sibling of 3 versions."));
         assert!(said(&["a"], &[], true).contains("still on its way"));
     }

@@ -40,6 +40,7 @@ pub(crate) fn InvariantsPanel(props: &Props) -> Html {
     html! {
         <Panel name="invariants" title={text!("Invariants")}>
             <div class="invariants-body">
+                { exceptions() }
                 <h3>{ text!("All keys, up to now") }</h3>
                 <ul aria-label={text!("Invariants of all keys")}>
                     { for of_all.into_iter().map(|it| row(&runtime, it, props)) }
@@ -57,6 +58,23 @@ pub(crate) fn InvariantsPanel(props: &Props) -> Html {
                 </button>
             </div>
         </Panel>
+    }
+}
+
+/// Lists the limits of "Every read sees the last write", the guarantee whose link opens this panel.
+fn exceptions() -> Html {
+    let cases = [
+        text!("the quorum is sloppy, and fallbacks vote"),
+        text!("a write was made with other quorums, or a disk was lost"),
+        text!("nodes disagree about who is in the ring"),
+        text!("clocks are off, and they order or expire values"),
+        text!("a tombstone is dropped before every replica has it"),
+    ];
+    html! {
+        <>
+            <h3>{ text!("With R + W > N, a read sees the last acknowledged write, except when:") }</h3>
+            <ul class="invariants-exceptions">{ for cases.into_iter().map(|case| html! { <li>{ case }</li> }) }</ul>
+        </>
     }
 }
 

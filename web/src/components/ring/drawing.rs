@@ -197,7 +197,8 @@ fn wrapped(note: &str, room: usize) -> Vec<String> {
     }
 }
 
-/// Renders up to three marks side by side at a height, and their word below them. `None` is a delete.
+/// Renders up to three marks side by side at a height, a plus if there are more, and their word below them. `None` is a
+/// delete.
 pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
     let word = match values {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
@@ -205,15 +206,21 @@ pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html 
         [Some(value)] => shortened(&format::client_text(value), letters),
         several => text!("{number} values", number = several.len()),
     };
-    let shown = values.len().min(3) as f64;
-    let size = if values.len() > 1 { 22.0 } else { 30.0 };
-    let placed = |(value, index): (&Option<String>, u8)| {
-        mark(value.as_deref(), (f64::from(index) - (shown - 1.0) / 2.0) * size, y, size)
+    let places = values.len().min(4) as f64;
+    let size = match values.len() {
+        1 => 30.0,
+        2 | 3 => 22.0,
+        _ => 17.0,
     };
+    let x = |place: u8| (f64::from(place) - (places - 1.0) / 2.0) * size;
+    let placed = |(value, place): (&Option<String>, u8)| mark(value.as_deref(), x(place), y, size);
     html! {
         // A new element for a new value, so that its arrival is animated.
         <g><g key={word.clone()} class="held">
             { for values.iter().zip(0..3).map(placed) }
+            if values.len() > 3 {
+                { label("word", x(3), y + 6.0, "+".to_owned()) }
+            }
             { label(if word.chars().count() > LETTERS_MAX { "long" } else { "word" }, 0.0, y + 29.0, word) }
         </g></g>
     }

@@ -120,7 +120,7 @@ fn offers(runtime: &Runtime, view: &View) -> Html {
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
             if let Some(tour) = view.tour {
-                <span>{ tour.words() }</span>
+                <span class="tour-part">{ tour.words() }</span>
             } else if snapshot.opening.is_some() && !snapshot.offers.is_empty() {
                 <span>{ text!("What if one more replica had to answer?") }</span>
             } else if let Some(jump) = jump {

@@ -35,6 +35,16 @@ pub(crate) struct Props {
 pub(crate) fn Stepper(props: &Props) -> Html {
     let Props { name, term, meaning, value, most, fixed, on_set } = props;
     let (value, most) = (*value, *most);
+    // With `value` as an attribute, any rendering would wipe out a number that is being typed.
+    let field = use_node_ref();
+    use_effect_with(value, {
+        let field = field.clone();
+        move |value| {
+            if let Some(input) = field.cast::<HtmlInputElement>() {
+                input.set_value(&value.to_string());
+            }
+        }
+    });
     let id = format!("stepper-{name}");
     let meaning_id = format!("{id}-meaning");
     let set_to = |number: u16| on_set.reform(move |_: MouseEvent| number);
@@ -62,7 +72,7 @@ pub(crate) fn Stepper(props: &Props) -> Html {
                     disabled={fixed.is_some() || value <= 1}
                     onclick={set_to(value.saturating_sub(1))}>{ "\u{2212}" }</button>
                 <input {id} type="number" inputmode="numeric" min="1" max={most.to_string()} step="1"
-                    value={value.to_string()} aria-describedby={meaning_id.clone()}
+                    ref={field} aria-describedby={meaning_id.clone()}
                     disabled={fixed.is_some()} onchange={on_change} />
                 <button type="button" aria-label={text!("Increase {name}")}
                     disabled={fixed.is_some() || value >= most} onclick={set_to(value + 1)}>{ "+" }</button>

@@ -194,7 +194,7 @@ impl Diagram {
         stop_time(session);
         let Some((from, to)) = self.operation_span(session) else {
             return session.notify_of_moment(text!(
-                "No operation is selected that the journal still has: put or get, or select one in \
+                "No operation is selected that the journal still has: write or read, or select one in \
                  the event log."
             ));
         };
