@@ -63,6 +63,7 @@ pub use ringside_store::{
 };
 pub use run::{CommandError, LinkError, Refusal, address, clean_link, formats};
 pub use scenario::{
-    BUILT_IN, BuiltIn, Command, DirectedLink, Person, Planned, Scenario, ScenarioError, UserRequest,
+    BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,
 };
 pub use story::pace;
+pub use words::Person;

@@ -7,7 +7,8 @@ use ringside_store::settings::{Order, ReadRepair};
 use ringside_store::{NodeId, Operation};
 
 use crate::lenses::frame::{Frame, KeyFrame};
-use crate::scenario::{Command, Person};
+use crate::scenario::Command;
+use crate::words::Person;
 
 /// One act of the user: a button to press.
 #[derive(Clone, Debug, PartialEq)]

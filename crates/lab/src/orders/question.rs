@@ -8,8 +8,8 @@ use super::Script;
 use crate::lab::Lab;
 use crate::lenses::promises::Invariant;
 use crate::observers::{Anomaly, FirstAnomaly};
-use crate::scenario::Person::{Other, You};
 use crate::story::{Moment, OfOperation};
+use crate::words::Person::{Other, You};
 
 /// Something that may happen in some order of messages.
 #[derive(

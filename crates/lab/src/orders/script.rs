@@ -4,7 +4,8 @@ use ringside_orders::Through;
 use ringside_sim::ClientId;
 use ringside_store::{NodeId, Operation};
 
-use crate::scenario::{Command, Person, Scenario};
+use crate::scenario::{Command, Scenario};
+use crate::words::Person;
 
 /// The key of a script that names none.
 const KEY: &str = "colour";

@@ -10,10 +10,12 @@ use super::bounds::{Check, between, known, not_too_long, positive, short};
 use super::check::{self, LONGEST_KEY, LONGEST_VALUE};
 use super::links::{check_link, check_links, check_partition, check_swizzle};
 use super::planned::Planned;
-use super::request::{Person, UserRequest};
+use super::request::UserRequest;
 use super::{Clock, LatencyModel, Legs, Load, Service, legs};
 use crate::scenario::ScenarioError;
-use crate::words::{client_name, client_text, coordinator_words, few_links, joined, levels_words};
+use crate::words::{
+    Person, client_name, client_text, coordinator_words, few_links, joined, levels_words,
+};
 
 /// A command of the user or of a scenario's schedule. Commands are data: a run is a scenario, a seed and
 /// the commands with their times.

@@ -34,7 +34,7 @@ pub use locate::{field, replace};
 pub(crate) use migrate::OLDEST_FORMAT;
 pub use planned::Planned;
 pub use read::{deserialize, read_json, set};
-pub use request::{Person, UserRequest};
+pub use request::UserRequest;
 pub use tokens::{PlacedTokens, Tokens};
 
 use std::sync::Arc;

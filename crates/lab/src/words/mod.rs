@@ -6,7 +6,7 @@
 //! - [`kind_name`]: a kind of message, `acknowledgement`
 //! - [`loss_reason`]: why a message was lost, `the link is cut`
 //! - [`client_name`]: a client, `the client at A`
-//! - [`endpoint_name`]: a sender or receiver, `A`, `you` or `client 3`
+//! - [`endpoint_name`]: a sender or receiver, `A`, `Ann` or `client 3`
 //! - a node is named by its `Display`, `A`
 //! - [`client_text`]: a key or a value, `colour`
 //! - [`levels_words`]: consistency levels, `reads at ONE, writes at QUORUM`
@@ -23,6 +23,7 @@
 
 mod format;
 mod interventions;
+mod people;
 mod phrases;
 mod reasons;
 mod slo;
@@ -33,6 +34,7 @@ pub use format::{
 };
 pub use interventions::intervention_words;
 pub(crate) use interventions::{coordinator_words, few_links, signed};
+pub use people::Person;
 pub use phrases::{
     client_name, client_text, endpoint_name, kind_name, levels_words, loss_reason, setting_changes,
 };

@@ -6,7 +6,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{HintRefusal, Levels, Settings, Value};
 use serde_json::Value as Json;
 
-use crate::Person;
+use super::Person;
 
 /// Returns the name of a client within a sentence: `Ann`, `the client at A` for the one at a node, or
 /// `client 3` for a client of the load.

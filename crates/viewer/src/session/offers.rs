@@ -66,9 +66,8 @@ impl Session {
         if !self.lab().sides().is_empty() {
             return match own.and_then(|answer| answer.person) {
                 Some(Person::You) if !is_read => vec![Offer::WriteAcross],
-                Some(_) => vec![Offer::Heal],
                 None if copies.stale.is_empty() => vec![Offer::Write],
-                None => vec![Offer::Heal],
+                _ => vec![Offer::Heal],
             };
         }
         if let Some(down) = copies.stale.iter().find(|node| !frame.nodes[node.index()].up) {
@@ -103,10 +102,10 @@ impl Session {
         let quorum = self.lab().cluster().quorum();
         match offer {
             Offer::ChangeR(_, r) => {
-                _ = self.act(Command::Quorum { n: quorum.n(), r, w: quorum.w() })
+                _ = self.act(Command::Quorum { n: quorum.n(), r, w: quorum.w() });
             }
             Offer::ChangeW(_, w) => {
-                _ = self.act(Command::Quorum { n: quorum.n(), r: quorum.r(), w })
+                _ = self.act(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
             Offer::Write => self.request(Verb::Put, None),
             Offer::WriteAcross => self.request_across(Verb::Put),

@@ -206,13 +206,13 @@ pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html 
         [Some(value)] => shortened(&format::client_text(value), letters),
         several => text!("{number} values", number = several.len()),
     };
-    let places = values.len().min(4) as f64;
+    let count = values.len().min(4) as f64;
     let size = match values.len() {
         1 => 30.0,
         2 | 3 => 22.0,
         _ => 17.0,
     };
-    let x = |place: u8| (f64::from(place) - (places - 1.0) / 2.0) * size;
+    let x = |place: u8| (f64::from(place) - (count - 1.0) / 2.0) * size;
     let placed = |(value, place): (&Option<String>, u8)| mark(value.as_deref(), x(place), y, size);
     html! {
         // A new element for a new value, so that its arrival is animated.

@@ -4,9 +4,8 @@ use ringside_language::text;
 use ringside_store::{NodeId, Operation, RequestId};
 
 use super::requests::Request;
-use crate::Person;
 use crate::observers::{Anomaly, joined_words};
-use crate::words::{capital, length};
+use crate::words::{Person, capital, length};
 
 /// An operation as its client sees it.
 #[derive(Clone, Debug, PartialEq)]

@@ -7,9 +7,9 @@ use ringside_store::{NodeId, Settings};
 
 use super::caption::{Sentence, names, short, values_of};
 use super::holdings::Holdings;
-use crate::Person;
 use crate::lab::Lab;
 use crate::lenses::frame::Frame;
+use crate::words::Person;
 
 impl Lab {
     pub(super) fn has_caption(&self, entry: &Entry, change: &Intervention) -> bool {

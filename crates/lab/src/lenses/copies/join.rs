@@ -1,6 +1,7 @@
 //! A node that joins: the keys that it takes over, and how many of them have arrived.
 
 use ringside_language::{count, text};
+use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Key, NodeId, Status};
 
 use super::caption::Sentence;
@@ -29,7 +30,7 @@ impl Lab {
 
     fn held_keys(&self) -> impl Iterator<Item = &Key> {
         let statuses = self.judge.instruments.key_statuses();
-        statuses.filter(|status| status.is_held()).map(|status| status.key())
+        statuses.filter(KeyStatus::is_held).map(|status| status.key())
     }
 
     /// Returns the progress of a node that has begun to join, or `None` if it is down or is leaving again.

@@ -93,7 +93,7 @@ impl Lab {
             let request = Request { operation, history: &history, copies: &copies };
             (Some(request.answer()), request.sentence(self, subject.repair().as_ref()))
         } else {
-            self.forecast(frame, &holdings, &mut copies);
+            Self::forecast(frame, &holdings, &mut copies);
             (None, self.cluster_sentence(frame, &holdings, &subject))
         };
         CopiesFrame {
@@ -130,7 +130,7 @@ impl Lab {
     }
 
     /// Marks W and R of the copies that are up, which share as few as they can.
-    fn forecast(&self, frame: &Frame, holdings: &Holdings, copies: &mut [CopyFrame]) {
+    fn forecast(frame: &Frame, holdings: &Holdings, copies: &mut [CopyFrame]) {
         // Levels count by data centre, which two numbers don't tell.
         if frame.promise.has_levels && frame.placement.is_some() {
             return;

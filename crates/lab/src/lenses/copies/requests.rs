@@ -11,11 +11,10 @@ use super::CopyFrame;
 use super::caption::{Sentence, names, short, values, values_of};
 use super::history::History;
 use super::repairs::Repair;
-use crate::Person;
 use crate::lab::Lab;
 use crate::lenses::frame::{Ask, OperationFrame, OutcomeFrame, Vote};
 use crate::observers::{Anomaly, joined_words};
-use crate::words::capital;
+use crate::words::{Person, capital};
 
 /// An operation with all that explains it.
 pub(super) struct Request<'run> {

@@ -4,8 +4,8 @@ use ringside_language::{Label, label, text};
 use ringside_store::Operation;
 use ringside_store::version::Version;
 
-use crate::Person;
 use crate::observers::verdict::{Answer, KeyOperation, Versions};
+use crate::words::Person;
 
 /// Names an operation, as `client 2's read of v17 (A4)` or `the write of blue (B1) through B`.
 pub(super) fn name(key_operation: &KeyOperation) -> String {

@@ -126,15 +126,14 @@ impl Dial {
     /// Otherwise it places them evenly.
     pub fn at_tokens(members: Vec<NodeId>, tokens: &Tokens) -> Self {
         let even = Self::new(members);
-        let Tokens::Placed(placed) = tokens else { return even };
-        let position = |node: &NodeId| placed.at.get(node.index()).copied();
+        let Tokens::Placed(fixed) = tokens else { return even };
+        let position = |node: &NodeId| fixed.at.get(node.index()).copied();
         let Some(positions) = even.members.iter().map(position).collect::<Option<Vec<u32>>>()
         else {
             return even;
         };
-        let place = |position: &u32| {
-            Point::polar(f64::from(*position) / f64::from(placed.ring), SINGLE_ROW)
-        };
+        let place =
+            |position: &u32| Point::polar(f64::from(*position) / f64::from(fixed.ring), SINGLE_ROW);
         let places: Vec<Point> = positions.iter().map(place).collect();
         let is_apart = |(index, one): (usize, &Point)| {
             places[..index].iter().all(|other| one.distance(*other) > 2.0 * even.node_radius)

@@ -5,10 +5,10 @@ use ringside_language::text;
 use ringside_sim::ClientId;
 
 use super::{Evidence, Finding, Invariant};
-use crate::Person;
 use crate::lab::Lab;
 use crate::lenses::verdict::{Breach, Verdict};
 use crate::observers::{Anomaly, FirstAnomaly};
+use crate::words::Person;
 
 impl Lab {
     /// Returns what the run has shown of an invariant so far. `verdict` is that on the selected key.
