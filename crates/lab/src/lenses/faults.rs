@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use ringside_sorted::sort_by_key;
-use ringside_store::NodeId;
+use ringside_store::{Node, NodeId};
 
 use crate::lab::Lab;
 
@@ -32,6 +32,20 @@ impl Lab {
             clean_sides(&members, |from, to| cuts.contains(&(members[from], members[to])));
         sort_by_key(&mut sides, |side| (Reverse(side.len()), side[0]));
         sides
+    }
+
+    /// Whether gossip is on, and every running member watches all others. A paused node watches none, and a node that
+    /// has joined during a partition is unknown on the other side.
+    pub(crate) fn does_every_node_watch_all_others(&self) -> bool {
+        let cluster = self.cluster();
+        let members = self.members();
+        let mut views = cluster.nodes().filter(|view| members.contains(&view.id));
+        cluster.settings().gossip.on
+            && views.all(|view| {
+                let knows_all =
+                    |node: &Node| members.iter().all(|member| node.ring().nodes().contains(member));
+                !view.paused && view.node.is_none_or(knows_all)
+            })
     }
 
     /// Whether gossip is on, and a running node does not yet suspect a member that is down or cut off from it.

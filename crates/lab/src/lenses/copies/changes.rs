@@ -111,7 +111,7 @@ impl Lab {
         };
         let detail = if self.is_fault_unnoticed() {
             text!("Not all nodes have noticed that yet.").to_owned()
-        } else if cluster.settings().gossip.on {
+        } else if self.does_every_node_watch_all_others() {
             text!("No heartbeat gets across, so the sides suspect each other.").to_owned()
         } else if holdings.newest.is_live() && Person::ALL.into_iter().all(has_read) {
             text!("Both have read {value}.", value = values_of(&holdings.newest))
