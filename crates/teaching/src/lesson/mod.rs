@@ -116,7 +116,7 @@ pub struct Challenge {
     /// The virtual time that the run must have reached.
     pub lasts: Duration,
     /// The moment at which the app opens the run, if the scenario has to set something up first.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub begins: Duration,
     /// The names of the commands that are allowed, or nothing if all are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -221,7 +221,6 @@ impl Challenge {
     }
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a field by reference")]
-fn is_zero(duration: &Duration) -> bool {
-    *duration == Duration::ZERO
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
