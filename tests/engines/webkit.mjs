@@ -99,10 +99,7 @@ export class WebKit extends WebDriver {
       // A field inside its label has its own value at the end of its name, to WebKit.
       return label === name || (role === 'textbox' && label.startsWith(`${name} `));
     };
-    // WebDriver's own `displayed` denies a text that can end in an ellipsis, and a hidden element has no label.
-    const visible = `return [...document.querySelectorAll(arguments[0])]
-      .filter((it) => it.checkVisibility({ visibilityProperty: true }))`;
-    for (const { [ELEMENT]: id } of await this.#run(visible, selectorOf(role))) {
+    for (const { [ELEMENT]: id } of await this.#visible(role)) {
       const path = `/element/${id}`;
       try {
         const isIt =
@@ -115,6 +112,20 @@ export class WebKit extends WebDriver {
       }
     }
     return undefined;
+  }
+
+  /** Lists the visible elements that can have a role. */
+  async #visible(role) {
+    // WebDriver's own `displayed` denies a text that can end in an ellipsis, and a hidden element has no label.
+    const script = `return [...document.querySelectorAll(arguments[0])]
+      .filter((it) => it.checkVisibility({ visibilityProperty: true }))`;
+    try {
+      return await this.#run(script, selectorOf(role));
+    } catch (error) {
+      // The page has removed an element before WebKit could return the list.
+      if (error.cause !== 'stale element reference') throw error;
+      return this.#visible(role);
+    }
   }
 
   /** Reads the errors of the document. */
