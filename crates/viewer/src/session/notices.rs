@@ -79,7 +79,7 @@ impl Session {
     }
 
     /// Removes a notice about the last action, or one whose Undo would now take back another action.
-    pub(super) fn drop_notice_of_action(&mut self) {
+    pub(crate) fn drop_notice_of_action(&mut self) {
         self.notice.take_if(|(notice, cause)| *cause == Cause::Action || notice.can_undo);
     }
 

@@ -238,6 +238,7 @@ impl Lessons {
         if session.challenge.is_none() {
             return;
         }
+        session.drop_notice_of_action();
         if session.is_challenge_over() {
             self.begin_grading(session, copies_link);
         } else {
