@@ -74,6 +74,11 @@ impl<S: StoreModel> Monitor<S> {
         self.meters.series(now, self.oracle.gauges())
     }
 
+    /// Lists the closed seconds of the last minute, oldest first.
+    pub fn recent_seconds(&self) -> Vec<Window> {
+        self.meters.recent_seconds()
+    }
+
     /// Returns the status of the run against its SLO.
     pub fn board(&self, timescale: Timescale) -> Board {
         self.meters.board(timescale)

@@ -166,6 +166,11 @@ impl Meters {
         self.series.windows(&self.tally, now_us, gauges)
     }
 
+    /// Lists the closed seconds of the last minute, oldest first.
+    pub fn recent_seconds(&self) -> Vec<Window> {
+        self.series.recent_seconds()
+    }
+
     /// Returns the status of the run against its SLO, as of the latest sixtieth of the window that is over.
     pub fn board(&self, timescale: Timescale) -> Board {
         match timescale {
