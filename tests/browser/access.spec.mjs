@@ -300,13 +300,13 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
   await show(page, 'Load');
   await ringside.load.click();
-  await ringside.look('Staleness');
+  await show(page, 'Objectives and alerts');
   await ringside.playUntil(() => expect(page.locator('.budget').first()).toBeVisible({ timeout: 20_000 }));
   for (const [what, panel, locator] of [
     ['the moment', 'Speed and steps', page.getByRole('slider', { name: 'Moment' })],
     ['the speed', 'Speed and steps', ringside.speed],
     ['the time of a vote', 'Votes', page.locator('.vote-bar').first()],
-    ['a budget', 'Votes', page.locator('.budget').first()],
+    ['a budget', 'Objectives and alerts', page.locator('.budget').first()],
     ['a switch', 'Load', page.locator('.switch-track').first()],
   ]) {
     await show(page, panel);

@@ -201,9 +201,9 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     await page.keyboard.press('Escape');
     await ringside.look('Staleness');
     const dialog = await openExport(page);
-    await dialog.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: 'Chart: Latency' });
+    await dialog.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: 'The picture alone' });
     const chart = await save(page, 'Save as PNG');
-    expect(chart.name).toMatch(/-chart--latency\.png$/);
+    expect(chart.name).toMatch(/-staleness-picture\.png$/);
     expect(chart.bytes.subarray(1, 4).toString()).toBe('PNG');
   });
 

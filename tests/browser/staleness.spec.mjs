@@ -1,4 +1,4 @@
-// The staleness of a run: the strip, the alerts, the charts, the curve, and the table of N, R and W.
+// The staleness of a run: the live charts, the curve, their details, and the table of N, R and W.
 import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
 import { ringside as command } from './command.mjs';
@@ -14,9 +14,15 @@ const CHARTS = [
   'Latency',
 ];
 
-const strip = (page) => page.getByRole('region', { name: 'Objectives and verdict' });
-const lens = (page) => page.getByRole('region', { name: 'Staleness, predicted and measured' });
 const figure = (page, name) => page.getByRole('figure', { name, exact: true });
+const curveDetails = (page) => page.getByRole('region', { name: 'How fresh is a read?', exact: true }).first();
+
+/** Opens one of the three charts of the view, and its details. */
+async function openDetails(ringside, chart) {
+  await ringside.look('Staleness');
+  await ringside.press(chart);
+  await ringside.press('Details');
+}
 
 /** Opens a scenario and pauses it at its start. */
 async function openScenario(page, label) {
@@ -43,19 +49,27 @@ async function cells(table) {
   return Promise.all(rows.map((row) => row.locator('th, td').allInnerTexts()));
 }
 
-test('four objectives are always shown, and a cut raises an alert with a runbook', async ({
-  page,
-}) => {
+test('traffic starts at a click, and a partition shows in the live chart', async ({ page }) => {
+  const ringside = await Ringside.open(page);
+  await show(page, null);
+  await ringside.look('Staleness');
+  await ringside.press('Start traffic');
+  await ringside.press('Partition');
+  const chart = figure(page, 'Over time');
+  await expect(chart.getByRole('term')).toHaveText(['Stale reads', 'Failed requests', 'Read latency, p99', 'Replicas behind']);
+  await ringside.setSpeed('3×');
+  await expect(ringside.sentence).toContainText('gives up availability', { timeout: 20_000 });
+  await expect(chart.getByRole('definition').nth(1)).toHaveText(/^[1-9]\d%$/);
+  await expect(chart.getByRole('img')).toHaveAccessibleName(/Failed requests: at most [1-9].*A partition from/);
+  await expectNoViolations(page);
+});
+
+test('the SLOs are drawn, and a partition raises an alert with a runbook', async ({ page }) => {
   test.slow();
-  await (await openScenario(page, 'A partition')).look('Staleness');
-  const objectives = strip(page).getByRole('listitem');
-  await expect(objectives).toHaveCount(4);
-  // Nothing was measured yet: that is neither fine nor a full budget.
-  for (const objective of await objectives.all()) {
-    await expect(objective).toContainText('no data');
-    await expect(objective).not.toContainText(/fine|%/);
-  }
-  await strip(page).getByRole('button', { name: 'Objectives and alerts' }).click();
+  await openDetails(await openScenario(page, 'A partition'), 'SLOs');
+  const values = figure(page, 'SLOs').getByRole('definition');
+  // Nothing was measured yet, which is not the same as fine.
+  await expect(values).toHaveText([/no data/, /no data/, /no data/]);
   const panel = page.getByRole('region', { name: 'Service level objectives' });
   await expect(page.getByRole('switch', { name: 'Compressed window' })).toHaveAttribute(
     'aria-checked',
@@ -64,7 +78,7 @@ test('four objectives are always shown, and a cut raises an alert with a runbook
   await expect(panel).toContainText('1 min stands for 1 h (60×)');
   await expect(panel).toContainText('None yet');
   await runTo(page, 8);
-  await expect(objectives.first()).toContainText(/budget left \d+%/);
+  await expect(values.last()).toContainText(/warning|page/);
   const alert = page
     .getByRole('list', { name: 'Alerts in force' })
     .getByRole('listitem')
@@ -73,7 +87,7 @@ test('four objectives are always shown, and a cut raises an alert with a runbook
   await expect(alert).toContainText(/warning|page/);
   await expect(alert).toContainText('Look at');
   await expect(alert).toContainText('Cut links');
-  await expect(strip(page).getByRole('status')).toContainText('onvergence');
+  await expect(new Ringside(page).sentence).toContainText(/(An alert is|Alerts are) firing/);
 
   await page.getByRole('switch', { name: 'Compressed window' }).click();
   await expect(panel).toContainText('The rules look at 1 h');
@@ -83,8 +97,8 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
   // The command line may have to be compiled first.
   test.slow();
   const ringside = await openScenario(page, 'Stale reads without any failure');
-  await ringside.look('Staleness');
   await runTo(page, 20);
+  await openDetails(ringside, 'Over time');
   for (const name of CHARTS) {
     await expect(figure(page, name).getByRole('img')).toHaveAccessibleName(/: .*\d/);
     await ringside.press(`Table of ${name}`);
@@ -100,6 +114,7 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
   const summary = JSON.parse(await command('run', page.url(), '--json'));
   await show(page, 'Log');
   await expect(ringside.digest).toHaveText(summary.digest);
+  await ringside.press('Details');
   const { reads, stale } = summary.staleness;
   expect(stale).toBeGreaterThan(0);
   await expect(figure(page, 'Stale reads')).toContainText(`${stale} of ${reads} reads`);
@@ -109,8 +124,8 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
 
 test('a chart’s table and the name of its picture have the same numbers', async ({ page }) => {
   const ringside = await openScenario(page, 'Stale reads without any failure');
-  await ringside.look('Staleness');
   await runTo(page, 12);
+  await openDetails(ringside, 'Over time');
   const chart = figure(page, 'Latency');
   const said = await chart.getByRole('img').getAttribute('aria-label');
   await ringside.press('Table of Latency');
@@ -123,9 +138,9 @@ test('a chart’s table and the name of its picture have the same numbers', asyn
 
 test('the prediction follows R, and the curve is read out in a sentence', async ({ page }) => {
   const ringside = await openScenario(page, 'Stale reads without any failure');
-  await ringside.look('Staleness');
-  const curve = figure(page, 'How fresh is a read?');
-  const says = curve.locator('figcaption');
+  await openDetails(ringside, 'After a write');
+  const curve = curveDetails(page);
+  const says = curve.locator('.curve-sentence');
   await expect(says).toContainText(/PBS predicts/);
   const before = await says.innerText();
   expect(before).toMatch(/\d%/);
@@ -141,12 +156,14 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await readOut.focus();
   await readOut.press('Home');
   await expect(says).toContainText('the moment that a write is acknowledged');
+  await show(page, null);
   await runTo(page, 10);
-  await ringside.press('Table of How fresh is a read?');
+  await ringside.press('Details');
   const rows = await cells(curve.getByRole('table'));
   expect(rows[0]).toEqual(['since the write', 'PBS', 'measured', 'interval', 'reads']);
   const seen = rows.slice(1).reduce((sum, row) => sum + Number(row[4]), 0);
-  await expect(lens(page)).toContainText(new RegExp(`reads after a write\\s*${seen}`));
+  await expect(curve).toContainText(new RegExp(`reads after a write\\s*${seen}`));
+  await expect(figure(page, 'After a write')).toContainText(`dots: ${seen} reads of this run`);
 });
 
 test('a row of Compare is applied, marked, and filled while it is in force', async ({ page }) => {
@@ -175,8 +192,8 @@ test('a key opens the view, Escape closes it, and the focus follows', async ({ p
   const shown = (name) => page.getByRole('tabpanel', { name, exact: true });
   await expect(shown('Staleness')).toBeFocused();
   await expect(page.getByRole('region', { name: 'The ring' })).toHaveCount(0);
-  await expect(page.getByText('No reads yet').first()).toBeVisible();
-  await strip(page).getByRole('button', { name: 'Objectives and alerts' }).focus();
+  await expect(ringside.button('Start traffic')).toBeVisible();
+  await ringside.button('Details').focus();
   await page.keyboard.press('Escape');
   await expect(shown('Ring')).toBeFocused();
   await expect(page.getByRole('region', { name: 'The ring' })).toBeVisible();
@@ -188,16 +205,17 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
   const ringside = new Ringside(page);
   await ringside.pause();
   await ringside.look('Staleness');
-  const says = figure(page, 'How fresh is a read?').locator('figcaption');
-  await expect(says).toContainText('PBS predicts');
+  await ringside.press('After a write');
+  const curve = figure(page, 'After a write').getByRole('img');
+  await expect(curve).toHaveAccessibleName(/PBS predicts/);
   await ringside.press('Decrease W');
   await show(page, 'Network');
   const latency = page.getByRole('combobox', { name: 'Latency' });
   await latency.selectOption({ label: 'PBS: WAN' });
-  await expect(says).toContainText(/ [1-9]\d(\.\d)?%/);
-  const far = await says.innerText();
+  await expect(curve).toHaveAccessibleName(/ [1-9]\d(\.\d)?%/);
+  const far = await curve.getAttribute('aria-label');
   await latency.selectOption({ label: 'constant' });
-  await expect(says).not.toHaveText(far);
+  await expect(curve).not.toHaveAccessibleName(far);
   await expect(latency).toHaveValue('constant');
 });
 
@@ -213,8 +231,10 @@ test('a new seed is drawn', async ({ page }) => {
 
 test('axe finds nothing about the staleness of a run in trouble', async ({ page }) => {
   const ringside = await openScenario(page, 'Stale reads without any failure');
-  await ringside.look('Staleness');
   await runTo(page, 6);
+  await openDetails(ringside, 'After a write');
   await ringside.press('Table of Latency');
+  await expectNoViolations(page);
+  await ringside.press('SLOs');
   await expectNoViolations(page);
 });

@@ -12,7 +12,7 @@ const LENSES = {
   Merkle: /Merkle trees of two replicas/,
   Gossip: /what each node believes[^]*incarnation/,
   Twins: /Differs in[^]*compared up to/,
-  Staleness: /Objectives and alerts/,
+  Staleness: /Replicas behind/,
   Compare: /QUORUM[^]*were measured/,
   Ranges: /As seen by/,
   Ring: /green pear/,

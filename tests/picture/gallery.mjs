@@ -38,11 +38,11 @@ async function exportCard(page, card) {
   }
   await ringside.look(view);
   if (view === 'Staleness') {
+    await ringside.press('After a write');
     // At the moment of a single read, few others have been measured.
     await ringside.press('Measure 1,000 reads');
     await expect(page.getByRole('contentinfo')).toContainText(/% of \d\s\d+/, { timeout: 30_000 });
-    await expect(page.getByText(/1\s000\s000/)).toBeAttached({ timeout: 60_000 });
-    await page.locator('.curve canvas').scrollIntoViewIfNeeded();
+    await expect(page.getByText('line: predicted')).toBeVisible({ timeout: 60_000 });
     await page.waitForTimeout(500);
   }
   await show(page, 'This run');

@@ -18,6 +18,8 @@ pub enum Stroke {
     Dotted,
     /// A thin solid line.
     Thin,
+    /// A grey line, for values that no longer hold.
+    Grey,
     /// No line: the values are only in the table.
     TableOnly,
 }
@@ -101,8 +103,6 @@ pub struct Plot {
     pub limits: Vec<Limit>,
     /// The points.
     pub points: Vec<Points>,
-    /// The selected place on the horizontal axis, or `None` if the chart has no cursor.
-    pub cursor: Option<f64>,
 }
 
 /// The rows of a chart's table, newest first.
@@ -123,7 +123,7 @@ impl Plot {
     /// Builds a plot of lines only.
     pub fn of_lines(across: Axis, up: Axis, lines: Vec<Line>) -> Self {
         let (band, limits, points) = (Vec::new(), Vec::new(), Vec::new());
-        Self { across, up, lines, band, limits, points, cursor: None }
+        Self { across, up, lines, band, limits, points }
     }
 
     /// Whether there is nothing to draw.

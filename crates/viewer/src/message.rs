@@ -22,7 +22,7 @@ use crate::pictures::kinds::Family;
 use crate::pictures::ranges::Point;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
-use crate::state::layout::{Dialog, SidePanel, Tab};
+use crate::state::layout::{Dialog, SidePanel, StalenessChart, Tab};
 use crate::state::lens::Lens;
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
@@ -254,6 +254,8 @@ pub enum LayoutMessage {
     SetTimescale(Timescale),
     /// Sets the time at which the staleness curve is read out, in milliseconds.
     SetReadOut(f64),
+    /// Chooses the chart of the Staleness view.
+    ShowChart(StalenessChart),
 }
 
 /// A movement of time, or a setting of the time controls.

@@ -39,7 +39,8 @@ impl Part {
     /// Returns the parts whose data this part shows.
     pub(crate) const fn needs(self) -> &'static [Self] {
         match self {
-            Self::Lens(Lens::Staleness) => &[Self::Staleness, Self::Readings],
+            Self::Lens(Lens::Staleness) => &[Self::Staleness],
+            Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Lens(Lens::Compare) => &[Self::Staleness, Self::Proofs],
             Self::Panel(SidePanel::Promises) => &[Self::Readings, Self::Proofs],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],

@@ -26,6 +26,7 @@ use crate::features::versions::VersionsState;
 use crate::part::{Loading, Parts};
 use crate::pictures::diagram::DiagramFrame;
 use crate::pictures::ranges::{Dial, Point};
+use crate::pictures::strips::Strips;
 use crate::pictures::values::ValueMarks;
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
@@ -237,4 +238,6 @@ pub enum LensFrame {
     Twins(Rc<TwinsFrame>),
     /// The ring with its tokens, ranges and keys.
     Ranges(RangesState, Rc<RangesFrame>),
+    /// A live chart of Staleness.
+    Strips(Rc<Strips>),
 }

@@ -1,8 +1,8 @@
 //! The lenses other than the ring. Each renders nothing until a snapshot has its frame.
 
 use ringside_viewer::state::embedding::Embedding;
-use ringside_viewer::state::layout::{Presentation, SidePanel};
-use ringside_viewer::{LayoutMessage, LensFrame, Part, View};
+use ringside_viewer::state::layout::Presentation;
+use ringside_viewer::{LensFrame, Part, View};
 use yew::prelude::*;
 
 use super::part;
@@ -12,7 +12,6 @@ use crate::components::diagram::DiagramLens;
 use crate::components::gossip::GossipLens;
 use crate::components::merkle::MerkleLens;
 use crate::components::ranges::RangesLens;
-use crate::components::staleness::{StalenessLens, StalenessStrip};
 use crate::components::twins::TwinsLens;
 use crate::components::versions::VersionsLens;
 use crate::graphics::ranges::LetterSize;
@@ -74,21 +73,6 @@ pub(super) fn ranges(_: &Runtime, view: &View) -> Html {
                 hidden={view.layout.hidden} is_bare={view.presentation != Presentation::Window || view.is_taught()}
                 {letters} is_still={view.embedding.is_some_and(|embedding| embedding != Embedding::Acting)} />
         }
-    }
-}
-
-pub(super) fn staleness(runtime: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
-    let on_objectives = runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Objectives)));
-    html! {
-        <StalenessLens readings={snapshot.readings.clone()} predictions={snapshot.predictions.clone()}
-            quorum={snapshot.frame.quorum} read_out_ms={view.layout.read_out_ms} theme={view.layout.theme} playing={view.playing}>
-            if view.embedding.is_none() {
-                <StalenessStrip board={snapshot.board.clone()} verdict={snapshot.verdict.clone()}>
-                    <button type="button" class="link" onclick={on_objectives}>{ SidePanel::Objectives.title() }</button>
-                </StalenessStrip>
-            }
-        </StalenessLens>
     }
 }
 

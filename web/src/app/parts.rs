@@ -22,6 +22,7 @@ use ringside_viewer::state::lens::Lens;
 use ringside_viewer::{Feature, Part};
 
 use super::{dialogs, lenses, panels};
+use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::lazy::{Loading, lazy};
 use crate::runtime::{Code, Render};
 
@@ -53,6 +54,7 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
         SidePanel::Operation => lazy!(operation: Code = both::<Explanations>(panels::operation)),
         SidePanel::Promises => lazy!(panels: Code = components(panels::promises)),
         SidePanel::Objectives => lazy!(panels: Code = components(panels::objectives)),
+        SidePanel::Measurements => lazy!(staleness: Code = components(measurements_panel)),
         SidePanel::Log => lazy!(panels: Code = components(panels::log)),
         SidePanel::Faults => lazy!(panels: Code = components(panels::faults)),
         SidePanel::Load => lazy!(panels: Code = components(panels::workload)),
@@ -74,7 +76,7 @@ fn load_lens(lens: Lens) -> Loading<Code> {
         Lens::Gossip => lazy!(lenses: Code = both::<Gossip>(lenses::gossip)),
         Lens::Twins => lazy!(lenses: Code = both::<Twins>(lenses::twins)),
         Lens::Ranges => lazy!(lenses: Code = both::<Ranges>(lenses::ranges)),
-        Lens::Staleness => lazy!(staleness: Code = components(lenses::staleness)),
+        Lens::Staleness => lazy!(staleness: Code = components(staleness_view)),
         Lens::Compare => lazy!(staleness: Code = components(lenses::compare)),
     }
 }

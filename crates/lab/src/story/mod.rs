@@ -94,8 +94,12 @@ pub enum View {
     Gossip,
     /// Two runs side by side.
     Twins,
-    /// The staleness of reads.
+    /// Staleness: stale reads by the time since a write.
     Staleness,
+    /// Staleness: the live chart.
+    OverTime,
+    /// Staleness: the SLOs.
+    Slos,
     /// The ring with its tokens, ranges and keys.
     Ranges,
 }

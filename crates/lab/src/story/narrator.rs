@@ -122,7 +122,9 @@ fn dwell(last: &ToldStep, is_read: bool, lab: &Lab) -> Option<Stretch> {
     match followed {
         Some(request) => Some(lab.pace(Attention::Operation(request))),
         None if is_read => None,
-        None if last.lens == Some(View::Staleness) => Some(lab.pace(Attention::Figures)),
+        None if matches!(last.lens, Some(View::Staleness | View::OverTime | View::Slos)) => {
+            Some(lab.pace(Attention::Figures))
+        }
         None => {
             let stretch = lab.pace(Attention::Messages);
             Some(if stretch.skips { Stretch::still(lab.now()) } else { stretch })

@@ -8,7 +8,6 @@ use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
 use crate::state::layout::SidePanel;
-use crate::state::lens::Lens;
 use crate::{Change, Feature, Session, Snapshot, Timer, Viewer};
 
 /// The number of log lines in a snapshot while time runs. Each line is rendered again with each snapshot.
@@ -86,9 +85,7 @@ impl Readings {
     /// Whether anything shows the readings. In a pause something always does: a screen reader hears the log, and a
     /// verdict can mark an answer.
     fn are_needed(session: &Session) -> bool {
-        !session.is_playing()
-            || session.layout.panel.is_some()
-            || session.layout.lens == Lens::Staleness
+        !session.is_playing() || session.layout.panel.is_some()
     }
 
     /// Returns in how many milliseconds the key has to be checked again, or `None` if the latest verdict holds.

@@ -3,5 +3,6 @@
 pub mod diagram;
 pub mod kinds;
 pub mod ranges;
+pub mod strips;
 pub mod values;
 pub mod xml;

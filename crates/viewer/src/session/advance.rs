@@ -109,6 +109,10 @@ impl Session {
             }
             self.pacing.fixed.ran(self.run.timeline.now().since(before).as_us(), speed.ratio());
             self.follow_latest(now_ms);
+        } else if self.layout.lens == Lens::Staleness {
+            // No message is drawn there, and a chart is read best in real time.
+            let due = Duration::from_us((paced_ms * 1e3) as u64);
+            self.run_until(self.run.timeline.now() + due, deadline);
         } else if self.can_skip_idle_time() {
             self.watch_key(paced_ms, deadline);
         } else {
@@ -339,7 +343,7 @@ fn is_too_fast(was_too_fast: bool, mean_ms: Option<f64>) -> bool {
     mean_ms.map_or(was_too_fast, |mean_ms| mean_ms < limit_ms)
 }
 
-fn has_reads(load: &Load) -> bool {
+pub(super) fn has_reads(load: &Load) -> bool {
     load.on && load.rate > 0.0 && load.read_share > 0.0
 }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use super::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
-use crate::state::layout::{Presentation, SidePanel};
+use crate::state::layout::{Presentation, SidePanel, StalenessChart};
 use crate::state::lens::Lens;
 use crate::state::lesson::LessonPlace;
 use crate::state::storage::StorageKey;
@@ -34,6 +34,7 @@ impl Session {
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
             LayoutMessage::SetReadOut(read_out_ms) => self.layout.read_out_ms = read_out_ms,
+            LayoutMessage::ShowChart(chart) => self.layout.staleness_chart = chart,
         }
     }
 
@@ -126,8 +127,15 @@ impl Session {
         parts
     }
 
-    /// Whether the open lens shows the detailed measurements of staleness.
-    pub(crate) const fn shows_measurements(&self) -> bool {
-        matches!(self.layout.lens, Lens::Staleness | Lens::Compare)
+    /// Whether the open view or panel shows the detailed measurements of staleness.
+    pub(crate) fn shows_measurements(&self) -> bool {
+        match (self.layout.lens, self.layout.panel) {
+            // The runbook of an alert quotes the measurements.
+            (Lens::Compare, _)
+            | (_, Some(SidePanel::Measurements))
+            | (Lens::Staleness, Some(SidePanel::Objectives)) => true,
+            (Lens::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
+            _ => false,
+        }
     }
 }

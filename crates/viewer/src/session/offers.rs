@@ -5,10 +5,12 @@ use ringside_lab::frame::Frame;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, Operation, Person};
 
+use super::advance::has_reads;
 use super::{LONGEST_SKIP, Session};
 use crate::features::merkle::{MerkleMessage, Watched};
 use crate::features::navigation::RunMessage;
 use crate::state::embedding::Embedding;
+use crate::state::layout::StalenessChart;
 use crate::state::lens::Lens;
 use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
@@ -27,8 +29,13 @@ impl Session {
         if let Some(tour) = self.tour.filter(|tour| !tour.is_left) {
             return vec![if self.is_at_rest(frame) { tour.next() } else { Offer::SkipAhead }];
         }
-        if self.layout.lens != Lens::Ring || self.run.timeline.is_in_the_past() {
+        if self.run.timeline.is_in_the_past() {
             return Vec::new();
+        }
+        match self.layout.lens {
+            Lens::Ring => {}
+            Lens::Staleness => return Vec::from_iter(self.offer_in_staleness()),
+            _ => return Vec::new(),
         }
         if let Some(stage) = self.opening_stage() {
             let is_stale = copies.answer.as_ref().is_some_and(|answer| answer.is_warning);
@@ -45,6 +52,18 @@ impl Session {
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, copies),
             _ => Vec::new(),
+        }
+    }
+
+    fn offer_in_staleness(&self) -> Option<Offer> {
+        if !has_reads(self.lab().load()) {
+            Some(Offer::StartTraffic)
+        } else if self.layout.staleness_chart == StalenessChart::AfterWrite {
+            None
+        } else if !self.lab().cluster().cuts().is_empty() {
+            Some(Offer::Heal)
+        } else {
+            (self.lab().members().len() > 1).then_some(Offer::Partition)
         }
     }
 
@@ -118,6 +137,7 @@ impl Session {
             Offer::Restart(node) => _ = self.act(Command::Restart(node)),
             Offer::SwitchOn(mechanism) => self.switch(mechanism, true),
             Offer::AddNode => self.add_node(),
+            Offer::StartTraffic => self.start_traffic(),
             Offer::CompareTrees => self.compare_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),

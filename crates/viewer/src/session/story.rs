@@ -8,6 +8,7 @@ use ringside_lab::{ClientId, Duration, RequestId};
 use super::{Arrival, Goal, Playback, Session};
 use crate::Deadline;
 use crate::features::merkle::{MerkleMessage, Watched};
+use crate::state::layout::StalenessChart;
 use crate::state::lens::Lens;
 use crate::state::story::{Phase, StoryState, Told};
 
@@ -143,6 +144,11 @@ impl Session {
             own.or_else(|| self.operation_beside(step, &told.telling.steps[..index])).unzip();
         if let Some(view) = step.lens {
             self.layout.lens = lens_of(view);
+            self.layout.staleness_chart = match view {
+                View::Staleness => StalenessChart::AfterWrite,
+                View::Slos => StalenessChart::Slos,
+                _ => StalenessChart::OverTime,
+            };
         }
         if let Some(key) = step.key.clone().or(key) {
             self.selection.set_key(key);
@@ -191,6 +197,6 @@ const fn lens_of(view: View) -> Lens {
         View::Gossip => Lens::Gossip,
         View::Twins => Lens::Twins,
         View::Ranges => Lens::Ranges,
-        View::Staleness => Lens::Staleness,
+        View::Staleness | View::OverTime | View::Slos => Lens::Staleness,
     }
 }

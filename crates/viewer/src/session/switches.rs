@@ -1,4 +1,4 @@
-//! The switches of the mechanisms and "Add a node". Each turns on whatever it needs, by ordinary commands.
+//! The switches of the mechanisms, "Add a node" and "Start traffic". Each turns on whatever it needs, by ordinary commands.
 
 use ringside_lab::scenario::Load;
 use ringside_lab::{Command, Duration, EntryKind, NodeId};
@@ -25,6 +25,21 @@ impl Session {
         let mut settings = self.lab().cluster().settings().clone();
         mechanism.switch(&mut settings, on);
         Command::Settings(Box::new(settings))
+    }
+
+    /// Switches on a workload that is dense enough for a share of stale reads in each second.
+    pub(super) fn start_traffic(&mut self) {
+        let traffic = Load {
+            on: true,
+            rate: 200.0,
+            read_share: 0.75,
+            keys: 20,
+            clients: 20,
+            ..Load::default()
+        };
+        if self.act(Command::Load(traffic)).is_ok() {
+            self.set_playing(true);
+        }
     }
 
     /// Lets the next node join. During a partition, it joins on Ann's side.

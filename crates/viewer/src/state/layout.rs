@@ -34,6 +34,8 @@ pub struct Layout {
     pub timescale: Timescale,
     /// The time at which the staleness curve is read out, in milliseconds.
     pub read_out_ms: f64,
+    /// The chart that the Staleness view shows.
+    pub staleness_chart: StalenessChart,
     /// Whether the Compare lens shows the advisor.
     pub is_advisor_open: bool,
     /// Whether Stage is on.
@@ -61,6 +63,7 @@ impl Layout {
             hidden: FamilySet::default(),
             timescale: Timescale::default(),
             read_out_ms: FIRST_READ_OUT_MS,
+            staleness_chart: StalenessChart::OverTime,
             is_advisor_open: false,
             is_staged: false,
             theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
@@ -87,6 +90,31 @@ impl Presentation {
             Self::Window => "window",
             Self::Stage => "stage",
             Self::Embedded => "embedded",
+        }
+    }
+}
+
+/// One of the charts of the Staleness view.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StalenessChart {
+    /// Stale reads, failed requests, latency and replicas behind in the last minute.
+    OverTime,
+    /// Stale reads by the time since a write, predicted and measured.
+    AfterWrite,
+    /// The indicators of the SLOs in the last minute.
+    Slos,
+}
+
+impl StalenessChart {
+    /// All charts, in the order of their buttons.
+    pub const ALL: [Self; 3] = [Self::OverTime, Self::AfterWrite, Self::Slos];
+
+    /// The name of the chart and of its button.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::OverTime => text!("Over time"),
+            Self::AfterWrite => text!("After a write"),
+            Self::Slos => text!("SLOs"),
         }
     }
 }
@@ -122,6 +150,8 @@ pub enum SidePanel {
     Promises,
     /// The SLOs and their alerts.
     Objectives,
+    /// The figures of the staleness curve, and the charts of the whole run.
+    Measurements,
     /// The event log and the messages in flight.
     Log,
     /// The faults of nodes and links.
@@ -148,6 +178,7 @@ impl SidePanel {
             Self::Operation => text!("Votes"),
             Self::Promises => text!("Promises"),
             Self::Objectives => text!("Objectives and alerts"),
+            Self::Measurements => text!("Measurements"),
             Self::Log => text!("Log"),
             Self::Faults => text!("Nodes and links"),
             Self::Load => text!("Load"),

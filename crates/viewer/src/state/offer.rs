@@ -36,6 +36,8 @@ pub enum Offer {
     AddNode,
     /// Opens the Merkle trees of the replicas that differ.
     CompareTrees,
+    /// Switches a workload on.
+    StartTraffic,
     /// Runs until the nodes suspect those that they can't reach.
     SkipToSuspicion,
     /// Runs until the request and its repairs are over.
@@ -67,6 +69,7 @@ impl Offer {
             Self::Heal => text!("Heal"),
             Self::AddNode => text!("Add a node"),
             Self::CompareTrees => text!("Compare Merkle trees"),
+            Self::StartTraffic => text!("Start traffic"),
             Self::SkipToSuspicion => text!("Skip until they suspect it"),
             Self::SkipAhead => text!("Skip ahead"),
             Self::EndTour => text!("End the tour"),

@@ -7,7 +7,7 @@ use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::{LensFrame, Shortcut, View};
 
-use crate::harness::{Browser, Tab};
+use crate::harness::{Browser, Tab, shown_view};
 use crate::lessons::{section, stage};
 
 fn open_question(tab: &Tab) -> Question {
@@ -86,7 +86,7 @@ fn check_question(view: &View, question: &Question) {
         return;
     }
     let lens = question.look.lens.unwrap_or_else(|| panic!("{id} names no view"));
-    assert_eq!(format!("{:?}", view.layout.lens), format!("{lens:?}"), "{id}");
+    assert_eq!(shown_view(view), format!("{lens:?}"), "{id}");
     if matches!(lens, StoryView::Ring | StoryView::Versions) {
         assert_eq!(view.selection.shown_key(), question.look.key.as_deref(), "{id}");
     }

@@ -19,6 +19,7 @@ mod random_user;
 mod requests;
 mod second_window;
 mod shortcuts;
+mod staleness;
 mod stories;
 mod time;
 mod tour;

@@ -6,7 +6,7 @@ use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::story::{Phase, Place};
 use ringside_viewer::{Shortcut, View};
 
-use crate::harness::{Browser, Tab, assert_says};
+use crate::harness::{Browser, Tab, assert_says, shown_view};
 
 fn told(name: &str) -> Tab {
     let mut tab = Browser::default().open(&format!("?scenario={name}"));
@@ -32,7 +32,7 @@ fn check_story(name: &str) {
         let view = tab.view();
         assert_eq!(tab.now(), step.shown, "{name}, step {index}");
         if let Some(lens) = step.lens {
-            assert_eq!(view.layout.lens.name(), format!("{lens:?}"), "{name}, step {index}");
+            assert_eq!(shown_view(&view), format!("{lens:?}"), "{name}, step {index}");
         }
         if let Some(key) = &step.key {
             assert_eq!(view.selection.shown_key(), Some(key.as_str()), "{name}, step {index}");

@@ -10,6 +10,7 @@ use ringside_viewer::features::advisor::{AdvisorMessage, Field, Source};
 use ringside_viewer::features::find::{FindMessage, FindPhase};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::CompareWith;
+use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::workers::WorkerKind;
 use ringside_viewer::{LayoutMessage, LensFrame, View};
@@ -71,6 +72,7 @@ fn a_proof_is_remembered() {
 fn the_prediction_follows_r() {
     let mut tab = Tab::scenario("latency-alone");
     tab.look(Lens::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
     let fresh_at_once = |view: &View| {
         Some(view.snapshot.predictions.row(view.snapshot.frame.quorum)?.fresh.first()?.1.value)
     };
@@ -81,6 +83,9 @@ fn the_prediction_follows_r() {
     assert_eq!(fresh_at_once(&tab.view()), None);
     tab.run_worker_until(WorkerKind::Predictor, |view| fresh_at_once(view).is_some());
     assert!(fresh_at_once(&tab.view()) > Some(0.999));
+    while tab.run_worker(WorkerKind::Predictor) {}
+    let predictions = tab.view().snapshot.predictions.clone();
+    assert_eq!(predictions.previous.as_ref().map(|(quorum, _)| quorum.r()), Some(1));
 }
 
 #[test]

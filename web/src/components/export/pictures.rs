@@ -107,13 +107,11 @@ fn shown(lens: Lens) -> Vec<Subject> {
         title: lens.title().to_owned(),
         element,
     });
-    let alone =
-        find(&format!("#{LENS_BODY} :is(.versions-graph, .trees, .curve canvas)")).map(|element| {
-            Subject {
-                name: format!("{} picture", lens.name()),
-                title: text!("The picture alone").to_owned(),
-                element,
-            }
+    let alone = find(&format!("#{LENS_BODY} :is(.versions-graph, .trees, .curve canvas, .live)"))
+        .map(|element| Subject {
+            name: format!("{} picture", lens.name()),
+            title: text!("The picture alone").to_owned(),
+            element,
         });
     let figures = document.query_selector_all(&format!("#{LENS_BODY} figure.chart")).ok();
     let figures = figures.iter().flat_map(|list| {

@@ -121,7 +121,7 @@ fn offers(runtime: &Runtime, view: &View) -> Html {
         <div class="offers" role="group" aria-label={text!("Next")}>
             if let Some(tour) = view.tour {
                 <span class="tour-part">{ tour.words() }</span>
-            } else if snapshot.opening.is_some() && !snapshot.offers.is_empty() {
+            } else if snapshot.opening.is_some() && matches!(snapshot.offers[..], [Offer::ChangeR(..)]) {
                 <span>{ text!("What if one more replica had to answer?") }</span>
             } else if let Some(jump) = jump {
                 <span role="status">{ &jump.place }</span>

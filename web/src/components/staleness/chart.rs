@@ -92,7 +92,7 @@ pub(crate) fn Chart(props: &Props) -> Html {
     }
 }
 
-fn table_of(title: &str, contents: &Table) -> Html {
+pub(super) fn table_of(title: &str, contents: &Table) -> Html {
     let row = |row: &Vec<String>| {
         let mut cells = row.iter();
         let head = cells.next();
@@ -154,7 +154,7 @@ pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
 
 /// Whether and how large a canvas is visible.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-struct Visibility {
+pub(super) struct Visibility {
     /// Whether any part of it is in view.
     in_view: bool,
     /// Its width and height, in CSS pixels.
@@ -163,7 +163,7 @@ struct Visibility {
 
 /// Watches the size of a canvas, and whether it is scrolled out of view.
 #[hook]
-fn use_visibility(canvas: &NodeRef) -> Visibility {
+pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
     let visibility = use_state(Visibility::default);
     let setter = visibility.setter();
     let latest = use_mut_ref(Visibility::default);

@@ -4,20 +4,63 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::promises::Exception;
-use ringside_language::text;
-use ringside_viewer::features::staleness::{InstrumentReadings, Predictions};
-use ringside_viewer::state::theme::Theme;
-use ringside_viewer::{LayoutMessage, format};
+use ringside_language::{count, text};
+use ringside_viewer::features::staleness::{Details, InstrumentReadings, Predictions};
+use ringside_viewer::{LayoutMessage, View, format};
 use yew::prelude::*;
 
 use super::caveats::Caveats;
-use super::chart::Chart;
+use super::chart::{ChartCanvas, table_of};
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{DetentSlider, READ_OUT};
-use crate::graphics::charts::{Freshness, Table};
+use crate::components::widgets::{DetentSlider, READ_OUT, label_text};
+use crate::graphics::charts::Freshness;
 use crate::runtime::use_runtime;
 
-/// The props of `Curve`.
+/// The end of the time axis in milliseconds, if PBS has predicted nothing.
+const UNPREDICTED_MS: f64 = 100.0;
+
+/// Renders the curve with its legend.
+pub(super) fn curve(view: &View) -> Html {
+    let predictions = &view.snapshot.predictions;
+    let Some(details) = &view.snapshot.readings.details else { return Html::default() };
+    let quorum = view.snapshot.frame.quorum;
+    let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
+    let shown = predictions.curve_of().unwrap_or(quorum);
+    let name = |other: Quorum| {
+        let name = format!("R {}, W {}", other.r(), other.w());
+        if other.n() == shown.n() { name } else { format!("N {}, {name}", other.n()) }
+    };
+    let previous =
+        predictions.previous.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
+    let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));
+    let slowest_ms = predictions.slowest_ms(quorum.n()).unwrap_or(UNPREDICTED_MS);
+    let plot = Rc::new(freshness.plot(&name(shown), previous, slowest_ms));
+    let reads: u64 = details.curve.iter().map(|point| point.reads).sum();
+    let line = match &predictions.curve {
+        Some(Ok(_)) if exceptions(details, quorum).is_empty() => {
+            text!("line: predicted (PBS)").to_owned()
+        }
+        Some(Ok(_)) => text!("line: predicted (PBS), but it does not hold now").to_owned(),
+        Some(Err(reason)) => text!("PBS can\u{2019}t predict this run: {reason}."),
+        None => text!("PBS is predicting\u{2026}").to_owned(),
+    };
+    html! {
+        <figure class="curve" aria-label={text!("After a write")}>
+            <ChartCanvas {plot} theme={view.layout.theme} place=0 summary={freshness.sentence(0.0)} />
+            <figcaption>
+                <span data-term={Term::Prediction.name()}>{ line }</span>
+                <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>
+            </figcaption>
+        </figure>
+    }
+}
+
+/// Returns what contradicts the prediction now.
+fn exceptions(details: &Details, quorum: Quorum) -> &[Exception] {
+    details.promise(quorum).map(|promise| promise.exceptions.as_slice()).unwrap_or_default()
+}
+
+/// The props of `CurveDetails`.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) readings: Rc<InstrumentReadings>,
@@ -27,69 +70,36 @@ pub(super) struct Props {
     pub(super) read_out_ms: f64,
     /// The N, R and W in force.
     pub(super) quorum: Quorum,
-    /// The colours.
-    pub(super) theme: Theme,
 }
 
-/// The curve, one sentence that reads it out at an adjustable time, the figures of the prediction, and the
-/// caveats.
+/// One sentence that reads the curve out at an adjustable time, its figures, its table and its caveats.
 #[component]
-pub(super) fn Curve(props: &Props) -> Html {
-    let Props { readings, predictions, read_out_ms, quorum, theme } = props;
+pub(super) fn CurveDetails(props: &Props) -> Html {
+    let Props { readings, predictions, read_out_ms, quorum } = props;
     let runtime = use_runtime();
-    let table = use_state(|| false);
     let Some(details) = &readings.details else { return Html::default() };
     let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
-    let plot = Rc::new(freshness.plot(*read_out_ms));
-    let contents = if *table { freshness.table() } else { Table::default() };
-    let on_table = {
-        let table = table.clone();
-        Callback::from(move |()| table.set(!*table))
-    };
     let on_set = Callback::from(move |ms: f64| runtime.send(LayoutMessage::SetReadOut(ms)));
-    let empty = match &predictions.curve {
-        Some(Err(reason)) => {
-            text!(
-                "PBS can’t predict this run: {reason}. No read has been seen yet: press Write, then Read."
-            )
-        }
-        _ => text!("PBS is predicting\u{2026}").to_owned(),
-    };
-    let exceptions =
-        details.promise(*quorum).map(|it| it.exceptions.as_slice()).unwrap_or_default();
+    let exceptions = exceptions(details, *quorum);
+    let title = text!("How fresh is a read?");
     html! {
-        <div class="curve">
+        <section class="curve-details" aria-label={title}>
+            <h3>{ label_text(&title.into(), Some(Term::Prediction)) }</h3>
             if !exceptions.is_empty() {
                 <p class="caveats is-broken">
                     <b>{ text!("The prediction does not hold now. ") }</b>
                     { exceptions.iter().map(Exception::words).collect::<Vec<_>>().join(" ") }
                 </p>
             }
-            <Chart id="curve" title={text!("How fresh is a read?")} term={Term::Prediction} {plot}
-                contents={Rc::new(contents)} caption={freshness.sentence(*read_out_ms)}
-                summary={freshness.sentence(*read_out_ms)} {empty} theme={*theme} table={*table} {on_table}>
-                if !freshness.is_empty() {
-                    <div class="curve-tools">
-                        <DetentSlider label={text!("Read out at")} scale={&READ_OUT} value={*read_out_ms}
-                            {on_set} />
-                        { legend() }
-                    </div>
-                }
-            </Chart>
+            <p class="curve-sentence">{ freshness.sentence(*read_out_ms) }</p>
+            if !freshness.is_empty() {
+                <DetentSlider label={text!("Read out at")} scale={&READ_OUT} value={*read_out_ms} {on_set} />
+                { table_of(title, &freshness.table()) }
+            }
             { facts(&freshness) }
             <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|it| Rc::new(it.clone()))}
                 broken={!exceptions.is_empty()} />
-        </div>
-    }
-}
-
-/// Renders the legend of the line and the points.
-fn legend() -> Html {
-    html! {
-        <ul class="curve-legend">
-            <li><span class="sample-line" />{ text!("PBS, with its 95% band") }</li>
-            <li><span class="sample-point" />{ text!("measured, with its 95% interval") }</li>
-        </ul>
+        </section>
     }
 }
 

@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use super::alerts::Alerts;
 use super::slo::{badge, budget, budget_bar, class, value};
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Panel, Switch};
 use crate::runtime::use_runtime;
 
@@ -105,7 +106,7 @@ fn objective(index: usize, status: &ObjectiveStatus, compression: f64) -> Html {
                     { text!("{alert} since {time}", time = moment_ms(status.since_ms)) }
                 </span>
             </p>
-            <p class="objective-budget">
+            <p class="objective-budget" data-term={Term::Budget.name()}>
                 { budget_bar(status) }
                 <span>{ budget_words(status) }</span>
             </p>

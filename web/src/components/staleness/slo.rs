@@ -1,12 +1,12 @@
-//! The standing and the numbers of an objective, as the strip and the panel show them.
+//! The standing and the numbers of an objective, as the chart and the panel show them.
 
-use ringside_lab::slo::{Board, Indicator, ObjectiveStatus, Severity, Standing};
-use ringside_lab::words::{indicator_name, indicator_value, severity_name, standing_name};
+use ringside_lab::slo::{Indicator, ObjectiveStatus, Severity, Standing};
+use ringside_lab::words::{indicator_value, standing_name};
 use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
-use ringside_viewer::format::{capital, percent, share_of};
+use ringside_viewer::format::{percent, share_of};
 
 /// Returns the CSS class of a standing.
 pub(super) const fn class(standing: Standing) -> &'static str {
@@ -66,7 +66,7 @@ pub(super) fn budget(status: &ObjectiveStatus) -> String {
 }
 
 /// Returns the remaining share of the error budget, from 0 to 1, or `None` if nothing was measured.
-pub(super) fn budget_part(status: &ObjectiveStatus) -> Option<f64> {
+fn budget_part(status: &ObjectiveStatus) -> Option<f64> {
     status.budget_left.filter(|_| !status.has_few_reads()).map(|left| left.clamp(0.0, 1.0))
 }
 
@@ -76,17 +76,4 @@ pub(super) fn budget_bar(status: &ObjectiveStatus) -> Html {
         Some(part) => html! { <span class="budget" style={format!("--part:{part:.3}")} /> },
         None => html! { <span class="budget is-unknown" /> },
     }
-}
-
-/// Lists the objectives that are not met, for screen readers; empty if all are met.
-pub(super) fn not_met(board: &Board) -> String {
-    let broken = board.objectives.iter().filter(|status| status.state != Severity::Fine);
-    let words = |status: &ObjectiveStatus| {
-        format!(
-            "{}: {}.",
-            capital(severity_name(status.state)),
-            indicator_name(status.objective.indicator)
-        )
-    };
-    broken.map(words).collect::<Vec<_>>().join(" ")
 }

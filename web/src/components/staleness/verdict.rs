@@ -9,6 +9,7 @@ use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
 use crate::components::shell::back_to_ring;
+use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Panel, Picture, icon};
 use crate::runtime::use_runtime;
 
@@ -66,7 +67,7 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
         text!("Verdict on “{key}”", key = format::client_text(key))
     });
     html! {
-        <Panel name="verdict-panel" {title}>
+        <Panel term={Term::Verdict} name="verdict-panel" {title}>
             <div class="verdict-body" tabindex="-1">{ body }</div>
         </Panel>
     }

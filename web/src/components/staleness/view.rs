@@ -1,59 +1,69 @@
-//! The staleness lens as a whole.
+//! The Staleness view as a whole, and its panel of details.
 
-use std::rc::Rc;
-
-use ringside_lab::Quorum;
 use ringside_language::text;
-use ringside_viewer::features::staleness::{InstrumentReadings, Predictions};
-use ringside_viewer::state::theme::Theme;
+use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::{LayoutMessage, LensFrame, View};
 use yew::prelude::*;
 
 use super::charts::Charts;
-use super::curve::Curve;
+use super::curve::{CurveDetails, curve};
+use super::live::LiveChart;
 use crate::components::shell::back_to_ring;
+use crate::components::widgets::Panel;
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
-use crate::runtime::use_runtime;
+use crate::runtime::Runtime;
 
-/// The props of `StalenessLens`.
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    pub(crate) readings: Rc<InstrumentReadings>,
-    /// The predictions of PBS.
-    pub(crate) predictions: Rc<Predictions>,
-    /// The N, R and W in force.
-    pub(crate) quorum: Quorum,
-    /// The time since the write at which the curve is read out, in milliseconds.
-    pub(crate) read_out_ms: f64,
-    /// The colours.
-    pub(crate) theme: Theme,
-    /// Whether time runs.
-    pub(crate) playing: bool,
-    /// The strip of objectives above the curve.
-    pub(crate) children: Html,
-}
-
-/// The curve and the charts.
-#[component]
-pub(crate) fn StalenessLens(props: &Props) -> Html {
-    let Props { readings, predictions, quorum, read_out_ms, theme, playing, children } = props;
-    let runtime = use_runtime();
-    let on_key = Callback::from(move |event: KeyboardEvent| {
-        if keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
-            // Elsewhere this key deselects the selected nodes.
-            event.stop_propagation();
-            back_to_ring(&runtime);
+/// Renders the chosen chart under the buttons that choose it.
+pub(crate) fn staleness_view(runtime: &Runtime, view: &View) -> Html {
+    let shown = view.layout.staleness_chart;
+    let on_key = {
+        let runtime = runtime.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
+                // Elsewhere this key deselects the selected nodes.
+                event.stop_propagation();
+                back_to_ring(&runtime);
+            }
+        })
+    };
+    let choice = |chart: StalenessChart| {
+        html! {
+            <button type="button" aria-pressed={(chart == shown).to_string()}
+                onclick={runtime.sends(LayoutMessage::ShowChart(chart))}>{ chart.title() }</button>
         }
-    });
+    };
+    let details =
+        if shown == StalenessChart::Slos { SidePanel::Objectives } else { SidePanel::Measurements };
     html! {
         <section class="staleness lens-view" aria-labelledby="staleness-heading" onkeydown={on_key}>
             <h2 id="staleness-heading" class="visually-hidden">{ text!("Staleness, predicted and measured") }</h2>
-            { children.clone() }
-            <div class="staleness-body">
-                <Curve readings={readings.clone()} predictions={predictions.clone()} read_out_ms={*read_out_ms}
-                    quorum={*quorum} theme={*theme} />
-                <Charts readings={readings.clone()} theme={*theme} playing={*playing} />
+            <div class="view-tools">
+                { for StalenessChart::ALL.map(choice) }
+                // An embedded run has no panels, and a lesson needs their place.
+                if view.embedding.is_none() && !view.is_taught() {
+                    <button type="button" class="view-details" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(details)))}>
+                        { text!("Details") }
+                    </button>
+                }
             </div>
+            if shown == StalenessChart::AfterWrite {
+                { curve(view) }
+            } else if let LensFrame::Strips(strips) = &view.snapshot.lens {
+                <LiveChart title={shown.title()} strips={strips.clone()} theme={view.layout.theme} />
+            }
         </section>
+    }
+}
+
+/// Renders the figures of the curve, and the charts of the whole run.
+pub(crate) fn measurements_panel(_: &Runtime, view: &View) -> Html {
+    let snapshot = &view.snapshot;
+    html! {
+        <Panel name="measurements" title={SidePanel::Measurements.title()}>
+            <CurveDetails readings={snapshot.readings.clone()} predictions={snapshot.predictions.clone()}
+                read_out_ms={view.layout.read_out_ms} quorum={snapshot.frame.quorum} />
+            <Charts readings={snapshot.readings.clone()} theme={view.layout.theme} playing={view.playing} />
+        </Panel>
     }
 }

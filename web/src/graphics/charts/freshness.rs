@@ -1,7 +1,8 @@
 //! The staleness curve: the chance that a read is fresh, by the time from a write's commit to its start.
 
-use ringside_lab::axis::Axis;
+use ringside_lab::axis::{Axis, step};
 use ringside_lab::instruments::CurvePoint;
+use ringside_lab::pbs::Share;
 use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
 use ringside_language::{count, text};
 use ringside_viewer::features::staleness::READ_OUT_MS;
@@ -83,38 +84,42 @@ impl Freshness<'_> {
         }
     }
 
-    /// Builds the plot, with a cursor at a time in milliseconds.
-    pub(crate) fn plot(&self, cursor_ms: f64) -> Plot {
-        let to_ms = self.last_ms(cursor_ms);
-        let known = self.predicted.map(|it| it.fresh.as_slice()).unwrap_or_default();
-        let shown = known.partition_point(|(at, _)| *at <= to_ms * 1.001);
-        let known = &known[..shown];
-        let low = known.iter().map(|(_, share)| share.value);
-        let sure = self.measured.iter().filter(|it| it.reads >= MANY);
-        let low = low.chain(sure.map(|it| it.fresh.value)).fold(1.0, f64::min);
-        let points = self.measured.iter().filter(|it| it.mean_ms <= to_ms).map(|point| Point {
-            at: point.mean_ms,
-            value: point.fresh.value,
-            low: point.fresh.low,
-            high: point.fresh.high,
-            is_faint: point.reads < MANY,
-            label: None,
-        });
-        let values = known.iter().map(|(at, share)| (*at, Some(share.value)));
-        let line = Line::new("PBS", Stroke::Solid, values);
-        let across =
-            Axis::from_zero(text!("time since the last acknowledged write"), self.knee_ms(), to_ms);
-        let up = Axis::shares_to_one(text!("reads that are fresh"), low.min(0.9));
-        let plot = Plot::of_lines(across, up, vec![line]);
+    /// Builds the plot of stale reads, with the name of the predicted line and an earlier prediction in grey. Its
+    /// axes depend on `slowest_ms` alone, so they hold still when R or W changes.
+    pub(crate) fn plot(
+        &self,
+        name: &str,
+        previous: Option<(&str, &Forecast)>,
+        slowest_ms: f64,
+    ) -> Plot {
+        let to_ms = step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
+        let shown = |forecast: &Forecast| -> Vec<(f64, Share)> {
+            forecast.fresh.iter().take_while(|(at, _)| *at <= to_ms * 1.001).copied().collect()
+        };
+        let line = |name, stroke, fresh: &[(f64, Share)]| {
+            Line::new(name, stroke, fresh.iter().map(|(at, share)| (*at, Some(1.0 - share.value))))
+        };
+        let predicted = self.predicted.map(shown).unwrap_or_default();
+        let mut lines = vec![line(name, Stroke::Solid, &predicted)];
+        lines.extend(previous.map(|(name, forecast)| line(name, Stroke::Grey, &shown(forecast))));
+        let points =
+            self.measured.iter().filter(|point| point.mean_ms <= to_ms).map(|point| Point {
+                at: point.mean_ms,
+                value: 1.0 - point.fresh.value,
+                low: 1.0 - point.fresh.high,
+                high: 1.0 - point.fresh.low,
+                is_faint: point.reads < MANY,
+                label: None,
+            });
+        let across = Axis::from_zero(text!("time since the write"), to_ms / 10.0, to_ms);
         Plot {
-            band: known.iter().map(|(_, share)| (share.low, share.high)).collect(),
+            band: predicted.iter().map(|(_, share)| (1.0 - share.high, 1.0 - share.low)).collect(),
             points: vec![Points {
                 name: text!("measured").to_owned(),
                 stroke: Stroke::Solid,
                 points: points.collect(),
             }],
-            cursor: Some(cursor_ms),
-            ..plot
+            ..Plot::of_lines(across, Axis::shares(text!("Stale reads"), 1.0), lines)
         }
     }
 
@@ -144,35 +149,6 @@ impl Freshness<'_> {
         };
         Table { heads, rows, left_out: 0 }
     }
-
-    /// Returns the end of the time axis in milliseconds: after the time at which 99.9% of the reads are
-    /// predicted fresh, the time by which nine tenths of the measured reads began, and the cursor. The end is
-    /// at least 10 ms, and at most the last time of the forecast, or 10 s without a forecast.
-    fn last_ms(&self, cursor_ms: f64) -> f64 {
-        let settled = self.predicted.and_then(|it| {
-            let (ms, _) = it.fresh.iter().find(|(_, share)| share.value >= 0.999)?;
-            Some(ms * 1.5)
-        });
-        let all: u64 = self.measured.iter().map(|point| point.reads).sum();
-        let most = self.measured.iter().scan(0, |reads, point| {
-            let began = *reads * 10 < all * 9;
-            *reads += point.reads;
-            began.then_some(point.to_ms)
-        });
-        let last = self.predicted.and_then(|it| Some(it.fresh.last()?.0)).unwrap_or(1e4);
-        let shown = most.last().unwrap_or(0.0).max(settled.unwrap_or(0.0));
-        shown.max(cursor_ms * 1.2).clamp(10.0, last)
-    }
-
-    /// Returns the time in milliseconds up to which the time axis is nearly linear: a quarter of the time in
-    /// which the predicted chance of a stale read halves.
-    fn knee_ms(&self) -> f64 {
-        let fresh = self.predicted.map(|it| it.fresh.as_slice()).unwrap_or_default();
-        let Some((_, at_once)) = fresh.first() else { return 1.0 };
-        let half = f64::midpoint(at_once.value, 1.0);
-        let knee = fresh.iter().find(|(_, share)| share.value >= half);
-        knee.map_or(1.0, |(ms, _)| ms / 4.0).clamp(0.05, 1e3)
-    }
 }
 
 /// Returns the table cell for a missing value.
@@ -198,7 +174,6 @@ fn cases(point: &CurvePoint) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ringside_lab::pbs::Share;
     use ringside_viewer::features::staleness::times_ms;
 
     use super::*;
@@ -270,14 +245,23 @@ mod tests {
     }
 
     #[test]
-    fn the_plot_ends_after_nearly_all_reads_are_fresh() {
-        let (forecast, measured) = (forecast(), [point(4.0, 0.7)]);
-        let curve = Freshness { predicted: Some(&forecast), measured: &measured };
-        let plot = curve.plot(5.0);
-        assert!((100.0..400.0).contains(&plot.across.to), "{:?}", plot.across);
-        assert!(plot.up.from <= 0.5 && plot.points[0].points.len() == 1);
-        assert_eq!(plot.lines[0].values.len(), plot.band.len());
-        let empty = Freshness { predicted: None, measured: &[] };
-        assert!(empty.is_empty() && empty.plot(0.0).is_empty());
+    fn the_axes_hold_still_and_the_previous_curve_is_grey() {
+        let forecast = forecast();
+        let measured = [point(4.0, 0.7)];
+        let before =
+            Freshness { predicted: Some(&forecast), measured: &measured }.plot("R 1", None, 62.0);
+        assert!((before.points[0].points[0].value - 0.3).abs() < 1e-9);
+        assert_eq!(before.lines[0].values.len(), before.band.len());
+
+        let fresh = times_ms().into_iter().map(|ms| (ms, share(1.0))).collect();
+        let strict = Forecast { fresh, ..Forecast::default() };
+        let after = Freshness { predicted: Some(&strict), measured: &[] }.plot(
+            "R 2",
+            Some(("R 1", &forecast)),
+            62.0,
+        );
+        assert_eq!((&after.across, &after.up), (&before.across, &before.up));
+        assert_eq!(after.lines[1], Line { stroke: Stroke::Grey, ..before.lines[0].clone() });
+        assert!(Freshness { predicted: None, measured: &[] }.plot("", None, 0.0).is_empty());
     }
 }

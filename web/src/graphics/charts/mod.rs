@@ -9,6 +9,8 @@ mod over_time;
 mod paint;
 mod palette;
 mod phi;
+mod strips;
+mod surface;
 mod twins;
 
 pub(crate) use freshness::Freshness;
@@ -16,4 +18,5 @@ pub(crate) use over_time::{CHARTS, OverTime, Source, closed};
 pub(crate) use paint::paint;
 pub(crate) use phi::{phi_plot, phi_summary, phi_table};
 pub(crate) use ringside_lab::plot::{Plot, Table};
+pub(crate) use strips::paint_strips;
 pub(crate) use twins::twins_plot;

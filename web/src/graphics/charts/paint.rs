@@ -5,10 +5,9 @@
 //! repeat its layout twenty times per chart.
 
 use plotters::coord::Shift;
-use plotters::coord::types::RangedCoordf64;
 use plotters::prelude::{
-    Cartesian2d, ChartBuilder, ChartContext, Circle, Color, DashedLineSeries, DrawingArea,
-    IntoDrawingArea, LineSeries, PathElement, Polygon, ShapeStyle,
+    ChartBuilder, Circle, Color, DashedLineSeries, DrawingArea, LineSeries, PathElement, Polygon,
+    ShapeStyle,
 };
 use plotters_canvas::CanvasBackend;
 use ringside_lab::sorted::sort_by;
@@ -16,36 +15,15 @@ use web_sys::HtmlCanvasElement;
 
 use super::labels::{Anchor, Words};
 use super::palette::Palette;
+use super::surface::{Chart, Painted, Surface};
 use ringside_lab::plot::{Line, Plot, Point, Stroke};
 
-/// The chart context of plotters.
-type Chart<'a> = ChartContext<'a, CanvasBackend, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
-
-/// The result of painting. An error is the browser's, and leaves the chart partly painted.
-type Painted = Result<(), Box<dyn std::error::Error>>;
-
-/// Fits a canvas to its place on the page and to the device's pixels, and paints a plot on it.
+/// Paints a plot on a canvas.
 pub(crate) fn paint(canvas: &HtmlCanvasElement, plot: &Plot) {
-    let density = gloo::utils::window().device_pixel_ratio().max(1.0);
-    let pixels = |css: i32| (f64::from(css) * density).round() as u32;
-    let (width, height) = (pixels(canvas.client_width()), pixels(canvas.client_height()));
-    if width == 0 || height == 0 {
-        return;
+    if let Some(Surface { area, palette, words, density }) = Surface::of(canvas) {
+        let painter = Painter { plot, palette: &palette, words: &words, density };
+        let _ = painter.paint(&area);
     }
-    // Setting a size clears the canvas, even to the size that it has.
-    if (canvas.width(), canvas.height()) != (width, height) {
-        canvas.set_width(width);
-        canvas.set_height(height);
-    }
-    let (Some(palette), Some(backend)) =
-        (Palette::of(canvas), CanvasBackend::with_canvas_object(canvas.clone()))
-    else {
-        return;
-    };
-    let Some(words) = Words::on(canvas, &palette, density) else { return };
-    words.clear(width, height);
-    let painter = Painter { plot, palette: &palette, words: &words, density };
-    let _ = painter.paint(&backend.into_drawing_area());
 }
 
 struct Painter<'a> {
@@ -69,7 +47,6 @@ impl Painter<'_> {
         self.grid(&mut chart)?;
         self.band(&mut chart)?;
         self.limits(&mut chart)?;
-        self.cursor(&mut chart)?;
         for line in &plot.lines {
             self.line(&mut chart, line)?;
         }
@@ -160,19 +137,11 @@ impl Painter<'_> {
         Ok(())
     }
 
-    fn cursor(&self, chart: &mut Chart<'_>) -> Painted {
-        let Some(at) = self.plot.cursor else { return Ok(()) };
-        let (least, most) = self.plot.up.ends();
-        let at = self.plot.across.scale.place(at);
-        let style = self.palette.soft.stroke_width(self.width(1.0));
-        chart.draw_series([PathElement::new(vec![(at, least), (at, most)], style)])?;
-        Ok(())
-    }
-
     /// Draws a line in pieces, interrupted where values are missing.
     fn line(&self, chart: &mut Chart<'_>, line: &Line) -> Painted {
         let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
-        let style = self.palette.ink.stroke_width(self.width(width));
+        let strength = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
+        let style = self.palette.ink.mix(strength).stroke_width(self.width(width));
         let places: Vec<Option<(f64, f64)>> =
             line.values.iter().map(|(at, value)| Some(self.place(*at, (*value)?))).collect();
         for piece in places.split(Option::is_none) {
@@ -191,7 +160,7 @@ impl Painter<'_> {
         let places: Vec<(f64, f64)> = places.collect();
         let (dash, gap) = match stroke {
             Stroke::TableOnly => return Ok(()),
-            Stroke::Solid | Stroke::Thin => (0, 0),
+            Stroke::Solid | Stroke::Thin | Stroke::Grey => (0, 0),
             Stroke::Dashed => (self.length(7.0), self.length(4.0)),
             Stroke::Dotted => (self.length(2.0), self.length(3.0)),
         };

@@ -12,12 +12,14 @@ pub(super) struct Palette {
     pub(super) ground: String,
     /// The colour of text, in CSS notation.
     pub(super) words: String,
-    /// The colour of thresholds, intervals and the cursor.
+    /// The colour of thresholds and intervals.
     pub(super) soft: RGBColor,
     /// The colour of the grid lines at the ticks.
     pub(super) rule: RGBColor,
     /// The colour of lines and points.
     pub(super) ink: RGBColor,
+    /// The colour of stale reads, failures and partitions.
+    pub(super) bad: RGBColor,
     /// The font size, in CSS pixels.
     pub(super) size_px: f64,
     /// The font family.
@@ -40,6 +42,7 @@ impl Palette {
             soft: colour("--ink-soft"),
             rule: colour("--rule"),
             ink: colour("--ink"),
+            bad: colour("--bad"),
             size_px: css_number(&size).unwrap_or(12.0),
             face: read("font-family"),
         })

@@ -1,5 +1,6 @@
 //! Measurements of a run, parameters of its prediction, and the figures that a runbook names.
 
+mod changes;
 mod model;
 pub mod runbook;
 
@@ -7,6 +8,7 @@ pub use crate::observers::instruments::{
     Buckets, COMPRESSION, Messages, Metrics, Operations, Quantiles, QuorumFigures, Report,
     RingReport, SECOND_US, Summary, Updates,
 };
+pub use changes::{ClusterChange, PartitionSpan};
 pub use model::ModelParameters;
 pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
@@ -39,6 +41,11 @@ impl Lab {
     /// length but for the last one, which is not over.
     pub fn series(&self) -> Vec<Window> {
         self.judge.instruments.monitor.series(self.now().as_us())
+    }
+
+    /// Lists the seconds of the last minute that are over, oldest first.
+    pub fn recent_seconds(&self) -> Vec<Window> {
+        self.judge.instruments.monitor.recent_seconds()
     }
 
     /// Returns the status of the run against its SLO.

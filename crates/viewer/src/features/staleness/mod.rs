@@ -1,5 +1,6 @@
 //! The detailed measurements of staleness and their predictions, for the Staleness and Compare lenses.
 
+mod live;
 mod predictions;
 
 use std::rc::Rc;
@@ -17,14 +18,19 @@ use ringside_language::text;
 use predictions::Orders;
 pub use predictions::{Outcome, Predictions, READ_OUT_MS, times_ms};
 
+use crate::pictures::strips::Strips;
 use crate::state::compare::rows;
+use crate::state::layout::StalenessChart;
 use crate::state::lens::Lens;
 use crate::state::view_params::Position;
 use crate::workers::decode;
-use crate::{Change, Feature, Message, Session, Snapshot, format};
+use crate::{Change, Feature, LensFrame, Message, Session, Snapshot, format};
 
 /// The least real time between two readings while time runs, in milliseconds.
 const EVERY_MS: f64 = 400.0;
+
+/// The least real time between two pictures of a live chart, in milliseconds. It scrolls by about a pixel in that time.
+const LIVE_EVERY_MS: f64 = 100.0;
 
 /// The readings of the instruments at one moment. They are compared by number, since they hold too much to be
 /// compared at every rendering.
@@ -70,6 +76,17 @@ impl Details {
     }
 }
 
+/// A live chart with its caption, and what it was made from.
+#[derive(Debug)]
+struct Live {
+    strips: Rc<Strips>,
+    caption: Sentence,
+    position: Position,
+    shown: (StalenessChart, Timescale),
+    /// The real time at which it was made, in milliseconds.
+    made_ms: f64,
+}
+
 /// The feature that takes the detailed readings, and has them predicted.
 #[derive(Debug, Default)]
 pub struct Staleness {
@@ -80,6 +97,7 @@ pub struct Staleness {
     read_ms: f64,
     orders: Orders,
     predictions: Rc<Predictions>,
+    live: Option<Live>,
 }
 
 impl Staleness {
@@ -103,6 +121,29 @@ impl Staleness {
                 Rc::new(InstrumentReadings { number: self.readings.number + 1, details });
         }
     }
+
+    /// Returns the live chart that is open. It is made again if the run has moved on, as the readings are.
+    fn live(&mut self, session: &Session) -> &Live {
+        let position = session.run.position();
+        let shown = (session.layout.staleness_chart, session.layout.timescale);
+        let made_ms = session.now_ms();
+        self.live.take_if(|live| {
+            let is_due = session.playback.is_paused() || made_ms - live.made_ms >= LIVE_EVERY_MS;
+            live.shown != shown || (live.position != position && is_due)
+        });
+        self.live.get_or_insert_with(|| {
+            let lab = session.lab();
+            let board = lab.board(session.layout.timescale);
+            let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
+                (live::slos(lab, &board), live::slos_caption(&board))
+            } else {
+                let strips = live::over_time(lab, &board);
+                let caption = live::over_time_caption(lab, &strips);
+                (strips, caption)
+            };
+            Live { strips: Rc::new(strips), caption, position, shown, made_ms }
+        })
+    }
 }
 
 impl Feature for Staleness {
@@ -113,8 +154,12 @@ impl Feature for Staleness {
         self.orders.take_answer(decode(&answer), Rc::make_mut(&mut self.predictions));
     }
 
-    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
         self.read_at = None;
+        self.live = None;
+        if change == Change::Run {
+            Rc::make_mut(&mut self.predictions).previous = None;
+        }
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -132,15 +177,22 @@ impl Feature for Staleness {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if !session.shows_measurements() {
-            return;
+        if session.shows_measurements() {
+            snapshot.readings = self.readings.clone();
+            snapshot.predictions = self.predictions.clone();
         }
-        snapshot.readings = self.readings.clone();
-        snapshot.predictions = self.predictions.clone();
-        snapshot.lens_sentence = match session.layout.lens {
-            Lens::Compare => Some(compare_sentence(&snapshot.frame)),
-            _ => curve_sentence(&snapshot.frame, &self.predictions),
-        };
+        match (session.layout.lens, session.layout.staleness_chart) {
+            (Lens::Compare, _) => snapshot.lens_sentence = Some(compare_sentence(&snapshot.frame)),
+            (Lens::Staleness, StalenessChart::AfterWrite) => {
+                snapshot.lens_sentence = curve_sentence(&snapshot.frame, &self.predictions);
+            }
+            (Lens::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
+                let live = self.live(session);
+                snapshot.lens = LensFrame::Strips(live.strips.clone());
+                snapshot.lens_sentence = Some(live.caption.clone());
+            }
+            _ => {}
+        }
     }
 }
 

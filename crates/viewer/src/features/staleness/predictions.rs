@@ -49,6 +49,10 @@ pub struct Predictions {
     pub curve: Option<Outcome>,
     /// The N, R and W of the curve, once it is there.
     curve_of: Option<Quorum>,
+    /// The number of the order that the curve answers.
+    curve_order: u32,
+    /// The curve before the last change of N, R or W, unless the delays have changed since.
+    pub previous: Option<(Quorum, Rc<Forecast>)>,
     /// The rows of Compare.
     rows: Vec<(Quorum, Outcome)>,
 }
@@ -57,6 +61,19 @@ impl Predictions {
     /// Returns the forecast of the curve, or `None` if there is none.
     pub fn curve(&self) -> Option<&Forecast> {
         self.curve.as_ref()?.as_deref().ok()
+    }
+
+    /// Returns the N, R and W of the curve, or `None` if there is no curve.
+    pub const fn curve_of(&self) -> Option<Quorum> {
+        self.curve_of
+    }
+
+    /// Returns the time in milliseconds after which nearly all reads are fresh even with R = W = 1, or `None` before
+    /// that is predicted. An axis that ends there fits the curve of every R and W.
+    pub fn slowest_ms(&self, n: u16) -> Option<f64> {
+        let weakest = Quorum::new(n, 1, 1).ok()?;
+        let (_, outcome) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
+        Some(outcome.as_ref().ok()?.t_visibility_ms.last()?.value_ms)
     }
 
     /// Returns the forecast of a row, or `None` if there is none. That of the curve has more trials, and goes first.
@@ -136,7 +153,15 @@ impl Orders {
         let outcome = answer.outcome.map(Rc::new);
         match (answer.purpose, &self.curve, &self.rows) {
             (Purpose::Curve, Some(wars), _) if answer.order == self.curve_number => {
-                predictions.curve_of = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
+                let quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
+                // The worker answers one order several times, with more trials each time.
+                if predictions.curve_order != answer.order {
+                    let curve = predictions.curve.take().and_then(Result::ok);
+                    let before = predictions.curve_of.filter(|before| Some(*before) != quorum);
+                    predictions.previous = before.zip(curve);
+                    predictions.curve_order = answer.order;
+                }
+                predictions.curve_of = quorum;
                 predictions.curve = Some(outcome);
             }
             (Purpose::Row(index), _, Some(rows)) if answer.order == self.rows_number => {

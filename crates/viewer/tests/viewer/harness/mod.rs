@@ -25,7 +25,7 @@ use ringside_viewer::{
     BrowserMessage, Effect, Environment, Feature, HistoryEffect, Message, Part, Timer, View, Viewer,
 };
 
-pub(crate) use steps::{A, B, C, D, E, at_ms};
+pub(crate) use steps::{A, B, C, D, E, at_ms, shown_view};
 
 /// The address of the app.
 pub(crate) const PAGE: &str = "https://ringside.example/";

@@ -7,7 +7,7 @@ use ringside_lab::scenario::Load;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::features::files::FileMessage;
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
@@ -24,6 +24,14 @@ pub(crate) const E: NodeId = NodeId(4);
 
 pub(crate) const fn at_ms(virtual_ms: u64) -> Instant {
     Instant::from_us(virtual_ms * 1_000)
+}
+
+/// Returns the name that stories have for what is open: the view, or the chart of Staleness.
+pub(crate) fn shown_view(view: &View) -> String {
+    match (view.layout.lens, view.layout.staleness_chart) {
+        (Lens::Staleness, chart) if chart != StalenessChart::AfterWrite => format!("{chart:?}"),
+        (lens, _) => lens.name().to_owned(),
+    }
 }
 
 impl Tab {

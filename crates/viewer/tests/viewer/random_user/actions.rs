@@ -14,7 +14,7 @@ use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
-use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
@@ -233,6 +233,7 @@ fn views() -> BoxedStrategy<Action> {
     let panels = [SidePanel::Request, SidePanel::Operation, SidePanel::Promises, SidePanel::Time];
     let panels = panels.map(Some).into_iter().chain([None]);
     prop_oneof![
+        1 => one_of(StalenessChart::ALL.map(LayoutMessage::ShowChart)),
         3 => one_of(Lens::ALL.map(LayoutMessage::ShowLens)),
         1 => one_of(panels.map(LayoutMessage::ShowPanel)),
         1 => one_of(["colour", "k1", ""].map(|key| SelectionMessage::SetKey(key.to_owned()))),

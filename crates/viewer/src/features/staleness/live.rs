@@ -1,0 +1,258 @@
+//! The two charts of the last minute, "Over time" and "SLOs", and their captions.
+
+use ringside_lab::axis::{Scale, Unit};
+use ringside_lab::copies::Sentence;
+use ringside_lab::instruments::{ClusterChange, Window};
+use ringside_lab::slo::{Board, Indicator, ObjectiveStatus, Severity, Standing};
+use ringside_lab::words::{indicator_name, indicator_value};
+use ringside_lab::{Instant, Lab, Levels, Quorum};
+use ringside_language::text;
+
+use crate::pictures::strips::{Band, Mark, Strip, Strips, first_moment, ms, time_axis, value_axis};
+use crate::{Mechanism, format};
+
+/// The most seconds that the caption sums up. With fewer, it would flicker when stale reads are rare.
+const CAPTION_SECONDS: usize = 5;
+
+/// The time after a change in which requests from before it still end, in milliseconds.
+const SETTLING_MS: f64 = 250.0;
+
+/// The time within which changes of N, R and W are one mark, in milliseconds.
+const ONE_CHANGE_MS: f64 = 4_000.0;
+
+/// The most SLOs that have a strip.
+const MOST_SLOS: usize = 4;
+
+/// Builds the chart "Over time".
+pub(super) fn over_time(lab: &Lab, board: &Board) -> Strips {
+    let seconds = lab.recent_seconds();
+    let shares = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
+    let mut stale_reads =
+        Strip::new(shares(text!("Stale reads")), values(&seconds, stale_share), true);
+    let objectives = board.objectives.iter().map(|status| &status.objective);
+    stale_reads.threshold = objectives
+        .filter(|objective| objective.indicator == Indicator::StaleReadRate)
+        .map(|objective| objective.target)
+        .next();
+    let failed = Strip::new(shares(text!("Failed requests")), values(&seconds, failed_share), true);
+
+    let timeout_ms = lab.scenario().cluster.request_timeout.as_ms();
+    let scale = Scale::FromZero(timeout_ms / 50.0);
+    let axis = value_axis(text!("Read latency, p99"), Unit::Ms, scale, timeout_ms);
+    let latency = Strip::new(axis, values(&seconds, |second| second.read_ms[1]), false);
+
+    // With three replicas, at most two of each key can be behind.
+    let most_behind = 2.0 * lab.load().keys as f64;
+    let scale = Scale::FromZero(most_behind.min(100.0));
+    let axis = value_axis(text!("Replicas behind"), Unit::Count, scale, most_behind);
+    let behind = Strip::new(axis, values(&seconds, |second| Some(second.debt as f64)), false);
+    chart(lab, vec![stale_reads, failed, latency, behind])
+}
+
+/// Builds the chart "SLOs". Each line is the indicator by second, and the present value is that of the SLO's window.
+pub(super) fn slos(lab: &Lab, board: &Board) -> Strips {
+    let seconds = lab.recent_seconds();
+    let now_ms = ms(lab.now());
+    let strips = board.objectives.iter().enumerate().filter_map(|(index, status)| {
+        let alerts = board.alerts.iter().filter(|alert| alert.objective == index);
+        let bands = alerts
+            .map(|alert| Band { from_ms: alert.since_ms, to_ms: alert.until_ms.unwrap_or(now_ms) });
+        Some(Strip { alerts: bands.collect(), ..slo_strip(status, &seconds)? })
+    });
+    chart(lab, strips.take(MOST_SLOS).collect())
+}
+
+/// Returns the strip of an SLO, or `None` if its indicator has no value by second.
+fn slo_strip(status: &ObjectiveStatus, seconds: &[Window]) -> Option<Strip> {
+    let indicator = status.objective.indicator;
+    let target = status.objective.target;
+    let (unit, values) = match indicator {
+        Indicator::StaleReadRate => (Unit::Share, values(seconds, stale_share)),
+        Indicator::StalenessAge { quantile } => {
+            (Unit::Ms, values(seconds, |second| staleness_age(second, quantile)))
+        }
+        Indicator::Convergence { quantile } => {
+            (Unit::Ms, values(seconds, |second| convergence_time(second, quantile)))
+        }
+        Indicator::LostWrites => return None,
+    };
+    // The scale is logarithmic above the target, so that a miss by far still fits.
+    let knee = target.max(1e-4);
+    let top = if unit == Unit::Share { 1.0 } else { 100.0 * knee };
+    let name = format::capital(&indicator_name(indicator));
+    let standing = status.standing();
+    Some(Strip {
+        present: status.value.map(|value| indicator_value(indicator, value)),
+        is_alarming: !matches!(standing, Standing::NoData | Standing::Measuring | Standing::Fine),
+        threshold: Some(target),
+        standing: Some(standing),
+        ..Strip::new(value_axis(name, unit, Scale::FromZero(knee / 4.0), top), values, false)
+    })
+}
+
+fn stale_share(second: &Window) -> Option<f64> {
+    (second.reads > 0).then(|| second.stale as f64 / second.reads as f64)
+}
+
+fn failed_share(second: &Window) -> Option<f64> {
+    let requests = second.reads + second.writes + second.failed;
+    (requests > 0).then(|| second.failed as f64 / requests as f64)
+}
+
+/// Returns the first quantile of a second's staleness ages that is at least the wanted one.
+fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
+    match quantile {
+        ..=0.5 => second.age_ms.p50,
+        ..=0.95 => second.age_ms.p95,
+        ..=0.99 => second.age_ms.p99,
+        _ => second.age_ms.max,
+    }
+}
+
+/// Returns such a quantile of a second's convergence times, or the age of a write that has waited for longer.
+fn convergence_time(second: &Window, quantile: f64) -> Option<f64> {
+    let [median, p99, p99_9] = second.convergence_ms;
+    let converged = match quantile {
+        ..=0.5 => median,
+        ..=0.99 => p99,
+        _ => p99_9,
+    };
+    converged.into_iter().chain(second.oldest_pending_ms).reduce(f64::max)
+}
+
+fn values(seconds: &[Window], value: impl Fn(&Window) -> Option<f64>) -> Vec<(f64, Option<f64>)> {
+    seconds.iter().map(|second| (second.to_ms, value(second))).collect()
+}
+
+fn chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
+    let now = lab.now();
+    let first = first_moment(now);
+    let partitions = lab.partitions_since(first).into_iter().map(|span| Band {
+        from_ms: ms(span.from.max(first)),
+        to_ms: ms(span.until.unwrap_or(now)),
+    });
+    Strips {
+        time: time_axis(now),
+        strips,
+        partitions: partitions.collect(),
+        marks: marks(lab, first),
+    }
+}
+
+/// Lists the changes after a moment. The first mark has the R and W of that moment.
+fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
+    let changes = lab.changes_since(first);
+    let first_quorum = changes.iter().find_map(|(_, change)| match change {
+        ClusterChange::Quorum(before, _) => Some(*before),
+        _ => None,
+    });
+    let first_quorum = first_quorum.unwrap_or(lab.cluster().quorum());
+    let mut marks = Vec::new();
+    if lab.cluster().levels() == Levels::default() {
+        marks.push(Mark { at_ms: ms(first), label: quorum_label(first_quorum, first_quorum) });
+    }
+    // The N, R and W before the latest mark, if that mark is a change of them.
+    let mut merged_from: Option<Quorum> = None;
+    for (at, change) in changes {
+        let earlier = merged_from.take();
+        let label = match change {
+            ClusterChange::Quorum(before, after) => {
+                // A teacher clicks R and then W, and means one change.
+                let is_close = marks.last().is_some_and(|last| ms(at) - last.at_ms < ONE_CHANGE_MS);
+                let before = match earlier {
+                    Some(earlier) if is_close => {
+                        marks.pop();
+                        earlier
+                    }
+                    _ => before,
+                };
+                merged_from = Some(before);
+                quorum_label(before, after)
+            }
+            ClusterChange::Settings(before, after) => {
+                let mut mechanisms = Mechanism::MAIN.into_iter().rev().chain([Mechanism::Gossip]);
+                match mechanisms.find(|switch| switch.is_on(before) != switch.is_on(after)) {
+                    Some(switch) if switch.is_on(after) => {
+                        text!("{name} on", name = switch.title())
+                    }
+                    Some(switch) => text!("{name} off", name = switch.title()),
+                    None => text!("new settings").to_owned(),
+                }
+            }
+            ClusterChange::Down(node) => text!("{node} down"),
+            ClusterChange::Back(node) => text!("{node} back"),
+            ClusterChange::Join(node) => text!("{node} joins"),
+        };
+        marks.push(Mark { at_ms: ms(at), label });
+    }
+    marks
+}
+
+fn quorum_label(before: Quorum, after: Quorum) -> String {
+    let label = format!("R {}, W {}", after.r(), after.w());
+    if before.n() == after.n() { label } else { format!("N {}, {label}", after.n()) }
+}
+
+/// Sums up the seconds since the last change in the chart "Over time". It has no figures, which change every second.
+pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
+    let is_partitioned = !lab.cluster().cuts().is_empty();
+    let marked = chart.marks.last().map(|mark| mark.at_ms);
+    let edge =
+        chart.partitions.last().map(|band| if is_partitioned { band.from_ms } else { band.to_ms });
+    let changed_ms = marked.into_iter().chain(edge).fold(0.0, f64::max);
+    let mut seconds = lab.recent_seconds();
+    seconds.retain(|second| second.from_ms >= changed_ms + SETTLING_MS);
+    let latest = &seconds[seconds.len().saturating_sub(CAPTION_SECONDS)..];
+    let has = |count: fn(&Window) -> u64| latest.iter().any(|second| count(second) > 0);
+    if !has(|second| second.reads + second.writes + second.failed) {
+        return if lab.load().on {
+            Sentence::new(
+                text!("Measuring \u{2026}"),
+                text!("Each point is one second of requests."),
+            )
+        } else {
+            Sentence::new(
+                text!("There is no traffic."),
+                text!("Start it to see stale reads and failed requests over time."),
+            )
+        };
+    }
+    let is_stale = has(|second| second.stale);
+    let fails = has(|second| second.failed);
+    let point = match (is_stale, fails) {
+        (true, true) => text!("Some reads are stale, and some requests fail."),
+        (true, false) => text!("Some reads are stale, and no request fails."),
+        (false, true) => text!("No read is stale, but some requests fail."),
+        (false, false) => text!("No read is stale, and no request fails."),
+    };
+    let detail = match (is_partitioned, is_stale, fails) {
+        (true, true, true) => text!("This partition costs both consistency and availability."),
+        (true, true, false) => {
+            text!("In this partition the store stays available, and gives up consistency.")
+        }
+        (true, false, true) => {
+            text!("In this partition the store stays consistent, and gives up availability.")
+        }
+        (true, false, false) => text!("Every request reaches its quorum despite the partition."),
+        (false, ..) => text!("The network is not partitioned."),
+    };
+    Sentence::new(point, detail)
+}
+
+/// Says which alerts are firing.
+pub(super) fn slos_caption(board: &Board) -> Sentence {
+    let detail = text!(
+        "Dashed lines are the targets. The large figures count the last {window}.",
+        window = format::span_ms(board.window_ms)
+    );
+    let alerting: Vec<&ObjectiveStatus> =
+        board.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
+    let point = match alerting[..] {
+        [status] => {
+            text!("An alert is firing: {name}.", name = indicator_name(status.objective.indicator))
+        }
+        [] => text!("No alert is firing.").to_owned(),
+        _ => text!("Alerts are firing for {number} SLOs.", number = alerting.len()),
+    };
+    Sentence::new(point, detail)
+}

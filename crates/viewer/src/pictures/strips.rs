@@ -1,0 +1,114 @@
+//! A live chart: strips of values on one time axis that scrolls.
+
+use ringside_lab::axis::{Axis, Scale, Tick, Unit};
+use ringside_lab::slo::Standing;
+use ringside_lab::words::span_ms;
+use ringside_lab::{Duration, Instant};
+
+/// The span of virtual time that the chart shows.
+pub const SPAN: Duration = Duration::from_secs(60);
+
+/// The distance between two ticks of the time axis, in seconds.
+const TICK_S: u64 = 20;
+
+/// A chart of the last minute.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Strips {
+    /// The time axis, in milliseconds.
+    pub time: Axis,
+    /// The strips, from the top.
+    pub strips: Vec<Strip>,
+    /// The partitions, which shade all strips.
+    pub partitions: Vec<Band>,
+    /// The changes of the cluster, oldest first.
+    pub marks: Vec<Mark>,
+}
+
+/// One quantity over time.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Strip {
+    /// The vertical axis, which has the name of the quantity. It does not depend on the values, so it holds still.
+    pub axis: Axis,
+    /// The end of each second in milliseconds, with its value or `None` if nothing was measured in it.
+    pub values: Vec<(f64, Option<f64>)>,
+    /// The present value, or `None` if nothing was measured.
+    pub present: Option<String>,
+    /// Whether any value above zero is bad, and so drawn in red.
+    pub is_harm: bool,
+    /// Whether the present value is bad.
+    pub is_alarming: bool,
+    /// The threshold of the SLO, if the quantity has one.
+    pub threshold: Option<f64>,
+    /// The standing against that SLO, in a chart of SLOs.
+    pub standing: Option<Standing>,
+    /// The alerts on that SLO.
+    pub alerts: Vec<Band>,
+}
+
+/// A span of the time axis, in milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Band {
+    /// Its beginning.
+    pub from_ms: f64,
+    /// Its end.
+    pub to_ms: f64,
+}
+
+/// A labelled moment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Mark {
+    /// The moment, in milliseconds.
+    pub at_ms: f64,
+    /// What holds from then on.
+    pub label: String,
+}
+
+/// Returns the first moment that the chart shows now.
+pub(crate) fn first_moment(now: Instant) -> Instant {
+    Instant::from_us(now.as_us().saturating_sub(SPAN.as_us()))
+}
+
+/// Returns a moment in milliseconds.
+pub(crate) fn ms(moment: Instant) -> f64 {
+    moment.since(Instant::ZERO).as_ms()
+}
+
+/// Returns the time axis. It stands still for the first minute, and then ends at the present.
+pub(crate) fn time_axis(now: Instant) -> Axis {
+    let from = ms(first_moment(now));
+    let to = from + SPAN.as_ms();
+    let first_s = (from / 1e3).ceil() as u64;
+    let seconds = first_s.next_multiple_of(TICK_S)..=(to / 1e3) as u64;
+    let tick = |second: u64| Tick { value: second as f64 * 1e3, text: format!("{second} s") };
+    let ticks = seconds.step_by(TICK_S as usize).map(tick).collect();
+    Axis { name: String::new(), scale: Scale::Linear, unit: Unit::Moment, from, to, ticks }
+}
+
+/// Returns a vertical axis from zero, with one tick at its top.
+pub(crate) fn value_axis(name: impl Into<String>, unit: Unit, scale: Scale, to: f64) -> Axis {
+    let text = if unit == Unit::Ms { span_ms(to) } else { ringside_lab::axis::written(unit, to) };
+    Axis { name: name.into(), scale, unit, from: 0.0, to, ticks: vec![Tick { value: to, text }] }
+}
+
+impl Strip {
+    /// Creates a strip without an SLO, whose present value is that of the last second.
+    pub(crate) fn new(axis: Axis, values: Vec<(f64, Option<f64>)>, is_harm: bool) -> Self {
+        let last = values.last().and_then(|(_, value)| *value);
+        let write = |value: f64| match axis.unit {
+            // Below one percent, rounding would hide that anything is wrong.
+            Unit::Share if value < 0.01 => axis.written((value * 1e3).ceil() / 1e3),
+            Unit::Share => axis.written((value * 100.0).round() / 100.0),
+            _ => axis.written(value),
+        };
+        Self {
+            present: last.map(write),
+            is_alarming: is_harm && last > Some(0.0),
+            axis,
+            values,
+            is_harm,
+            threshold: None,
+            standing: None,
+            alerts: Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! The painter of a live chart. Names, present values and the labels of the time axis are HTML around the canvas.
+
+use plotters::prelude::{
+    ChartBuilder, Circle, Color, DashedLineSeries, LineSeries, PathElement, Polygon, RGBAColor,
+};
+use ringside_lab::axis::Unit;
+use ringside_viewer::format;
+use ringside_viewer::pictures::strips::{Band, Strip, Strips};
+use web_sys::HtmlCanvasElement;
+
+use super::labels::Anchor;
+use super::surface::{Chart, Painted, Surface};
+
+/// The room above each strip, in lines of text. On a phone it holds the strip's name.
+const GAP_LINES: f64 = 1.4;
+
+/// The height in a strip at which the bars of alerts begin.
+const ALERTS_FROM: f64 = 0.94;
+
+/// The radius of the dot at the end of a line, in CSS pixels.
+const TIP: f64 = 4.0;
+
+/// Paints the strips on a canvas, one below the other and all equally high.
+pub(crate) fn paint_strips(canvas: &HtmlCanvasElement, strips: &Strips) {
+    if let Some(surface) = Surface::of(canvas) {
+        let _ = Painter { surface: &surface, strips }.paint();
+    }
+}
+
+struct Painter<'a> {
+    surface: &'a Surface,
+    strips: &'a Strips,
+}
+
+impl Painter<'_> {
+    fn paint(&self) -> Painted {
+        let Surface { area, palette, words, .. } = self.surface;
+        // Both axes run from 0 to 1 in all charts.
+        let mut whole = ChartBuilder::on(area)
+            .margin_right(self.pixels(TIP))
+            .build_cartesian_2d(0.0..1.0, 0.0..1.0)?;
+        self.bands(&mut whole, &self.strips.partitions, 0.0, palette.bad.mix(0.09))?;
+        for mark in &self.strips.marks {
+            let x = self.strips.time.place(mark.at_ms);
+            if x > 0.0 {
+                self.dashed(&mut whole, [(x, 0.0), (x, 1.0)])?;
+            }
+        }
+        let height = area.dim_in_pixel().1;
+        let count = self.strips.strips.len() as u32;
+        for (index, strip) in (0..).zip(&self.strips.strips) {
+            let mut chart = ChartBuilder::on(area)
+                .margin_top(height * index / count + (words.height() * GAP_LINES) as u32)
+                .margin_bottom(height - height * (index + 1) / count + self.pixels(TIP))
+                .margin_right(self.pixels(TIP))
+                .build_cartesian_2d(0.0..1.0, 0.0..1.0)?;
+            self.strip(&mut chart, strip)?;
+        }
+        Ok(())
+    }
+
+    fn strip(&self, chart: &mut Chart<'_>, strip: &Strip) -> Painted {
+        let palette = &self.surface.palette;
+        self.bands(chart, &strip.alerts, ALERTS_FROM, palette.bad.mix(0.6))?;
+        let base = palette.rule.stroke_width(self.pixels(1.0));
+        chart.draw_series([PathElement::new(vec![(0.0, 0.0), (1.0, 0.0)], base)])?;
+        let colour = if strip.is_harm { palette.bad } else { palette.ink };
+        let places: Vec<Option<(f64, f64)>> = strip
+            .values
+            .iter()
+            .map(|(at_ms, value)| {
+                Some((self.strips.time.place(*at_ms), strip.axis.place((*value)?)))
+            })
+            .collect();
+        for piece in places.split(Option::is_none) {
+            let piece: Vec<(f64, f64)> = piece.iter().filter_map(|place| *place).collect();
+            let (Some(&first), Some(&last)) = (piece.first(), piece.last()) else { continue };
+            let mut corners = piece.clone();
+            corners.extend([(last.0, 0.0), (first.0, 0.0)]);
+            chart.draw_series([Polygon::new(corners, colour.mix(0.14).filled())])?;
+            chart.draw_series(LineSeries::new(piece, colour.stroke_width(self.pixels(2.0))))?;
+            chart.draw_series([Circle::new(last, self.pixels(TIP), colour.filled())])?;
+        }
+        for tick in &strip.axis.ticks {
+            self.label(chart, &tick.text, 1.0, 0.5);
+        }
+        if let Some(threshold) = strip.threshold {
+            let y = strip.axis.place(threshold);
+            self.dashed(chart, [(0.0, y), (1.0, y)])?;
+            if strip.standing.is_some() {
+                let text = match strip.axis.unit {
+                    Unit::Ms => format::span_ms(threshold),
+                    _ => strip.axis.written(threshold),
+                };
+                self.label(chart, &text, y, -0.5);
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes a label at the left end of a height, moved down by a number of lines.
+    fn label(&self, chart: &Chart<'_>, text: &str, height: f64, lines: f64) {
+        let words = &self.surface.words;
+        let (x, y) = chart.backend_coord(&(0.0, height));
+        words.write(text, f64::from(x) + 2.0, f64::from(y) + lines * words.height(), Anchor::Left);
+    }
+
+    /// Fills spans of time from a height up to the top.
+    fn bands(
+        &self,
+        chart: &mut Chart<'_>,
+        bands: &[Band],
+        bottom: f64,
+        colour: RGBAColor,
+    ) -> Painted {
+        for band in bands {
+            let from = self.strips.time.place(band.from_ms);
+            let to = self.strips.time.place(band.to_ms);
+            let corners = vec![(from, bottom), (from, 1.0), (to, 1.0), (to, bottom)];
+            chart.draw_series([Polygon::new(corners, colour.filled())])?;
+        }
+        Ok(())
+    }
+
+    fn dashed(&self, chart: &mut Chart<'_>, ends: [(f64, f64); 2]) -> Painted {
+        let style = self.surface.palette.soft.stroke_width(self.pixels(1.0));
+        let dash = self.pixels(6.0).cast_signed();
+        chart.draw_series(DashedLineSeries::new(ends, dash, dash, style))?;
+        Ok(())
+    }
+
+    /// Converts CSS pixels to device pixels.
+    fn pixels(&self, css: f64) -> u32 {
+        (css * self.surface.density).round() as u32
+    }
+}
