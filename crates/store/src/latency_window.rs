@@ -54,7 +54,7 @@ impl LatencyWindow {
         }
         let sorted = self.sorted.get_or_insert_with(|| {
             let mut sorted = self.arrived.clone();
-            sorted.sort_unstable();
+            ringside_sorted::sort_by(&mut sorted, Ord::cmp);
             sorted
         });
         // Slightly less, because 0.07 of 100 is 7.000000000000001 in floats, and its rank is 7.
