@@ -187,7 +187,7 @@ impl Session {
 
     /// Whether a command starts a paused run. At a fixed speed, the user decides when time runs.
     fn starts_time(&self, command: &Command) -> bool {
-        // A challenge judges all that happens, so it waits until its settings are complete.
+        // A challenge counts all that happens, so it waits until its settings are complete.
         let is_setting = matches!(
             command,
             Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)

@@ -74,7 +74,7 @@ impl Claims<'_> {
         Some(&replicas.iter().find(|replica| replica.node.to_string() == name)?.versions)
     }
 
-    /// Judges a sentence about the selected operation, or returns `None` if it is none.
+    /// Checks a sentence about the selected operation. Returns `None` for any other sentence.
     fn of_request(&self, text: &str) -> Option<bool> {
         let operation = self.frame.operation.as_ref()?;
         let who = Person::of(operation.client).map(Person::name);
@@ -120,7 +120,7 @@ impl Claims<'_> {
         })
     }
 
-    /// Judges a sentence about the cluster, or returns `None` if it is none.
+    /// Checks a sentence about the cluster. Returns `None` for any other sentence.
     fn of_cluster(&self, text: &str) -> Option<bool> {
         let frame = self.frame;
         let Some(key) = &frame.key else { return (text == "No key is selected.").then_some(true) };
