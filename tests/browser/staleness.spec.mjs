@@ -70,6 +70,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   const values = figure(page, 'SLOs').getByRole('definition');
   // Nothing was measured yet, which is not the same as fine.
   await expect(values).toHaveText([/no data/, /no data/, /no data/]);
+  for (const value of await values.all()) await expect(value).not.toContainText(/fine|%/);
   const panel = page.getByRole('region', { name: 'Service level objectives' });
   await expect(page.getByRole('switch', { name: 'Compressed window' })).toHaveAttribute(
     'aria-checked',
@@ -79,6 +80,8 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(panel).toContainText('None yet');
   await runTo(page, 8);
   await expect(values.last()).toContainText(/warning|page/);
+  await expect(panel.locator('.objective-budget')).toHaveCount(4);
+  await expect(panel.locator('.objective-budget').first()).toContainText(/\d%/);
   const alert = page
     .getByRole('list', { name: 'Alerts in force' })
     .getByRole('listitem')
