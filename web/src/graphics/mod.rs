@@ -4,7 +4,6 @@ pub(crate) mod charts;
 pub(crate) mod diagram_canvas;
 pub(crate) mod messages;
 pub(crate) mod ranges;
-pub(crate) mod ring;
 pub(crate) mod svg;
 pub(crate) mod version_graph;
 

@@ -7,7 +7,7 @@ use ringside_language::text;
 
 use super::{Cause, LONGEST_SKIP, Session};
 use crate::format;
-use crate::pictures::ranges::Point;
+use crate::pictures::Point;
 use crate::state::notice::Notice;
 
 /// The virtual time between two looks at the failure detectors.

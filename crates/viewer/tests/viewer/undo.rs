@@ -2,7 +2,7 @@
 
 use ringside_lab::{Command, Person};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::pictures::Point;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{FormMessage, Mechanism, Message, TimeMessage};

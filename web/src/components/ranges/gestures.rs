@@ -7,7 +7,7 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions};
 use ringside_viewer::LensFrame;
 use ringside_viewer::features::ranges::RangesMessage;
-use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::pictures::Point;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, HtmlElement, MouseEvent, Touch, TouchEvent, WheelEvent};
 use yew::prelude::*;

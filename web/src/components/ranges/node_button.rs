@@ -6,7 +6,7 @@ use ringside_lab::frame::{Frame, NodeFrame, VersionFrame};
 use ringside_lab::{Duration, NodeId, Status};
 use ringside_language::{count, text};
 use ringside_viewer::format;
-use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::pictures::Point;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

@@ -35,7 +35,7 @@ pub(crate) fn RingBand(props: &Props) -> Html {
 
 fn owner(arcs: &OwnerArcs, is_marked: bool) -> Html {
     let name = arcs.node.to_string();
-    let letter = |place: &ringside_viewer::pictures::ranges::Point| {
+    let letter = |place: &ringside_viewer::pictures::Point| {
         let (x, y) = (format!("{:.1}", place.x * SVG), format!("{:.1}", place.y * SVG));
         html! { <text {x} {y}>{ &name }</text> }
     };

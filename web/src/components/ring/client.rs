@@ -8,7 +8,7 @@ use ringside_viewer::format;
 use yew::prelude::*;
 
 use super::drawing::{label, mark, path, values};
-use crate::graphics::ring::{Arrangement, CLIENT, Seat, pair};
+use ringside_viewer::pictures::ring::{Arrangement, CLIENT, Seat, pair};
 
 /// The most votes that are drawn one by one.
 const VOTES_MAX: usize = 5;

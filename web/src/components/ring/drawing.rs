@@ -7,13 +7,13 @@ use ringside_lab::words::shortened;
 use ringside_lab::{Endpoint, NodeId, Person};
 use ringside_language::text;
 use ringside_viewer::format;
-use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::pictures::Point;
 use yew::prelude::*;
 
 use super::client::client;
 use super::node_look::NodeLook;
 use crate::components::widgets::{Picture, mark_of};
-use crate::graphics::ring::{Arrangement, COPY, HEIGHT, Spot, WIDTH, pair};
+use ringside_viewer::pictures::ring::{Arrangement, COPY, HEIGHT, Spot, WIDTH, pair};
 
 /// The most letters of a value within a copy.
 const LETTERS_MAX: usize = 7;

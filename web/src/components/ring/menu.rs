@@ -3,15 +3,15 @@
 use ringside_lab::Command;
 use ringside_lab::frame::NodeFrame;
 use ringside_language::text;
-use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::pictures::Point;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
 use ringside_viewer::{LayoutMessage, Message, SelectionMessage};
 use yew::prelude::*;
 
 use crate::components::widgets::use_focus_inside;
-use crate::graphics::ring::over;
 use crate::runtime::use_runtime;
+use ringside_viewer::pictures::ring::over;
 
 /// The node, and its place.
 #[derive(PartialEq, Properties)]

@@ -11,8 +11,8 @@ use yew::prelude::*;
 
 use super::drawing::{path, view_box};
 use crate::components::widgets::{Picture, icon, value_mark};
-use crate::graphics::ring::{Arrangement, over};
 use crate::runtime::{Painter, Runtime, use_runtime};
+use ringside_viewer::pictures::ring::{Arrangement, over};
 
 /// The places of the nodes.
 #[derive(PartialEq, Properties)]

@@ -19,8 +19,8 @@ use super::menu::NodeMenu;
 use super::messages::Messages;
 use super::node_look::{look, name, places};
 use crate::components::ranges::clogged;
-use crate::graphics::ring::{Arrangement, HEIGHT, Plan, WIDTH, over, pair};
 use crate::runtime::{Runtime, use_runtime};
+use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, over, pair};
 
 /// The shortest line that cuts the ring, in the picture's units. A shorter one is a slip of the hand.
 const CUT_MIN: f64 = 120.0;

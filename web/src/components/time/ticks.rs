@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::timeline::MarkKind;
 use ringside_language::{count, text};
-use ringside_viewer::pictures::ranges::Point;
+use ringside_viewer::pictures::Point;
 use ringside_viewer::state::timeline_position::Ticks;
 use web_sys::HtmlElement;
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! Batches of dots and tails, grouped by style so that many messages are cheap to draw.
 
+use ringside_viewer::pictures::Point;
 use ringside_viewer::pictures::kinds::{Family, MessageStyle};
-use ringside_viewer::pictures::ranges::Point;
 
 use super::shapes::Pen;
 

@@ -5,8 +5,8 @@
 
 use std::cell::RefCell;
 
+use ringside_viewer::pictures::Point;
 use ringside_viewer::pictures::kinds::MessageStyle;
-use ringside_viewer::pictures::ranges::Point;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 

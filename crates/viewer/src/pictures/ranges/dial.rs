@@ -1,39 +1,11 @@
 //! The dial: the places of nodes and clients, and the paths of messages between them.
 
-use std::f64::consts::TAU;
-
 use ringside_lab::scenario::Tokens;
 use ringside_lab::{Endpoint, NodeId};
 
-use super::{HUB, SVG};
-
-/// A point on the stage or on the screen.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Point {
-    /// The distance to the right.
-    pub x: f64,
-    /// The distance downwards.
-    pub y: f64,
-}
+use super::{HUB, Point, SVG};
 
 impl Point {
-    /// Returns the place at a turn and a distance from the middle.
-    pub fn polar(turn: f64, radius: f64) -> Self {
-        let (sine, cosine) = libm::sincos(turn * TAU);
-        Self { x: radius * sine, y: -radius * cosine }
-    }
-
-    /// Returns the place after a part of the way from this place to another, where 1 is all of it.
-    #[must_use]
-    pub fn towards(self, other: Self, part: f64) -> Self {
-        Self { x: self.x + (other.x - self.x) * part, y: self.y + (other.y - self.y) * part }
-    }
-
-    /// Returns the distance to another place.
-    pub fn distance(self, other: Self) -> f64 {
-        libm::hypot(self.x - other.x, self.y - other.y)
-    }
-
     /// Writes the place for an SVG path.
     pub fn svg(self) -> String {
         format!("{:.1} {:.1}", self.x * SVG, self.y * SVG)

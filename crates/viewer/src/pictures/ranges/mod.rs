@@ -9,8 +9,9 @@ mod flow;
 mod scene;
 mod zoom;
 
+pub use super::Point;
 pub use cuts::Cuts;
-pub use dial::{Curve, Dial, Point};
+pub use dial::{Curve, Dial};
 pub use flow::{FlowTotals, Strands, Streams};
 pub use scene::Scene;
 pub use zoom::Zoom;

@@ -1,7 +1,7 @@
 //! The view: the visible part of the ring, and its zoom.
 
+use super::Point;
 use super::SVG;
-use super::dial::Point;
 
 /// The magnification at each step of the zoom; 1 shows the whole ring.
 const ZOOMS: [f64; 11] = [1.0, 1.5, 2.0, 3.0, 4.0, 6.0, 8.0, 12.0, 16.0, 24.0, 32.0];

@@ -8,19 +8,20 @@ mod seats;
 
 use std::f64::consts::PI;
 
+use crate::pictures::Point;
 use ringside_lab::{Endpoint, NodeId};
-use ringside_viewer::pictures::ranges::Point;
 
 use boundary::Boundary;
-pub(crate) use seats::Seat;
+pub use seats::Seat;
 
-/// The size of the picture.
-pub(crate) const WIDTH: f64 = 660.0;
-pub(crate) const HEIGHT: f64 = 520.0;
+/// The width of the picture.
+pub const WIDTH: f64 = 660.0;
+/// The height of the picture.
+pub const HEIGHT: f64 = 520.0;
 /// The radius of the client.
-pub(crate) const CLIENT: f64 = 58.0;
+pub const CLIENT: f64 = 58.0;
 /// The radius of a copy on the ring.
-pub(crate) const COPY: f64 = 44.0;
+pub const COPY: f64 = 44.0;
 /// The radius of the ring.
 const RING: f64 = 180.0;
 /// The distance by which a piece of the ring stands apart.
@@ -31,51 +32,54 @@ const INSIDE_MAX: usize = 8;
 
 /// The place of a node.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Spot {
-    pub(crate) node: NodeId,
+pub struct Spot {
+    /// The node.
+    pub node: NodeId,
     /// Its place on the ring.
-    pub(crate) anchor: Point,
+    pub anchor: Point,
     /// Its centre: the anchor, unless it has stepped inside.
-    pub(crate) centre: Point,
-    pub(crate) radius: f64,
+    pub centre: Point,
+    /// Its radius.
+    pub radius: f64,
     /// Whether it is large enough for a value.
-    pub(crate) is_large: bool,
+    pub is_large: bool,
     /// Whether its neighbours leave no room for words.
-    pub(crate) is_crowded: bool,
+    pub is_crowded: bool,
     /// The index of its group: of its side of a partition, or else of its data centre.
-    pub(crate) group: usize,
+    pub group: usize,
 }
 
 /// The ring in one piece or several, with its nodes.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Arrangement {
-    pub(crate) spots: Vec<Spot>,
+pub struct Arrangement {
+    /// The places of the nodes.
+    pub spots: Vec<Spot>,
     /// The pieces of the ring, as an SVG path.
-    pub(crate) track: String,
+    pub track: String,
     /// The lines between the pieces, as an SVG path.
-    pub(crate) gaps: String,
+    pub gaps: String,
     /// The straight line between the pieces, if there are exactly two.
     boundary: Option<Boundary>,
     /// The client in the middle, or the seats of Ann and Ben during a partition.
-    pub(crate) seats: Vec<Seat>,
+    pub seats: Vec<Seat>,
 }
 
 /// What the ring shows.
 #[derive(Clone, Copy)]
-pub(crate) struct Plan<'view> {
+pub struct Plan<'view> {
     /// The nodes, clockwise from the top, each with the index of its group.
-    pub(crate) places: &'view [(NodeId, usize)],
+    pub places: &'view [(NodeId, usize)],
     /// The nodes that hold the key.
-    pub(crate) copies: &'view [NodeId],
+    pub copies: &'view [NodeId],
     /// Whether the groups are the sides of a partition, with Ann on the first and Ben on the second.
-    pub(crate) is_partitioned: bool,
+    pub is_partitioned: bool,
     /// Two points on the line along which the user has drawn the partition, if she has.
-    pub(crate) drawn_line: Option<[Point; 2]>,
+    pub drawn_line: Option<[Point; 2]>,
 }
 
 impl Arrangement {
     /// Places the nodes evenly. Neighbours of one group stand on one piece of the ring.
-    pub(crate) fn new(plan: Plan<'_>) -> Self {
+    pub fn new(plan: Plan<'_>) -> Self {
         let places = plan.places;
         let count = places.len();
         let step = 1.0 / count.max(1) as f64;
@@ -136,21 +140,22 @@ impl Arrangement {
     }
 
     /// Whether one straight line shows which side each node is on.
-    pub(crate) const fn has_straight_boundary(&self) -> bool {
+    pub const fn has_straight_boundary(&self) -> bool {
         self.boundary.is_some()
     }
 
     /// Returns the index of the seat from which a node is asked.
-    pub(crate) fn seat_of(&self, node: NodeId) -> usize {
+    pub fn seat_of(&self, node: NodeId) -> usize {
         self.spot(node).map_or(0, |spot| spot.group.min(self.seats.len() - 1))
     }
 
-    pub(crate) fn spot(&self, node: NodeId) -> Option<&Spot> {
+    /// Returns the place of a node, or `None` if it is not in the picture.
+    pub fn spot(&self, node: NodeId) -> Option<&Spot> {
         self.spots.iter().find(|spot| spot.node == node)
     }
 
     /// Returns the way of a message from edge to edge, or `None` if a node is not in the picture.
-    pub(crate) fn way(&self, from: Endpoint, to: Endpoint) -> Option<Way> {
+    pub fn way(&self, from: Endpoint, to: Endpoint) -> Option<Way> {
         let disc = |end, other| match (end, other) {
             (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
             (_, Endpoint::Node(node)) => {
@@ -192,7 +197,7 @@ impl Arrangement {
     }
 
     /// Returns the nodes on the smaller side of the line through two places; none if all are on one side.
-    pub(crate) fn beyond(&self, from: Point, to: Point) -> Vec<NodeId> {
+    pub fn beyond(&self, from: Point, to: Point) -> Vec<NodeId> {
         let is_left =
             |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
         let left = self.spots.iter().filter(|spot| is_left(spot.anchor)).count();
@@ -204,16 +209,17 @@ impl Arrangement {
 
 /// The way of a message: a quadratic curve.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Way([Point; 3]);
+pub struct Way([Point; 3]);
 
 impl Way {
-    pub(crate) fn at(self, part: f64) -> Point {
+    /// Returns the point after a part of the way, from 0 to 1.
+    pub fn at(self, part: f64) -> Point {
         let [start, bend, end] = self.0;
         start.towards(bend, part).towards(bend.towards(end, part), part)
     }
 
     /// Returns the way as an SVG path.
-    pub(crate) fn path(self) -> String {
+    pub fn path(self) -> String {
         let [start, bend, end] = self.0.map(pair);
         format!("M{start}Q{bend} {end}")
     }
@@ -230,12 +236,12 @@ fn arc(points: [Point; 3]) -> String {
 }
 
 /// Writes a place for SVG.
-pub(crate) fn pair(place: Point) -> String {
+pub fn pair(place: Point) -> String {
     format!("{:.1} {:.1}", place.x, place.y)
 }
 
 /// Writes a place as the properties by which the stylesheet lays an element over the picture.
-pub(crate) fn over(place: Point, radius: f64) -> String {
+pub fn over(place: Point, radius: f64) -> String {
     format!("--x:{:.1};--y:{:.1};--r:{radius:.1}", place.x, place.y)
 }
 

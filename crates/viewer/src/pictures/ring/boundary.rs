@@ -1,7 +1,7 @@
 //! The straight line between two pieces of the ring.
 
+use crate::pictures::Point;
 use ringside_lab::NodeId;
-use ringside_viewer::pictures::ranges::Point;
 
 use super::{APART, COPY, HEIGHT, RING, WIDTH, arc, pair};
 

@@ -1,6 +1,6 @@
 //! The seats of the people: one in the middle, or one on each side of a partition.
 
-use ringside_viewer::pictures::ranges::Point;
+use crate::pictures::Point;
 
 use super::{Boundary, CLIENT, HEIGHT, Spot, WIDTH};
 
@@ -14,11 +14,13 @@ const CLEARANCE: f64 = 6.0;
 
 /// The place of a person.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Seat {
-    pub(crate) centre: Point,
-    pub(crate) radius: f64,
+pub struct Seat {
+    /// The centre of her circle.
+    pub centre: Point,
+    /// The radius of her circle.
+    pub radius: f64,
     /// The place for a value beside the person, or `None` if there is no room.
-    pub(crate) note: Option<Point>,
+    pub note: Option<Point>,
 }
 
 /// Returns the seats: Ann's, and during a partition Ben's.
