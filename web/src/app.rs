@@ -1,7 +1,7 @@
 //! The app as a whole.
 
+mod compare;
 mod dialogs;
-mod lenses;
 mod panels;
 mod parts;
 mod view;

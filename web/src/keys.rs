@@ -20,10 +20,6 @@ pub(crate) enum Navigation {
     First,
     /// Moves to the last item, or to the last of the row if there are several rows.
     Last,
-    /// Moves to the first row.
-    Top,
-    /// Moves to the last row.
-    Bottom,
     /// Chooses the focused item, or selects its operation.
     Select,
     /// Asks for an explanation of the operation.
@@ -51,10 +47,6 @@ pub(crate) enum KeyScope {
     Tabs,
     /// The lines of the event log.
     Log,
-    /// The buttons that zoom the ring.
-    Zoom,
-    /// The matrix of beliefs.
-    Matrix,
     /// The space-time diagram.
     Diagram,
     /// A panel that takes the place of something else.
@@ -238,12 +230,11 @@ const TABLE: &[Row] = &[
     ),
     page(
         Group::View,
-        &["Z", "Shift Z"],
-        label!("the ring from nearer, from farther"),
+        &["Z"],
+        label!("the hash ring, as K"),
         &[
-            ("z", PLAIN, Shortcut::Zoom { nearer: true }),
-            ("Z", PLAIN, Shortcut::Zoom { nearer: true }),
-            ("Z", SHIFT, Shortcut::Zoom { nearer: false }),
+            ("z", PLAIN, Shortcut::ShowLens(Lens::HashRing)),
+            ("Z", PLAIN, Shortcut::ShowLens(Lens::HashRing)),
         ],
     ),
     page(
@@ -256,7 +247,6 @@ const TABLE: &[Row] = &[
             ("L", SHIFT, Shortcut::Stage),
         ],
     ),
-    page(Group::View, &["0"], label!("the whole ring"), &[("0", PLAIN, Shortcut::Fit)]),
     page(
         Group::Acting,
         &["P", "E"],
@@ -328,12 +318,6 @@ const TABLE: &[Row] = &[
         label!("in a slider, a list or a number: change it"),
     ),
     inside(
-        KeyScope::Zoom,
-        &["\u{2190}", "\u{2192}", "\u{2191}", "\u{2193}"],
-        label!("in the ring\u{2019}s zoom buttons: move over the ring"),
-        ARROWS,
-    ),
-    inside(
         KeyScope::Tabs,
         &["\u{2190}", "\u{2192}"],
         label!("in tabs: to the tab before, to the next"),
@@ -355,33 +339,10 @@ const TABLE: &[Row] = &[
     inside(
         KeyScope::Panel,
         &["Esc"],
-        label!("in Mechanisms, Staleness or Twins: close"),
+        label!("in a panel: close it; in a view: back to the ring"),
         &[("Escape", Navigation::Leave)],
     ),
     browser(&["Esc"], label!("in a dialog: close")),
-    inside(
-        KeyScope::Matrix,
-        &["\u{2190}", "\u{2192}", "\u{2191}", "\u{2193}"],
-        label!("in the matrix of beliefs: to the pair beside, above, below"),
-        ARROWS,
-    ),
-    inside(
-        KeyScope::Matrix,
-        &["Home", "End", "PgUp", "PgDn"],
-        label!("in the matrix of beliefs: to the ends of the row, of the column"),
-        &[
-            ("Home", Navigation::First),
-            ("End", Navigation::Last),
-            ("PageUp", Navigation::Top),
-            ("PageDown", Navigation::Bottom),
-        ],
-    ),
-    inside(
-        KeyScope::Matrix,
-        &["Enter", "Space"],
-        label!("in the matrix of beliefs: choose the pair"),
-        &[("Enter", Navigation::Select), (" ", Navigation::Select)],
-    ),
     inside(
         KeyScope::Diagram,
         &["\u{2190}", "\u{2192}", "\u{2191}", "\u{2193}"],

@@ -67,13 +67,6 @@ fn check(
         let opened = shown.differs() && shown.level < trees.depth;
         prop_assert_eq!(children.count(), if opened { 2 } else { 0 });
     }
-    let counted = |level: u8| {
-        let of_it = trees.nodes.iter().filter(|it| it.level == level);
-        of_it.fold((0, 0), |(all, differ), it| (all + 1, differ + u32::from(it.differs())))
-    };
-    for level in &trees.levels {
-        prop_assert_eq!((level.compared, level.different), counted(level.level));
-    }
     Ok(())
 }
 
@@ -216,11 +209,6 @@ fn check_exchange(
         let expected: BTreeMap<u32, [u64; 2]> =
             expected.map(|((_, node), (it, _))| (*node, *it)).collect();
         prop_assert_eq!(shown.collect::<BTreeMap<_, _>>(), expected);
-        for level in &trees.levels {
-            let of_it = trees.nodes.iter().find(|it| it.level == level.level).expect("not empty");
-            let (_, at) = compared[&(range.end, of_it.node)];
-            prop_assert_eq!(level.exchanged.map(|(.., at)| at), Some(at));
-        }
     }
     let found: Vec<String> = frame.keys.iter().map(|it| it.key.clone()).collect();
     prop_assert_eq!(found, named);
@@ -294,9 +282,13 @@ fn a_crash_of_its_initiator_breaks_an_exchange_off() {
     timeline.command(Command::Crash(line.ends[0])).expect("it runs");
     let broken = timeline.lab().exchange(line.exchange, None).and_then(|it| it.exchange);
     assert_eq!(broken.and_then(|it| it.ended), Some((timeline.now(), Ending::BrokenOff)));
-    assert!(
-        timeline.lab().standing_trees(line.ends, None).is_none(),
-        "a stopped node has no trees"
+    let from_disk =
+        timeline.lab().standing_trees(line.ends, None).expect("the disk is still there");
+    timeline.command(Command::Restart(line.ends[0])).expect("it is down");
+    let kept = timeline.lab().standing_trees(line.ends, None).expect("both run");
+    assert_eq!(
+        from_disk.trees, kept.trees,
+        "a stopped node has the trees that it builds at its start"
     );
 }
 

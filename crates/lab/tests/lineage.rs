@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
 use ringside_lab::settings::{Order, ReadRepair};
-use ringside_lab::versions::{Lineage, Relation, WriteEnding};
+use ringside_lab::versions::{Lineage, WriteEnding};
 use ringside_lab::{BuiltIn, ClientId, Command, Dot, Duration, Focus, Instant, Lab, NodeId};
 
 const KEY: &str = "cart";
@@ -75,6 +75,11 @@ fn write_both_sides(order: Order) -> Lab {
     lab
 }
 
+fn are_concurrent(lineage: &Lineage, one: usize, other: usize) -> bool {
+    let are_known = [one, other].iter().all(|version| lineage.versions[*version].past.is_some());
+    are_known && !lineage.descends(one, other) && !lineage.descends(other, one)
+}
+
 #[test]
 fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_them() {
     for order in [Order::Dotted, Order::Plain] {
@@ -86,12 +91,12 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         assert_eq!(edges, BTreeSet::from([(old, left), (old, right)]), "{order:?}");
         let generations = [old, left, right].map(|it| lineage.versions[it].generation);
         assert_eq!(generations, [0, 1, 1]);
-        let comparison = lineage.compare(right, left).expect("both are there");
-        assert_eq!(comparison.relation, Relation::Concurrent);
-        assert_eq!(comparison.signs, "concurrent: C:1 > C:0 but A:1 < A:2", "{order:?}");
-        assert_eq!(comparison.deciding.len(), 2);
-        let comparison = lineage.compare(left, old).expect("both are there");
-        assert_eq!(comparison.signs, "A2 descends from A1: A:2 > A:1");
+        assert!(are_concurrent(&lineage, left, right) && lineage.descends(left, old));
+        let clock = |version: usize| -> Vec<String> {
+            lineage.versions[version].cells.iter().map(ToString::to_string).collect()
+        };
+        assert_eq!(lineage.actors, ["A", "C"]);
+        assert_eq!([clock(left), clock(right)], [["2", "0"], ["1", "1"]], "{order:?}");
         let holds: Vec<(NodeId, BTreeSet<String>)> =
             lineage.holders.iter().map(|it| (it.node, values(&lineage, &it.holds))).collect();
         for (node, held) in holds {
@@ -177,9 +182,7 @@ fn a_plain_vector_drops_a_write_that_no_client_had_seen() {
     let lineage = lab.lineage(KEY, ClientId::USER);
     let [milk, bread] = ["milk", "bread"].map(|value| of(&lineage, value));
     assert_eq!(lineage.current, [bread]);
-    let comparison = lineage.compare(milk, bread).expect("both are there");
-    assert_eq!(comparison.relation, Relation::Concurrent);
-    assert!(comparison.words.contains("with B:2 against B:1"), "{comparison:?}");
+    assert!(are_concurrent(&lineage, milk, bread));
     let dropped: Vec<_> = lineage.latest.did_drop.iter().map(|it| it.value.as_deref()).collect();
     assert_eq!(dropped, [Some("milk")]);
 }
@@ -304,14 +307,12 @@ proptest! {
         }
         for (older, newer) in &lineage.edges {
             prop_assert!(lineage.versions[*older].generation < lineage.versions[*newer].generation);
-            let relation = lineage.compare(*newer, *older).map(|it| it.relation);
-            prop_assert_eq!(relation, Some(Relation::After));
+            prop_assert!(lineage.descends(*newer, *older));
         }
         // Siblings are concurrent.
         for (place, one) in lineage.current.iter().enumerate() {
             for other in &lineage.current[..place] {
-                let relation = lineage.compare(*one, *other).map(|it| it.relation);
-                prop_assert_eq!(relation, Some(Relation::Concurrent));
+                prop_assert!(are_concurrent(&lineage, *one, *other));
             }
         }
         // A version that no replica holds and no later writer had seen was dropped. Dotted vectors drop

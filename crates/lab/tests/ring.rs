@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use ringside_lab::ring::{Agreement, Flows, RingFrame};
+use ringside_lab::ring::{Agreement, RingFrame};
 use ringside_lab::settings::Order;
-use ringside_lab::{BuiltIn, Command, Duration, Endpoint, Focus, Instant, Lab, NodeId};
+use ringside_lab::{BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId};
 use ringside_sim::{Entry, EntryKind};
 use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{Event, Key};
@@ -201,79 +201,36 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
     assert!(lab.ring_frame(0).fetches.is_empty());
 }
 
-fn party(end: Endpoint) -> Option<NodeId> {
-    match end {
-        Endpoint::Client(_) => None,
-        Endpoint::Node(node) => Some(node),
-    }
-}
-
 #[test]
-fn flows_equal_the_counts_of_the_journal() {
-    let mut lab = open("healthy", 7);
-    lab.advance_to(ms(500));
-    let mut flows = Flows::default();
-    flows.count(&lab);
-    let mut sent: BTreeMap<(Option<NodeId>, Option<NodeId>), BTreeMap<usize, u32>> =
-        BTreeMap::new();
-    let mut take = |entry: &Entry| {
-        if let EntryKind::Sent { message, .. } = &entry.kind {
-            let link = sent.entry((party(message.from), party(message.to))).or_default();
-            *link.entry(message.kind as usize).or_default() += 1;
+fn a_handover_lists_exactly_the_keys_that_get_another_owner() {
+    for name in ["join-leave", "equal-partitions", "placed-tokens"] {
+        let mut lab = open(name, 1);
+        let before = lab.cluster().ring().clone();
+        assert_eq!(lab.last_member_change(), None);
+        while lab.cluster().ring().nodes() == before.nodes() {
+            assert!(lab.step(), "a node joins in {name}");
         }
-    };
-    for part in 1..=8 {
-        while !lab.advance_with(ms(500 + part * 250), u64::MAX, &mut take) {}
-        flows.count(&lab);
+        let after = lab.cluster().ring();
+        let handover = lab.handover(lab.last_member_change().expect("a node has joined"));
+        let nodes = before.nodes().len() as u64;
+        let mut moved_by_modulo = 0;
+        for number in 0..5_000 {
+            let position = Key::new(&format!("key {number}")).position();
+            let owners = [&before, after].map(|ring| ring.preference_list(position, 1)[0]);
+            let turn = position as f64 / u64::MAX as f64;
+            let transfer = handover
+                .transfers
+                .iter()
+                .find(|range| (turn - range.start).rem_euclid(1.0) <= range.end - range.start);
+            assert_eq!(
+                transfer.map(|range| [range.from, range.to]),
+                (owners[0] != owners[1]).then_some(owners)
+            );
+            moved_by_modulo += u32::from(position % nodes != position % (nodes + 1));
+        }
+        assert!(
+            (f64::from(moved_by_modulo) / 5_000.0 - handover.modulo_share).abs() < 0.02,
+            "{name}"
+        );
     }
-    let listed = flows.read(&lab);
-    assert_eq!(listed.len(), sent.len());
-    for flow in &listed {
-        for (kind, per_second) in flow.per_second.iter().enumerate() {
-            let count = sent[&(flow.from, flow.to)].get(&kind).copied().unwrap_or(0);
-            assert!((per_second * 2.0 - f64::from(count)).abs() < 1e-9);
-        }
-    }
-    assert_eq!(flows.read(&lab), listed, "while time stands still, nothing changes");
-}
-
-#[test]
-fn flows_follow_the_load_and_end_with_it() {
-    let mut lab = open("healthy", 7);
-    let mut flows = Flows::default();
-    let mut advance = |lab: &mut Lab, seconds: u64| {
-        let mut listed = Vec::new();
-        for _ in 0..seconds * 10 {
-            lab.advance_to(lab.now() + Duration::from_ms(100));
-            listed = flows.read(lab);
-        }
-        listed
-    };
-    let from_clients = |listed: &[ringside_lab::ring::Flow]| -> f64 {
-        listed.iter().filter(|it| it.from.is_none()).map(ringside_lab::ring::Flow::total).sum()
-    };
-    let asked = from_clients(&advance(&mut lab, 20));
-    assert!((8.0..40.0).contains(&asked), "about twenty a second: {asked}");
-    let mut load = lab.frame(&Focus::default()).load;
-    load.on = false;
-    lab.command(Command::Load(load)).expect("it is possible");
-    assert!(advance(&mut lab, 5).is_empty());
-}
-
-#[test]
-fn flows_exclude_the_time_of_entries_that_the_journal_has_dropped() {
-    let mut lab = open("mailbox", 1);
-    let mut flows = Flows::default();
-    flows.count(&lab);
-    let mut written = 0;
-    while !lab.advance_with(ms(120_000), u64::MAX, &mut |_| written += 1) {}
-    assert!(written > 45_000, "more than the journal keeps: {written}");
-    let listed = flows.read(&lab);
-    let entries: Vec<_> = lab.journal(0..u64::MAX).collect();
-    let kept_s = lab.now().since(entries[0].at).as_us() as f64 / 1e6;
-    let sent = entries.iter().filter(|it| matches!(it.kind, EntryKind::Sent { .. })).count() as f64;
-    let total: f64 = listed.iter().map(ringside_lab::ring::Flow::total).sum();
-    assert!((total * kept_s - sent).abs() < 1e-6 * sent, "{total} {kept_s} {sent}");
-    // Another run has written fewer entries, so its flows have no earlier reading to count from.
-    assert!(flows.read(&open("healthy", 1)).is_empty());
 }

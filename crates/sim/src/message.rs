@@ -156,7 +156,8 @@ pub enum Contents {
 }
 
 impl Contents {
-    fn of(siblings: &Siblings) -> Self {
+    /// Returns the contents of a message with these versions.
+    pub fn of(siblings: &Siblings) -> Self {
         siblings.values().fold(Self::NoValue, |earlier, value| match earlier {
             Self::Value(last) | Self::Siblings(_, last) => Self::Siblings(last, value.clone()),
             _ => Self::Value(value.clone()),

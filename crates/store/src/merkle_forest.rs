@@ -8,7 +8,7 @@ use crate::merkle::Tree;
 use crate::settings::Order;
 use crate::storage::Storage;
 use crate::version::Siblings;
-use crate::{Key, Position, Range};
+use crate::{Disk, Key, Position, Range};
 
 /// The Merkle trees of a node, each over the keys of one range, updated on every write.
 #[derive(Clone, Debug)]
@@ -62,6 +62,17 @@ impl MerkleForest {
     /// The depth of the trees.
     pub(crate) const fn depth(&self) -> u8 {
         self.depth
+    }
+}
+
+impl Disk {
+    /// Builds the Merkle tree of a range, as a node with anti-entropy would keep it. It reads every key of the range.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `depth` is above 16.
+    pub fn build_tree(&self, range: Range, depth: u8, order: Order) -> Tree {
+        build_tree(range, depth, &self.storage, order)
     }
 }
 

@@ -38,6 +38,11 @@ pub fn seconds(at: Instant) -> String {
     format!("{}{} s", thousands(tenths / 10), number(&format!(".{}", tenths % 10)))
 }
 
+/// Formats a share in whole percent: `15%`.
+pub fn whole_percent(share: f64) -> String {
+    percent((share * 100.0).round() / 100.0)
+}
+
 /// Formats a position in a list: `1st`.
 pub fn ordinal(number: usize) -> String {
     match (number % 10, number % 100) {

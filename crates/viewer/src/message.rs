@@ -11,10 +11,10 @@ use crate::features::diagram::DiagramMessage;
 use crate::features::files::FileMessage;
 use crate::features::find::FindMessage;
 use crate::features::gossip::GossipMessage;
+use crate::features::hash_ring::HashRingMessage;
 use crate::features::lessons::LessonMessage;
 use crate::features::merkle::MerkleMessage;
 use crate::features::navigation::{RunMessage, StoryMessage};
-use crate::features::ranges::RangesMessage;
 use crate::features::second_window::WindowMessage;
 use crate::features::twins::TwinsMessage;
 use crate::features::versions::VersionsMessage;
@@ -95,7 +95,7 @@ pub enum Message {
     Advisor(AdvisorMessage),
     /// Controls the second window.
     Window(WindowMessage),
-    /// Controls the Diagram lens.
+    /// Controls the diagram of all messages.
     Diagram(DiagramMessage),
     /// Controls the Versions lens.
     Versions(VersionsMessage),
@@ -105,8 +105,8 @@ pub enum Message {
     Gossip(GossipMessage),
     /// Controls the Twins lens.
     Twins(TwinsMessage),
-    /// Controls the Ranges lens.
-    Ranges(RangesMessage),
+    /// Controls the hash ring.
+    HashRing(HashRingMessage),
 }
 
 impl Message {
@@ -142,12 +142,12 @@ impl Message {
             Self::WorkerAnswer(WorkerKind::Predictor, _) => Part::Staleness,
             Self::WorkerAnswer(WorkerKind::Prover, _) => Part::Proofs,
             Self::Window(_) => Part::SecondWindow,
-            Self::Diagram(_) => Part::Lens(Lens::Diagram),
+            Self::Diagram(_) => Part::Diagram,
             Self::Versions(_) => Part::Lens(Lens::Versions),
             Self::Merkle(_) => Part::Lens(Lens::Merkle),
             Self::Gossip(_) => Part::Lens(Lens::Gossip),
             Self::Twins(_) => Part::Lens(Lens::Twins),
-            Self::Ranges(_) => Part::Lens(Lens::Ranges),
+            Self::HashRing(_) => Part::Lens(Lens::HashRing),
         })
     }
 }
@@ -186,7 +186,7 @@ groups!(
     Merkle(MerkleMessage),
     Gossip(GossipMessage),
     Twins(TwinsMessage),
-    Ranges(RangesMessage),
+    HashRing(HashRingMessage),
 );
 
 /// A change of the request form.
@@ -352,13 +352,6 @@ pub enum Shortcut {
     Slower,
     /// Switches to a lens.
     ShowLens(Lens),
-    /// Zooms the ring in or out.
-    Zoom {
-        /// Whether to zoom in.
-        nearer: bool,
-    },
-    /// Shows the whole ring.
-    Fit,
     /// Sends the request of the form.
     Ask(Verb),
     /// Partitions the selected nodes from the others.

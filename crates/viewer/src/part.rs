@@ -23,6 +23,8 @@ pub enum Part {
     Lessons,
     /// The choice of N, R and W for measured latencies.
     Advisor,
+    /// The diagram of all messages, which the details of Messages show.
+    Diagram,
     /// Opening files.
     Files,
     /// The second window.
@@ -41,6 +43,7 @@ impl Part {
         match self {
             Self::Lens(Lens::Staleness) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
+            Self::Panel(SidePanel::Details) => &[Self::Diagram],
             Self::Lens(Lens::Compare) => &[Self::Staleness, Self::Proofs],
             Self::Panel(SidePanel::Promises) => &[Self::Readings, Self::Proofs],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],

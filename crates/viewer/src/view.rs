@@ -7,25 +7,25 @@ use ringside_lab::frame::{Frame, LogLine, Reader};
 use ringside_lab::promises::InvariantStatus;
 use ringside_lab::slo::Board;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_lab::versions::Lineage;
-use ringside_lab::{Command, InFlight, NodeId, Scenario, Token};
+use ringside_lab::{Command, InFlight, NodeId, Scenario};
 
 use crate::Part;
 use crate::features::advisor::AdvisorState;
 use crate::features::diagram::DiagramState;
 use crate::features::find::FindState;
-use crate::features::gossip::{GossipFrame, GossipState};
+use crate::features::gossip::GossipFrame;
+use crate::features::hash_ring::HashRingFrame;
 use crate::features::lessons::LessonFrame;
-use crate::features::merkle::{MerkleFrame, MerkleState};
+use crate::features::merkle::MerkleFrame;
+use crate::features::messages::MessagesFrame;
 use crate::features::proofs::ProofAnswers;
-use crate::features::ranges::{RangesFrame, RangesState};
 use crate::features::readings::KeyVerdict;
 use crate::features::staleness::{InstrumentReadings, Predictions};
 use crate::features::twins::TwinsFrame;
-use crate::features::versions::VersionsState;
+use crate::features::versions::VersionsFrame;
 use crate::part::{Loading, Parts};
+use crate::pictures::Point;
 use crate::pictures::diagram::DiagramFrame;
-use crate::pictures::ranges::{Dial, Point};
 use crate::pictures::strips::Strips;
 use crate::pictures::values::ValueMarks;
 use crate::state::checklist::Checklist;
@@ -151,8 +151,10 @@ pub struct Snapshot {
     pub has_several_keys: bool,
     /// For each node, the number of keys that it lacks and that are not on their way to it.
     pub overdue_keys: Vec<u32>,
-    /// The members of the ring in the order of their places, clockwise from the top.
-    pub places: Vec<NodeId>,
+    /// The members of the ring, by number.
+    pub members: Vec<NodeId>,
+    /// The members clockwise from the top, each with the index of its side or else of its data centre.
+    pub places: Vec<(NodeId, usize)>,
     /// The sides of the partition: Ann's, Ben's, and any others. It is empty without a clean partition.
     pub sides: Vec<Vec<NodeId>>,
     /// Two points on the line along which the user has drawn the partition, if she has.
@@ -167,10 +169,6 @@ pub struct Snapshot {
     pub opening: Option<OpeningStage>,
     /// The numbers of stale reads and of all reads under the present N, R and W.
     pub reads: (u64, u64),
-    /// The tokens of the ring.
-    pub tokens: Rc<Vec<Token>>,
-    /// The members of the ring and their places.
-    pub dial: Rc<Dial>,
     /// What the person who makes the next request has read of the selected key, while the form is open.
     pub reader: Option<Reader>,
     /// The messages that the user can act on: the held ones and, in a pause, the next to arrive.
@@ -201,6 +199,8 @@ pub struct Snapshot {
     pub proofs: Rc<ProofAnswers>,
     /// The data of the open lens.
     pub lens: LensFrame,
+    /// The diagram of all messages with its settings, while the details of Messages are open.
+    pub diagram: Option<(DiagramState, Rc<DiagramFrame>)>,
     /// The sentence of the open lens, or `None` if the ring's sentence holds for it.
     pub lens_sentence: Option<Sentence>,
     /// The open lesson.
@@ -221,23 +221,23 @@ impl PartialEq for Snapshot {
     }
 }
 
-/// The settings and the data of the open lens.
+/// The data of the open view.
 #[derive(Debug)]
 pub enum LensFrame {
-    /// The lens needs nothing beyond the rest of the snapshot, or it is not loaded yet.
+    /// The view needs nothing beyond the rest of the snapshot, or it is not loaded yet.
     Nothing,
-    /// The space-time diagram.
-    Diagram(DiagramState, Rc<DiagramFrame>),
-    /// The versions of the selected key, or `None` without a key.
-    Versions(VersionsState, Option<Rc<Lineage>>),
-    /// The exchanges of anti-entropy.
-    Merkle(MerkleState, Rc<MerkleFrame>),
+    /// The messages of the selected operation.
+    Messages(Rc<MessagesFrame>),
+    /// The versions of the selected key.
+    Versions(Rc<VersionsFrame>),
+    /// The Merkle trees of two replicas.
+    Merkle(Rc<MerkleFrame>),
     /// The beliefs of the nodes.
-    Gossip(GossipState, Rc<GossipFrame>),
+    Gossip(Rc<GossipFrame>),
     /// Two runs side by side.
     Twins(Rc<TwinsFrame>),
-    /// The ring with its tokens, ranges and keys.
-    Ranges(RangesState, Rc<RangesFrame>),
+    /// The ranges of the ring.
+    HashRing(Rc<HashRingFrame>),
     /// A live chart of Staleness.
     Strips(Rc<Strips>),
 }

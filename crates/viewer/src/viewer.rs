@@ -104,7 +104,8 @@ impl Viewer {
             return;
         }
         let written = self.session.lab().written();
-        let is_due = self.frames.snapshot_rate.is_due(now_ms, written, self.session.is_flowing());
+        let is_due =
+            self.frames.snapshot_rate.is_due(now_ms, written, self.session.are_messages_too_fast());
         let needs_own_frame = self.session.is_playing() && self.frames.work_ms > SHARED_FRAME_MS;
         // If the snapshot takes this frame, the run makes up for it in the next one.
         let advances = !(is_due && needs_own_frame);
@@ -304,8 +305,9 @@ impl Viewer {
         if self.session.playback.is_paused() {
             return true;
         }
-        // Flow lines change only with a snapshot. They are painted in the frame after it, to spread the work.
-        let has_changed = !self.session.is_flowing() || self.frames.had_snapshot;
+        // Without moving messages, a picture changes only with a snapshot. It is painted in the frame after it, to spread
+        // the work.
+        let has_changed = !self.session.are_messages_too_fast() || self.frames.had_snapshot;
         let has_waited = now_ms - self.frames.painted_ms >= REDUCED_MOTION_PAINT_MS;
         has_changed && (has_waited || !self.session.environment.reduced_motion)
     }

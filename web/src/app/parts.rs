@@ -7,11 +7,12 @@ use ringside_viewer::features::explanations::Explanations;
 use ringside_viewer::features::files::Files;
 use ringside_viewer::features::find::Find;
 use ringside_viewer::features::gossip::Gossip;
+use ringside_viewer::features::hash_ring::HashRing;
 use ringside_viewer::features::lessons::Lessons;
 use ringside_viewer::features::merkle::Merkle;
+use ringside_viewer::features::messages::Messages;
 use ringside_viewer::features::navigation::Navigation;
 use ringside_viewer::features::proofs::Proofs;
-use ringside_viewer::features::ranges::Ranges;
 use ringside_viewer::features::readings::Readings;
 use ringside_viewer::features::second_window::SecondWindow;
 use ringside_viewer::features::staleness::Staleness;
@@ -21,7 +22,10 @@ use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::{Feature, Part};
 
-use super::{dialogs, lenses, panels};
+use super::{compare, dialogs, panels};
+use crate::components::details::details_panel;
+use crate::components::diagram::diagram_picture;
+use crate::components::picture::scene_view;
 use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::lazy::{Loading, lazy};
 use crate::runtime::{Code, Render};
@@ -37,7 +41,8 @@ pub(crate) fn load(part: Part) -> Loading<Code> {
         Part::SecondWindow => lazy!(navigation: Code = feature::<SecondWindow>()),
         Part::Staleness => lazy!(staleness: Code = feature::<Staleness>()),
         Part::Lessons => lazy!(lessons: Code = both::<Lessons>(panels::lesson)),
-        Part::Advisor => lazy!(staleness: Code = both::<Advisor>(lenses::advisor)),
+        Part::Advisor => lazy!(staleness: Code = both::<Advisor>(compare::advisor)),
+        Part::Diagram => lazy!(details: Code = both::<Diagram>(diagram_picture)),
         Part::Files => lazy!(navigation: Code = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: Code = components(dialogs::runs)),
         Part::Dialog(Dialog::Find) => lazy!(panels: Code = both::<Find>(dialogs::find)),
@@ -55,6 +60,7 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
         SidePanel::Promises => lazy!(panels: Code = components(panels::promises)),
         SidePanel::Objectives => lazy!(panels: Code = components(panels::objectives)),
         SidePanel::Measurements => lazy!(staleness: Code = components(measurements_panel)),
+        SidePanel::Details => lazy!(details: Code = components(details_panel)),
         SidePanel::Log => lazy!(panels: Code = components(panels::log)),
         SidePanel::Faults => lazy!(panels: Code = components(panels::faults)),
         SidePanel::Load => lazy!(panels: Code = components(panels::workload)),
@@ -66,18 +72,18 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
     }
 }
 
-/// The lenses that a lecture rarely opens share a file, in which they compress better.
+/// The views that are a scene share most of their code, and so a file.
 fn load_lens(lens: Lens) -> Loading<Code> {
     match lens {
         Lens::Ring => unreachable!("the ring is a part of the first screen"),
-        Lens::Diagram => lazy!(lenses: Code = both::<Diagram>(lenses::diagram)),
-        Lens::Versions => lazy!(versions: Code = both::<Versions>(lenses::versions)),
-        Lens::Merkle => lazy!(lenses: Code = both::<Merkle>(lenses::merkle)),
-        Lens::Gossip => lazy!(lenses: Code = both::<Gossip>(lenses::gossip)),
-        Lens::Twins => lazy!(lenses: Code = both::<Twins>(lenses::twins)),
-        Lens::Ranges => lazy!(lenses: Code = both::<Ranges>(lenses::ranges)),
+        Lens::Messages => lazy!(views: Code = both::<Messages>(scene_view)),
+        Lens::Versions => lazy!(views: Code = both::<Versions>(scene_view)),
+        Lens::Merkle => lazy!(views: Code = both::<Merkle>(scene_view)),
+        Lens::Gossip => lazy!(views: Code = both::<Gossip>(scene_view)),
+        Lens::Twins => lazy!(views: Code = both::<Twins>(scene_view)),
+        Lens::HashRing => lazy!(views: Code = both::<HashRing>(scene_view)),
         Lens::Staleness => lazy!(staleness: Code = components(staleness_view)),
-        Lens::Compare => lazy!(staleness: Code = components(lenses::compare)),
+        Lens::Compare => lazy!(staleness: Code = components(compare::compare)),
     }
 }
 

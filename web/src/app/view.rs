@@ -95,7 +95,7 @@ fn side(runtime: &Runtime, view: &View) -> Html {
             }
             <QuorumPanel quorum={frame.quorum} promise={frame.promise.clone()} levels={frame.levels}
                 centres={frame.centres_promise} copies={snapshot.copies.clone()}
-                nodes={snapshot.dial.members().len().max(1)}>
+                nodes={snapshot.members.len().max(1)}>
                 { runtime.render(Part::Proofs, view) }
             </QuorumPanel>
             if panel.is_none() && !view.is_taught() {

@@ -2,10 +2,7 @@
 
 pub(crate) mod charts;
 pub(crate) mod diagram_canvas;
-pub(crate) mod messages;
-pub(crate) mod ranges;
 pub(crate) mod svg;
-pub(crate) mod version_graph;
 
 /// Returns the number with which a CSS value begins, without its unit, or `None` if it begins with none. The browser parses it:
 /// our own parser's tables would be loaded with the first screen.

@@ -11,5 +11,6 @@ pub mod instruments;
 pub mod merkle;
 pub mod promises;
 pub mod ring;
+pub mod sequence;
 pub mod verdict;
 pub mod versions;

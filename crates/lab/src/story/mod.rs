@@ -84,7 +84,8 @@ impl Look {
 pub enum View {
     /// The copies of the selected key, with the messages in flight.
     Ring,
-    /// The space-time diagram.
+    /// The messages of the selected operation.
+    #[serde(alias = "messages")]
     Diagram,
     /// The versions of the selected key.
     Versions,
@@ -100,6 +101,7 @@ pub enum View {
     OverTime,
     /// Staleness: the SLOs.
     Slos,
-    /// The ring with its tokens, ranges and keys.
+    /// The hash ring with its tokens, ranges and keys.
+    #[serde(alias = "hash_ring")]
     Ranges,
 }

@@ -7,6 +7,7 @@ mod checkpoints;
 mod diff;
 mod judged;
 mod landmarks;
+mod sequences;
 
 pub use crate::observers::{Column, Mark, MarkKind};
 pub use diff::FrameDiff;

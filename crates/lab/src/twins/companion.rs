@@ -75,6 +75,11 @@ impl Companion {
         &self.timeline
     }
 
+    /// Returns a copy of the companion's run to continue from.
+    pub fn copy_ahead(&mut self) -> Lab {
+        self.timeline.copy_ahead()
+    }
+
     /// Returns the knob that is changed in the twin, or `None` if the companion is another run.
     pub const fn knob(&self) -> Option<Knob> {
         self.knob

@@ -248,6 +248,11 @@ impl Cluster {
         (0..).map(NodeId).zip(&self.hosts).map(|(id, host)| host.view(id))
     }
 
+    /// The way in which the ring is divided among the nodes.
+    pub const fn partitioning(&self) -> &ringside_store::Partitioning {
+        &self.config.partitioning
+    }
+
     /// The behaviour of the channels.
     pub const fn channels(&self) -> &Channels {
         &self.network.channels

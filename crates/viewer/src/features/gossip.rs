@@ -1,85 +1,208 @@
-//! The Gossip lens: what each node believes of the others, and the suspicion of one pair over time.
+//! The Gossip view: one node, and what each of the others believes of it.
 
 use std::rc::Rc;
 
-use ringside_lab::NodeId;
 use ringside_lab::copies::Sentence;
-use ringside_lab::gossip::{Beliefs, PhiTrace};
+use ringside_lab::gossip::{Belief, Beliefs, PhiTrace};
+use ringside_lab::words::list;
+use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};
 
 use crate::state::lens::Lens;
-use crate::{Change, Feature, LensFrame, Message, Session, Snapshot};
+use crate::state::offer::Offer;
+use crate::{Change, Feature, LensFrame, Mechanism, Message, Session, Snapshot, format};
 
-/// The settings of the gossip lens.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct GossipState {
-    /// The observer and the subject whose suspicion trace is shown.
-    pub pair: Option<(NodeId, NodeId)>,
-    /// Whether only nodes with a wrong belief, or the subject of one, are listed.
-    pub errors_only: bool,
-}
+/// The virtual time for which a line shows that two nodes have gossiped.
+const RECENT: Duration = Duration::from_ms(200);
 
-/// A change of the settings.
+/// A choice in the details of Gossip. It holds until they are closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GossipMessage {
-    /// Selects an observer and a subject.
-    Choose(NodeId, NodeId),
-    /// Sets whether only nodes with a wrong belief, or the subject of one, are listed.
-    SetErrorsOnly(bool),
+    /// Chooses the node that the picture is about.
+    SetSubject(NodeId),
+    /// Chooses the node whose suspicion is charted.
+    SetObserver(NodeId),
 }
 
-/// The frame of the gossip lens.
+/// What one node believes of another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Opinion {
+    /// The other node is up.
+    Up,
+    /// The failure detector suspects it.
+    Down,
+    /// It is joining.
+    Joining,
+    /// It is leaving.
+    Leaving,
+    /// It has left, or was removed.
+    Gone,
+    /// Nothing was heard of it.
+    Unknown,
+}
+
+impl Opinion {
+    /// Returns the opinion of a belief. A suspicion outranks what was heard.
+    pub const fn of(belief: &Belief) -> Self {
+        match belief.standing {
+            _ if belief.suspected => Self::Down,
+            None => Self::Unknown,
+            Some(Status::Joining) => Self::Joining,
+            Some(Status::Normal) => Self::Up,
+            Some(Status::Leaving) => Self::Leaving,
+            Some(Status::Left | Status::Removed) => Self::Gone,
+        }
+    }
+
+    /// The opinion in a word.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Up => text!("up"),
+            Self::Down => text!("down"),
+            Self::Joining => text!("joining"),
+            Self::Leaving => text!("leaving"),
+            Self::Gone => text!("gone"),
+            Self::Unknown => text!("unknown"),
+        }
+    }
+
+    pub(crate) fn quote(self, subject: NodeId) -> String {
+        text!("\u{201c}{subject} is {state}\u{201d}", state = self.word())
+    }
+}
+
+/// The data of Gossip.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GossipFrame {
     /// The beliefs of all nodes.
-    pub beliefs: Rc<Beliefs>,
-    /// The suspicion trace of the selected pair.
-    pub phi_trace: Option<Rc<PhiTrace>>,
+    pub beliefs: Beliefs,
+    /// The node that the picture is about.
+    pub subject: NodeId,
+    /// The opinion of each other running member about that node.
+    pub opinions: Vec<(NodeId, Opinion)>,
+    /// The senders and receivers of the latest gossip.
+    pub recent: Vec<(NodeId, NodeId)>,
+    /// One node's suspicion of the subject over time, while the details are open.
+    pub phi_trace: Option<PhiTrace>,
 }
 
-/// The feature of the Gossip lens.
+impl GossipFrame {
+    pub(crate) fn opinion(&self, observer: NodeId) -> Option<Opinion> {
+        self.opinions.iter().find(|(node, _)| *node == observer).map(|(_, opinion)| *opinion)
+    }
+
+    /// Returns the opinion that the most nodes have.
+    pub(crate) fn majority(&self) -> Option<Opinion> {
+        self.opinions
+            .iter()
+            .map(|(_, opinion)| *opinion)
+            .max_by_key(|opinion| self.holders(*opinion).len())
+    }
+
+    fn holders(&self, wanted: Opinion) -> Vec<NodeId> {
+        self.opinions
+            .iter()
+            .filter(|(_, opinion)| *opinion == wanted)
+            .map(|(node, _)| *node)
+            .collect()
+    }
+
+    /// Whether the subject answers other nodes.
+    pub(crate) fn answers(&self) -> bool {
+        self.beliefs.truths[self.subject.index()].answers()
+    }
+
+    /// The true state of the subject in a word.
+    pub(crate) fn truth(&self) -> &'static str {
+        let truth = self.beliefs.truths[self.subject.index()];
+        if !truth.up {
+            text!("crashed")
+        } else if truth.paused {
+            text!("paused")
+        } else {
+            text!("running")
+        }
+    }
+}
+
+/// The feature of Gossip.
 #[derive(Debug, Default)]
 pub struct Gossip {
-    state: GossipState,
+    chosen_subject: Option<NodeId>,
+    chosen_observer: Option<NodeId>,
+    /// The subject of the last picture. It stays until another node is in trouble.
+    subject: Option<NodeId>,
 }
 
 impl Gossip {
-    /// Returns the pair whose suspicion the run has to record.
-    fn watched_pair(&self, session: &Session) -> Option<(NodeId, NodeId)> {
-        if session.layout.lens == Lens::Gossip { self.state.pair } else { None }
+    /// Chooses the subject: the node that the user or the story points at, or else a node in trouble.
+    fn choose_subject(
+        &self,
+        session: &Session,
+        beliefs: &Beliefs,
+        members: &[NodeId],
+    ) -> Option<NodeId> {
+        let told = session.selection.highlighted.first().filter(|_| session.is_story_leading());
+        let pointed = [self.chosen_subject.as_ref(), session.selection.nodes.first(), told];
+        if let Some(node) = pointed.into_iter().flatten().find(|node| members.contains(node)) {
+            return Some(*node);
+        }
+        let sides = session.lab().sides();
+        let trouble = |node: &NodeId| {
+            let mut opinions =
+                beliefs.rows.iter().flatten().map(|row| Opinion::of(&row[node.index()]));
+            let is_cut_off = sides.iter().skip(1).any(|side| side.contains(node));
+            let is_doubted =
+                is_cut_off || (sides.is_empty() && opinions.any(|opinion| opinion != Opinion::Up));
+            let is_middle = *node == members[members.len() / 2];
+            (
+                !beliefs.truths[node.index()].answers(),
+                is_doubted,
+                Some(*node) == self.subject,
+                is_middle,
+            )
+        };
+        members.iter().copied().max_by_key(trouble)
+    }
+
+    /// Returns the observer and the subject whose suspicion the run has to record.
+    fn charted_pair(&self, session: &Session) -> Option<(NodeId, NodeId)> {
+        let subject = self.chosen_subject.or(self.subject)?;
+        if session.layout.lens != Lens::Gossip || !session.shows_details() {
+            return None;
+        }
+        let nodes = session.lab().cluster().nodes().filter(|view| view.id != subject);
+        let observer =
+            nodes.min_by_key(|view| (Some(view.id) != self.chosen_observer, !view.up))?;
+        Some((observer.id, subject))
     }
 }
 
 impl Feature for Gossip {
     fn handle(&mut self, _session: &mut Session, message: Message) {
         match message {
-            Message::Gossip(GossipMessage::Choose(observer, subject)) => {
-                self.state.pair = Some((observer, subject));
-            }
-            Message::Gossip(GossipMessage::SetErrorsOnly(only)) => self.state.errors_only = only,
+            Message::Gossip(GossipMessage::SetSubject(node)) => self.chosen_subject = Some(node),
+            Message::Gossip(GossipMessage::SetObserver(node)) => self.chosen_observer = Some(node),
             _ => unreachable!("the viewer routes each message to its feature"),
         }
     }
 
     fn on_change(&mut self, session: &mut Session, change: Change) {
-        match change {
-            Change::Run => {
-                let node_count = session.lab().cluster().nodes().count();
-                self.state
-                    .pair
-                    .take_if(|(one, other)| one.index().max(other.index()) >= node_count);
-            }
-            // The trace that was recorded on the way is only as long as the way.
-            Change::Seek => {
-                let pair = self.watched_pair(session);
-                session.run.timeline.watch_phi(pair);
-            }
-            Change::Branch | Change::Future => {}
+        let node_count = session.lab().cluster().nodes().count();
+        for node in [&mut self.chosen_subject, &mut self.subject] {
+            node.take_if(|node| change == Change::Run || node.index() >= node_count);
         }
+        // The trace that was recorded on the way of a seek is only as long as the way.
+        let pair = self.charted_pair(session);
+        session.run.timeline.watch_phi(pair);
     }
 
     fn update(&mut self, session: &mut Session) {
-        let pair = self.watched_pair(session);
+        if !session.shows_details() {
+            self.chosen_subject = None;
+            self.chosen_observer = None;
+        }
+        let pair = self.charted_pair(session);
         if session.lab().watched_phi() != pair {
             session.run.timeline.watch_phi(pair);
         }
@@ -89,19 +212,92 @@ impl Feature for Gossip {
         if session.layout.lens != Lens::Gossip {
             return;
         }
-        let beliefs = Rc::new(session.lab().beliefs());
-        let phi_trace = session.lab().phi_trace().map(Rc::new);
-        snapshot.lens_sentence = Some(sentence(&beliefs));
-        snapshot.lens = LensFrame::Gossip(self.state, Rc::new(GossipFrame { beliefs, phi_trace }));
+        let lab = session.lab();
+        let beliefs = lab.beliefs();
+        self.subject = self.choose_subject(session, &beliefs, &snapshot.members);
+        let Some(subject) = self.subject else { return };
+        let opinion = |node: &NodeId| {
+            Some((*node, Opinion::of(&beliefs.rows[node.index()].as_ref()?[subject.index()])))
+        };
+        let others = snapshot.members.iter().filter(|node| **node != subject);
+        let opinions = others.filter_map(opinion).collect();
+        let frame = GossipFrame {
+            beliefs,
+            subject,
+            opinions,
+            recent: recent_gossip(lab),
+            phi_trace: lab.phi_trace(),
+        };
+        snapshot.lens_sentence = Some(caption(&frame));
+        session.offer(snapshot, Vec::from_iter(offer(&frame, session.lab())));
+        snapshot.lens = LensFrame::Gossip(Rc::new(frame));
     }
 }
 
-fn sentence(beliefs: &Beliefs) -> Sentence {
-    let (all, wrong) = beliefs.counted();
-    let beliefs = count!(all, "# belief", "# beliefs");
-    let point = match wrong {
-        0 => count!(all, "All # belief are true.", "All # beliefs are true."),
-        _ => count!(wrong, "# of {beliefs} is wrong.", "# of {beliefs} are wrong."),
-    };
-    Sentence::new(point, text!("A node knows of the others only what it has heard."))
+fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
+    let recent =
+        lab.journal(0..u64::MAX).rev().take_while(|entry| lab.now().since(entry.at) < RECENT);
+    let gossip = recent.filter_map(|entry| match &entry.kind {
+        EntryKind::Delivered { message } if message.kind == MessageKind::Gossip => {
+            match (message.from, message.to) {
+                (Endpoint::Node(from), Endpoint::Node(to)) => Some((from, to)),
+                _ => None,
+            }
+        }
+        _ => None,
+    });
+    gossip.collect()
+}
+
+fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
+    let truth = frame.beliefs.truths[frame.subject.index()];
+    let is_unanimous = |opinion| frame.holders(opinion).len() == frame.opinions.len();
+    if !frame.beliefs.on {
+        Some(Offer::SwitchOn(Mechanism::Gossip))
+    } else if !truth.up {
+        is_unanimous(Opinion::Down).then_some(Offer::Restart(frame.subject))
+    } else if !lab.cluster().cuts().is_empty() {
+        Some(Offer::Heal)
+    } else {
+        is_unanimous(Opinion::Up).then_some(Offer::Crash(frame.subject))
+    }
+}
+
+fn caption(frame: &GossipFrame) -> Sentence {
+    let subject = frame.subject;
+    if !frame.beliefs.on {
+        return Sentence::new(
+            text!("Gossip is off, so no node notices a failure."),
+            text!("Each node believes that all others are up."),
+        );
+    }
+    let suspicious = frame.holders(Opinion::Down);
+    let nodes =
+        if suspicious.len() > 3 { format::first_few(&suspicious, 3) } else { list(&suspicious) };
+    let suspect = count!(
+        suspicious.len() as u64,
+        "{nodes} suspects {subject}.",
+        "{nodes} suspect {subject}."
+    );
+    match (frame.answers(), suspicious.len()) {
+        (true, 0) => Sentence::new(
+            text!("No node suspects {subject}."),
+            text!("Suspicion grows until gossip brings its next heartbeat."),
+        ),
+        (true, _) => Sentence::new(
+            suspect,
+            text!("{subject} is running, but its heartbeats have not arrived."),
+        ),
+        (false, 0) => Sentence::new(
+            text!("{subject} is silent, and no node suspects it yet."),
+            text!("Its heartbeat has stopped, and suspicion grows."),
+        ),
+        (false, number) if number < frame.opinions.len() => {
+            Sentence::new(suspect, text!("For now, the nodes disagree."))
+        }
+        (false, _) => Sentence::new(
+            text!("All running nodes suspect {subject}."),
+            text!("Each has decided by itself, from the silence alone."),
+        ),
+    }
 }

@@ -1,12 +1,40 @@
 //! Pictures as plain data: geometry, shapes and colours by name. `web` paints them.
 
+pub mod cuts;
 pub mod diagram;
+mod gossip;
+mod hash_ring;
 pub mod kinds;
+mod merkle;
+mod messages;
 mod point;
-pub mod ranges;
 pub mod ring;
+pub mod scene;
+mod small_ring;
 pub mod strips;
+mod twins;
 pub mod values;
+mod versions;
 pub mod xml;
 
 pub use point::Point;
+
+use crate::{LensFrame, Viewer};
+use scene::{Scene, Size};
+
+/// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
+pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
+    let view = viewer.view();
+    let snapshot = &view.snapshot;
+    let marks = &snapshot.marks;
+    let lab = viewer.lab();
+    Some(match &snapshot.lens {
+        LensFrame::Messages(frame) => messages::draw(frame, lab.now(), marks, size),
+        LensFrame::Versions(frame) => versions::draw(frame, marks, size),
+        LensFrame::Merkle(frame) => merkle::draw(frame, lab, marks, size),
+        LensFrame::HashRing(frame) => hash_ring::draw(frame, snapshot, size),
+        LensFrame::Gossip(frame) => gossip::draw(frame, snapshot, lab, size),
+        LensFrame::Twins(frame) => twins::draw(frame, marks, size),
+        LensFrame::Nothing | LensFrame::Strips(_) => return None,
+    })
+}

@@ -12,6 +12,17 @@ pub struct Point {
 }
 
 impl Point {
+    /// Creates a point.
+    pub const fn new(x: f64, y: f64) -> Self {
+        Self { x, y }
+    }
+
+    /// Returns the point that lies so far to the right and downwards.
+    #[must_use]
+    pub const fn moved(self, right: f64, down: f64) -> Self {
+        Self::new(self.x + right, self.y + down)
+    }
+
     /// Returns the point at a distance from the origin, and at a turn that runs clockwise from the top, from 0 to 1.
     pub fn polar(turn: f64, radius: f64) -> Self {
         let (sine, cosine) = libm::sincos(turn * TAU);

@@ -1,7 +1,7 @@
 //! Marks of values: a colour and a shape for each text, the same in every part of the page.
 //!
 //! Each text has a usual mark, so that a value looks the same in every view and in every run. [`ValueMarks`] departs from
-//! it where two values of one key would have the same shape. Shapes and letters carry the difference where colours can't.
+//! it where two values of one key would have the same shape. Shapes carry the difference where colours can't.
 
 use ringside_lab::story::opening::VALUES;
 
@@ -70,9 +70,6 @@ pub struct ValueMark {
     pub hue: Hue,
     /// Its shape.
     pub outline: Outline,
-    /// The letters that stand for the text where there is no room for it: the first one, and the last digit of a
-    /// number at the end.
-    pub letters: String,
 }
 
 impl Hue {
@@ -114,19 +111,15 @@ impl ValueMark {
     /// Returns the usual mark of a value.
     pub fn of(value: &str) -> Self {
         let lower = value.trim().to_lowercase();
-        let (word, number) = split_number(&lower);
-        let letters = value.trim().chars().find(|letter| letter.is_alphanumeric()).into_iter();
-        let digit =
-            if word.is_empty() { None } else { number.and_then(|digits| digits.chars().last()) };
-        let letters = letters.chain(digit).collect();
+        let word = without_number(&lower);
         if let Some((_, hue, outline)) = NAMED.into_iter().find(|named| named.0 == word) {
-            return Self { hue, outline, letters };
+            return Self { hue, outline };
         }
         let mixed = mix(&lower);
         // Red warns, so only the word gets it.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
         let hue = named_hue(word).unwrap_or(hues[mixed % hues.len()]);
-        Self { hue, outline: NAMED[mixed / 8 % 8].2, letters }
+        Self { hue, outline: NAMED[mixed / 8 % 8].2 }
     }
 }
 
@@ -187,7 +180,7 @@ impl ValueMarks {
         let outlines = std::iter::once(mark.outline).chain(NAMED.map(|named| named.2));
         let free = outlines.filter(|outline| marks().all(|other| other.outline != *outline));
         mark.outline = free.min_by_key(|outline| is_reserved(*outline)).unwrap_or(mark.outline);
-        if named_hue(split_number(&word).0).is_none() {
+        if named_hue(without_number(&word)).is_none() {
             let hues = [mark.hue, Violet, Orange, Teal, Pink];
             let free = hues.into_iter().find(|hue| marks().all(|other| other.hue != *hue));
             mark.hue = free.unwrap_or(mark.hue);
@@ -213,11 +206,9 @@ pub fn first_proposed() -> String {
     VALUES[0].to_owned()
 }
 
-/// Splits a text into its beginning, without spaces at its end, and the number that ends it.
-fn split_number(text: &str) -> (&str, Option<&str>) {
-    let word = text.trim_end_matches(|it: char| it.is_ascii_digit());
-    let number = &text[word.len()..];
-    (word.trim_end(), Some(number).filter(|digits| !digits.is_empty()))
+/// Returns a text without the number that ends it.
+fn without_number(text: &str) -> &str {
+    text.trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end()
 }
 
 /// Returns a number that depends on every byte of a text (FNV-1a, with its high bits folded into the low ones).
@@ -247,10 +238,8 @@ mod tests {
                 let one = ValueMark::of(one);
                 let other = ValueMark::of(other);
                 assert!(one.hue != other.hue && one.outline != other.outline);
-                assert_ne!(one.letters, other.letters);
             }
         }
-        assert_eq!(ValueMark::of("blue 2").letters, "b2");
         assert_eq!(ValueMark::of("blue 2").hue, Blue);
     }
 
@@ -276,10 +265,7 @@ mod tests {
 
     #[test]
     fn known_colours_have_their_colour_and_other_texts_are_spread() {
-        assert_eq!(
-            ValueMark::of(" Blue "),
-            ValueMark { letters: "B".to_owned(), ..ValueMark::of("blue") }
-        );
+        assert_eq!(ValueMark::of(" Blue "), ValueMark::of("blue"));
         assert_eq!(ValueMark::of("purple").hue, Violet);
         let looks = |texts: &mut dyn Iterator<Item = String>| {
             let looks = texts
@@ -290,9 +276,5 @@ mod tests {
         assert!((0..100).all(|number| ValueMark::of(&format!("v{number}")).hue != Red));
         // Values of the load are numbered.
         assert!(looks(&mut (100..200).map(|number| format!("v{number}"))) > 40);
-        for odd in ["", "   ", "\u{1f511}", "42", "a\u{301}1", "\u{5d0}\u{5d1}7"] {
-            assert!(ValueMark::of(odd).letters.chars().count() <= 2, "{odd:?}");
-        }
-        assert_eq!(ValueMark::of("42").letters, "4");
     }
 }

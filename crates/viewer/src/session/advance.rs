@@ -1,6 +1,6 @@
 //! The work of one frame: how far the run advances in each state of the playback.
 
-use ringside_lab::pace::{Course, Follower, Preview, Selection, Stretch, Watcher};
+use ringside_lab::pace::{Course, ExchangeWatcher, Follower, Preview, Selection, Stretch, Watcher};
 use ringside_lab::scenario::Load;
 use ringside_lab::{Command, Duration, Instant, RequestId};
 
@@ -37,6 +37,7 @@ pub(super) struct Pacing {
     pub(super) automatic: AutomaticPace,
     follower: Follower,
     watcher: Watcher,
+    exchanges: ExchangeWatcher,
     /// Whether the watcher runs too fast for any message to be seen.
     is_hurrying: bool,
     /// Whether time stops once the last action has had all its effects.
@@ -64,12 +65,14 @@ impl Pacing {
     pub(super) fn note_action(&mut self) {
         self.automatic.forget_skip();
         self.watcher = Watcher::default();
+        self.exchanges = ExchangeWatcher::default();
         self.is_hurrying = false;
     }
 
     pub(super) fn forget_progress(&mut self) {
         self.fixed.restart();
         self.automatic = AutomaticPace::default();
+        self.exchanges = ExchangeWatcher::default();
     }
 }
 
@@ -109,8 +112,10 @@ impl Session {
             }
             self.pacing.fixed.ran(self.run.timeline.now().since(before).as_us(), speed.ratio());
             self.follow_latest(now_ms);
-        } else if self.layout.lens == Lens::Staleness {
-            // No message is drawn there, and a chart is read best in real time.
+        } else if self.layout.lens == Lens::Merkle {
+            self.watch_exchanges(paced_ms, deadline);
+        } else if matches!(self.layout.lens, Lens::Staleness | Lens::Gossip) {
+            // A chart, and a suspicion that grows for seconds, are read best in real time.
             let due = Duration::from_us((paced_ms * 1e3) as u64);
             self.run_until(self.run.timeline.now() + due, deadline);
         } else if self.can_skip_idle_time() {
@@ -147,7 +152,10 @@ impl Session {
     /// Whether the automatic pace shows only what becomes of the selected key, because nobody but the user acts.
     pub(super) fn can_skip_idle_time(&self) -> bool {
         self.speed.is_automatic
-            && self.layout.lens == Lens::Ring
+            && matches!(
+                self.layout.lens,
+                Lens::Ring | Lens::Messages | Lens::Versions | Lens::HashRing | Lens::Twins
+            )
             && !self.lab().acts_by_itself()
             && !self.run.timeline.is_in_the_past()
     }
@@ -176,6 +184,32 @@ impl Session {
             has_time = self.run_along(stretch, &mut left_ms, deadline);
             self.pacing.watcher.pass(before_ms - left_ms);
         }
+    }
+
+    /// Plays for `left_ms` at the automatic pace of the Merkle trees.
+    fn watch_exchanges(&mut self, mut left_ms: f64, deadline: &Deadline) {
+        let mut has_time = true;
+        while has_time {
+            let stretch = self.pacing.exchanges.stretch(self.run.timeline.lab());
+            let before_ms = left_ms;
+            has_time = self.run_along(stretch, &mut left_ms, deadline);
+            self.pacing.exchanges.pass(before_ms - left_ms);
+        }
+    }
+
+    /// Lets the Merkle trees show an exchange, until it is over and its result has been seen.
+    pub(crate) const fn follow_exchange(&mut self, exchange: RequestId) {
+        self.pacing.exchanges = ExchangeWatcher::following(exchange);
+    }
+
+    /// The exchange that the Merkle trees follow, if any.
+    pub(crate) const fn followed_exchange(&self) -> Option<RequestId> {
+        self.pacing.exchanges.followed()
+    }
+
+    /// Forgets the exchange that the Merkle trees follow.
+    pub(crate) fn unfollow_exchange(&mut self) {
+        self.pacing.exchanges = ExchangeWatcher::default();
     }
 
     /// Plays for `left_ms` at the automatic pace, which follows one operation after the other.
@@ -307,15 +341,15 @@ impl Session {
         }
     }
 
-    /// Whether messages are too fast for the eye. The ring then hides them, and Ranges draws flow lines.
-    pub(crate) const fn is_flowing(&self) -> bool {
+    /// Whether messages are too fast for the eye. The ring then hides them.
+    pub(crate) const fn are_messages_too_fast(&self) -> bool {
         self.pacing.is_too_fast
             && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
     }
 
     /// Decides whether messages are too fast for the eye. At the automatic pace they never are.
     pub(super) fn check_message_speed(&mut self) {
-        let shows_messages = matches!(self.layout.lens, Lens::Ring | Lens::Ranges);
+        let shows_messages = matches!(self.layout.lens, Lens::Ring | Lens::HashRing);
         self.pacing.is_too_fast = match self.speed.ratio() {
             Some(speed) if shows_messages && self.run.opening.is_none() => {
                 let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed.ratio());

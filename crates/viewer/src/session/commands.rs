@@ -71,7 +71,7 @@ impl Session {
 
     /// Lets everything happen that is due at the present instant. A new command comes after all of that, so a partition
     /// of this instant applies to a request even if the user has stepped back to just before it.
-    pub(super) fn complete_instant(&mut self) {
+    pub(crate) fn complete_instant(&mut self) {
         self.complete_seek();
         self.run.timeline.advance_to(self.run.timeline.now());
     }

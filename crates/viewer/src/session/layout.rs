@@ -38,14 +38,35 @@ impl Session {
         }
     }
 
-    /// Opens a lens, and stores it for the next visit.
+    /// Opens a view, and stores it for the next visit. The run goes on, and a story waits.
     pub(crate) fn show_lens(&mut self, lens: Lens) {
-        if lens != self.layout.lens {
-            self.interrupt_story();
+        if lens != self.layout.lens && self.is_story_leading() {
+            if self.lesson.is_some() {
+                // The run must not pass the moment of the next question.
+                self.interrupt_story();
+            } else {
+                self.complete_seek();
+                self.leave_story();
+            }
         }
-        self.layout.lens = lens;
+        self.set_lens(lens);
         self.layout.chosen_lens = lens;
         self.store(StorageKey::Lens, lens.name());
+    }
+
+    /// Opens a view, and closes the details of the view before.
+    pub(crate) fn set_lens(&mut self, lens: Lens) {
+        if lens != self.layout.lens {
+            self.layout
+                .panel
+                .take_if(|panel| matches!(panel, SidePanel::Details | SidePanel::Measurements));
+        }
+        self.layout.lens = lens;
+    }
+
+    /// Whether the details of the open view are shown.
+    pub(crate) fn shows_details(&self) -> bool {
+        self.layout.panel == Some(SidePanel::Details)
     }
 
     /// Opens a panel in place of the open one, or closes it.

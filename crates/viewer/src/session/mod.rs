@@ -33,9 +33,11 @@ use ringside_teaching::lesson::Lesson;
 
 pub(crate) use address::{Address, PreviousRun};
 pub(crate) use notices::Cause;
+pub(crate) use offers::merged;
 pub(crate) use playback::{Playback, Replay};
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
+pub(crate) use sides::grouped_places;
 
 use crate::features::address::AddressMessage;
 use crate::features::navigation::RunMessage;
@@ -48,6 +50,7 @@ use crate::state::history::Origin;
 use crate::state::layout::Layout;
 use crate::state::lesson::LessonPlace;
 use crate::state::notice::Notice;
+use crate::state::offer::Offer;
 use crate::state::selection::Selection;
 use crate::state::slide::Slide;
 use crate::state::speed::SpeedChoice;
@@ -94,6 +97,8 @@ pub struct Session {
     notice: Option<(Notice, Cause)>,
     pub(crate) address: Address,
     shown: Shown,
+    /// The first action that the open view offers in the last snapshot.
+    offered_by_view: Option<Offer>,
 
     /// Whether the user has moved the pointer or pressed a key. An app that is only watched loads nothing more.
     has_input: bool,
@@ -130,6 +135,7 @@ impl Session {
             notice: None,
             address: Address::new(&environment, Origin::Own),
             shown: Shown::default(),
+            offered_by_view: None,
             has_input: false,
             parts: Parts::default(),
             running_timers: [false; Timer::COUNT],

@@ -7,8 +7,10 @@ use ringside_lab::{Command, Operation, Person};
 
 use super::advance::has_reads;
 use super::{LONGEST_SKIP, Session};
-use crate::features::merkle::{MerkleMessage, Watched};
+use crate::Snapshot;
+use crate::features::merkle::MerkleMessage;
 use crate::features::navigation::RunMessage;
+use crate::features::versions::VersionsMessage;
 use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
 use crate::state::lens::Lens;
@@ -22,8 +24,7 @@ const MERGED: &str = "+";
 impl Session {
     /// Lists what the caption offers now, the likeliest action first.
     pub(super) fn offers(&self, frame: &Frame, copies: &CopiesFrame) -> Vec<Offer> {
-        let is_watched = matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::Screen));
-        if is_watched || self.lesson.is_some() || self.is_story_leading() {
+        if !self.may_offer() {
             return Vec::new();
         }
         if let Some(tour) = self.tour.filter(|tour| !tour.is_left) {
@@ -52,6 +53,24 @@ impl Session {
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, copies),
             _ => Vec::new(),
+        }
+    }
+
+    /// Whether the user is free to act: she does more than watch, and no lesson or story leads her.
+    fn may_offer(&self) -> bool {
+        !self.is_only_watched() && self.lesson.is_none() && !self.is_story_leading()
+    }
+
+    /// Whether the run is embedded without controls, or is in the second window.
+    pub(crate) fn is_only_watched(&self) -> bool {
+        matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::Screen))
+    }
+
+    /// Lets the caption offer the actions of the open view, unless the tour has a step to offer.
+    pub(crate) fn offer(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
+        if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {
+            self.offered_by_view = offers.first().copied();
+            snapshot.offers = offers;
         }
     }
 
@@ -110,7 +129,7 @@ impl Session {
     /// Takes the first offer, as a presenter's remote does. Returns `false` if there is none.
     pub(super) fn take_first_offer(&mut self) -> bool {
         self.complete_seek();
-        let first = self.snapshot().offers.first().copied();
+        let first = self.offered_by_view.or_else(|| self.snapshot().offers.first().copied());
         first.inspect(|offer| self.take_offer(*offer)).is_some()
     }
 
@@ -130,7 +149,10 @@ impl Session {
             Offer::WriteAcross => self.request_across(Verb::Put),
             Offer::Read => self.request(Verb::Get, None),
             Offer::ReadFrom(node) => self.request(Verb::Get, Some(node)),
+            Offer::Merge if self.layout.lens == Lens::Versions => self.post(VersionsMessage::Merge),
             Offer::Merge => self.merge(),
+            Offer::MakeConflict => self.post(VersionsMessage::MakeConflict),
+            Offer::LoseWrite | Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::LoseWrite),
             Offer::Partition => self.partition_by_rule(),
             Offer::Heal => _ = self.act(Command::Heal),
             Offer::Crash(node) => _ = self.act(Command::Crash(node)),
@@ -162,15 +184,8 @@ impl Session {
     fn merge(&mut self) {
         let Some(read) = self.selected_operation() else { return };
         let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };
-        let mut parts: Vec<&str> = Vec::new();
-        for value in outcome.versions.iter().filter_map(|version| version.value.as_deref()) {
-            for part in value.split(MERGED) {
-                if !parts.contains(&part) {
-                    parts.push(part);
-                }
-            }
-        }
-        let value = Some(parts.join(MERGED));
+        let value =
+            Some(merged(outcome.versions.iter().filter_map(|version| version.value.as_deref())));
         let operation = Operation::Put;
         _ = self.act(Command::Ask {
             person,
@@ -183,14 +198,12 @@ impl Session {
     }
 
     fn compare_trees(&mut self) {
-        let watched = match self.snapshot().copies.topic {
-            Topic::Repair(repair) if repair.kind.is_anti_entropy() => {
-                Watched::Exchange(repair.task)
-            }
-            _ => Watched::Key,
-        };
+        if let Topic::Repair(repair) = self.snapshot().copies.topic
+            && repair.kind.is_anti_entropy()
+        {
+            self.follow_exchange(repair.task);
+        }
         self.show_lens(Lens::Merkle);
-        self.post(MerkleMessage::Watch(watched));
     }
 
     fn skip_ahead(&mut self) {
@@ -203,6 +216,17 @@ impl Session {
             self.run.timeline.advance_to(next);
         }
     }
+}
+
+/// Joins the values of siblings into one value that has each of their parts once.
+pub(crate) fn merged<'value>(values: impl Iterator<Item = &'value str>) -> String {
+    let mut parts: Vec<&str> = Vec::new();
+    for part in values.flat_map(|value| value.split(MERGED)) {
+        if !parts.contains(&part) {
+            parts.push(part);
+        }
+    }
+    parts.join(MERGED)
 }
 
 fn has_siblings(answer: &Answer) -> bool {

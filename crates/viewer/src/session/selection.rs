@@ -75,7 +75,7 @@ impl Session {
         self.selection.dismissed = last.map(|operation| operation.request);
     }
 
-    pub(super) fn select_own_operation(&mut self) {
+    pub(crate) fn select_own_operation(&mut self) {
         self.selection.stop_following();
         self.selection.operation = None;
         self.selection.dismissed = None;

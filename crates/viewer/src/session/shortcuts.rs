@@ -7,7 +7,6 @@ use ringside_language::text;
 use super::{Cause, Session};
 use crate::features::lessons::LessonMessage;
 use crate::features::navigation::{RunMessage, StoryMessage};
-use crate::features::ranges::RangesMessage;
 use crate::state::layout::{Dialog, SidePanel};
 use crate::state::lens::Lens;
 use crate::state::notice::Notice;
@@ -45,14 +44,6 @@ impl Session {
             Shortcut::ShowLens(other) => {
                 self.show_lens(if other == lens { Lens::Ring } else { other });
             }
-            Shortcut::Zoom { nearer: true } => {
-                if lens == Lens::Ring {
-                    self.show_lens(Lens::Ranges);
-                }
-                self.post(RangesMessage::ZoomIn);
-            }
-            Shortcut::Zoom { nearer: false } => self.post(RangesMessage::ZoomOut),
-            Shortcut::Fit => self.post(RangesMessage::Fit),
             Shortcut::Ask(verb) => self.request(verb, None),
             Shortcut::Partition => self.partition_by_rule(),
             Shortcut::Heal => self.heal_by_key(),

@@ -2,7 +2,7 @@
 
 use ringside_lab::frame::Frame;
 use ringside_lab::sorted::sort_by_key;
-use ringside_lab::{Command, Duration, Focus, NodeId, Person};
+use ringside_lab::{Command, Duration, Focus, Lab, NodeId, Person};
 use ringside_language::text;
 
 use super::{Cause, LONGEST_SKIP, Session};
@@ -105,12 +105,23 @@ impl Session {
 }
 
 /// Returns the members in the order of their places on the ring, clockwise from the top.
-pub(super) fn places(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
+fn places(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
     let mut places = members.to_vec();
     if frame.placement.is_some() {
         sort_by_key(&mut places, |node| (frame.nodes[node.index()].centre, *node));
     }
     places
+}
+
+/// Returns the members in the order of their places, each with the index of its side or else of its data centre.
+pub(crate) fn grouped_places(lab: &Lab, frame: &Frame) -> Vec<(NodeId, usize)> {
+    let sides = lab.sides();
+    let group = |node: NodeId| {
+        let side = sides.iter().position(|side| side.contains(&node));
+        let centre = frame.placement.as_ref().map(|placement| usize::from(placement.centre(node)));
+        side.or(centre).unwrap_or_default()
+    };
+    places(frame, &lab.members()).into_iter().map(|node| (node, group(node))).collect()
 }
 
 /// Returns Ben's side of the partition that the button makes, or an empty list if there is only one node.

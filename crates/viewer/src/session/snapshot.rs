@@ -6,13 +6,12 @@ use std::rc::Rc;
 use ringside_lab::copies::{CopiesFrame, Narration, ShownMessage, Topic};
 use ringside_lab::frame::Frame;
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{InFlight, Instant, Lab, Refusal, RequestId, Token};
+use ringside_lab::{InFlight, Instant, Lab, Refusal, RequestId};
 use ringside_language::text;
 
-use super::sides::places;
+use super::sides::grouped_places;
 use super::{Playback, Session};
 use crate::features::readings::KeyVerdict;
-use crate::pictures::ranges::Dial;
 use crate::pictures::values::ValueMarks;
 use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
@@ -28,8 +27,6 @@ pub(super) struct Shown {
     operation: Option<RequestId>,
     /// The last refused command of the schedule.
     refusal: Option<Refusal>,
-    tokens: Rc<Vec<Token>>,
-    dial: Rc<Dial>,
     marks: Rc<ValueMarks>,
     ticks: Rc<Ticks>,
     /// The furthest moment, the number of marks and the last mark that the ticks were counted for.
@@ -51,9 +48,16 @@ impl Session {
         self.shown.operation
     }
 
-    /// The places of the nodes in the last snapshot.
-    pub(crate) const fn dial(&self) -> &Rc<Dial> {
-        &self.shown.dial
+    /// Gives the values that a view shows of the selected key shapes that differ from each other and from those on the
+    /// ring.
+    pub(crate) fn mark_values(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
+        let Some(key) = &snapshot.frame.key else { return };
+        if !self.shown.marks.has_all(&key.key, values) {
+            let mut all = shown_values(&snapshot.frame, &snapshot.copies);
+            all.extend(values);
+            Rc::make_mut(&mut self.shown.marks).assign(&key.key, &all);
+            snapshot.marks = self.shown.marks.clone();
+        }
     }
 
     /// Reacts to what has happened in the run since the last snapshot.
@@ -76,6 +80,7 @@ impl Session {
 
     /// Returns the run at the present moment, without the data of any feature.
     pub(crate) fn snapshot(&mut self) -> Snapshot {
+        self.offered_by_view = None;
         let frame = self.selected_frame();
         let opening = self.opening_stage();
         let copies = self.copies(&frame);
@@ -95,15 +100,14 @@ impl Session {
             marks: self.shown.marks.clone(),
             has_several_keys: lab.holds_several_keys(),
             overdue_keys: lab.overdue_keys(),
-            places: places(&frame, self.shown.dial.members()),
+            members: lab.members(),
+            places: grouped_places(lab, &frame),
             drawn_line: self.drawn_line(&sides),
             sides,
             partition: self.partition(&frame),
             frame,
             opening,
             reads: lab.reads_in_force(),
-            tokens: self.shown.tokens.clone(),
-            dial: self.shown.dial.clone(),
             reader,
             flights: self.listed_flights(),
             flying: lab.in_flight().count(),
@@ -124,6 +128,7 @@ impl Session {
             predictions: Rc::default(),
             proofs: Rc::default(),
             lens: LensFrame::Nothing,
+            diagram: None,
             lens_sentence: None,
             lesson: None,
             find: None,
@@ -192,19 +197,6 @@ impl Session {
             self.form.value.note_written(value);
         }
         self.shown.operation = request;
-        if self.shown.tokens.as_slice() != self.lab().tokens() {
-            self.shown.tokens = Rc::new(self.lab().tokens().to_vec());
-        }
-        let members = self.lab().members();
-        // The lines of a partition lie between evenly placed nodes.
-        let dial = if frame.cuts.is_empty() {
-            Dial::at_tokens(members, &self.run.scenario.cluster.tokens)
-        } else {
-            Dial::new(members)
-        };
-        if *self.shown.dial != dial {
-            self.shown.dial = Rc::new(dial);
-        }
     }
 
     fn timeline_position(&mut self) -> TimelinePosition {
@@ -250,7 +242,7 @@ impl Session {
     pub(crate) fn moving_messages(&self) -> Vec<ShownMessage> {
         let mut messages =
             self.lab().shown_messages(self.selection.shown_key(), self.shown.operation);
-        if self.is_flowing()
+        if self.are_messages_too_fast()
             || self.is_hurrying()
             || matches!(self.playback, Playback::Measuring(_))
         {

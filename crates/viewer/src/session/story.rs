@@ -2,12 +2,11 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::{Cue, Moment, Narrator, ToldStep, View};
+use ringside_lab::story::{Cue, Narrator, ToldStep, View};
 use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
 use crate::Deadline;
-use crate::features::merkle::{MerkleMessage, Watched};
 use crate::state::layout::StalenessChart;
 use crate::state::lens::Lens;
 use crate::state::story::{Phase, StoryState, Told};
@@ -143,7 +142,7 @@ impl Session {
         let (request, key) =
             own.or_else(|| self.operation_beside(step, &told.telling.steps[..index])).unzip();
         if let Some(view) = step.lens {
-            self.layout.lens = lens_of(view);
+            self.set_lens(lens_of(view));
             self.layout.staleness_chart = match view {
                 View::Staleness => StalenessChart::AfterWrite,
                 View::Slos => StalenessChart::Slos,
@@ -155,12 +154,6 @@ impl Session {
         }
         self.selection.followed_key = None;
         self.selection.operation = request.or(self.selection.operation);
-        if let Some(exchange) = step.request
-            && matches!(step.step.when, Moment::Difference(_) | Moment::Exchanged(_))
-        {
-            // Other exchanges may have begun since.
-            self.post(MerkleMessage::Watch(Watched::Exchange(exchange)));
-        }
         self.time.why = None;
         self.time.jump = None;
         self.selection.highlighted = Rc::new(step.step.look.nodes.clone());
@@ -191,12 +184,12 @@ impl Session {
 const fn lens_of(view: View) -> Lens {
     match view {
         View::Ring => Lens::Ring,
-        View::Diagram => Lens::Diagram,
+        View::Diagram => Lens::Messages,
         View::Versions => Lens::Versions,
         View::Merkle => Lens::Merkle,
         View::Gossip => Lens::Gossip,
         View::Twins => Lens::Twins,
-        View::Ranges => Lens::Ranges,
+        View::Ranges => Lens::HashRing,
         View::Staleness | View::OverTime | View::Slos => Lens::Staleness,
     }
 }

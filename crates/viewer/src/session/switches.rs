@@ -21,7 +21,7 @@ impl Session {
         _ = self.act(self.switch_command(mechanism, on));
     }
 
-    fn switch_command(&self, mechanism: Mechanism, on: bool) -> Command {
+    pub(crate) fn switch_command(&self, mechanism: Mechanism, on: bool) -> Command {
         let mut settings = self.lab().cluster().settings().clone();
         mechanism.switch(&mut settings, on);
         Command::Settings(Box::new(settings))
@@ -70,7 +70,7 @@ impl Session {
     }
 
     /// Lets the clients of a workload write this many new keys, and runs until they have.
-    fn add_keys(&mut self, count: u64) {
+    pub(crate) fn add_keys(&mut self, count: u64) {
         let before = self.lab().load().clone();
         let inserts = Load {
             on: true,

@@ -152,6 +152,8 @@ pub enum SidePanel {
     Objectives,
     /// The figures of the staleness curve, and the charts of the whole run.
     Measurements,
+    /// What the open view knows beyond its picture.
+    Details,
     /// The event log and the messages in flight.
     Log,
     /// The faults of nodes and links.
@@ -179,6 +181,7 @@ impl SidePanel {
             Self::Promises => text!("Promises"),
             Self::Objectives => text!("Objectives and alerts"),
             Self::Measurements => text!("Measurements"),
+            Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Faults => text!("Nodes and links"),
             Self::Load => text!("Load"),

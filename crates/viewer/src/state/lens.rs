@@ -8,8 +8,8 @@ pub enum Lens {
     /// The replicas of the selected key, with what moves between them.
     #[default]
     Ring,
-    /// Lanes, messages and operations in space and time.
-    Diagram,
+    /// The messages of an operation in space and time.
+    Messages,
     /// The versions of the selected key and their ancestry.
     Versions,
     /// Anti-entropy: two Merkle trees compared.
@@ -23,38 +23,38 @@ pub enum Lens {
     /// The table of N, R and W.
     Compare,
     /// The ring with its tokens, ranges and keys.
-    Ranges,
+    HashRing,
 }
 
 impl Lens {
     /// All values, in the order in which they are listed.
     pub const ALL: [Self; 9] = [
         Self::Ring,
-        Self::Diagram,
+        Self::Messages,
         Self::Versions,
+        Self::Merkle,
         Self::Staleness,
         Self::Compare,
-        Self::Ranges,
-        Self::Merkle,
+        Self::HashRing,
         Self::Gossip,
         Self::Twins,
     ];
 
     /// The number of the first ones, which always have a tab. The others are under "More".
-    pub const IN_ROW: usize = 5;
+    pub const IN_ROW: usize = 6;
 
     /// The name in addresses and in storage.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Ring => "Ring",
-            Self::Diagram => "Diagram",
+            Self::Messages => "Diagram",
             Self::Versions => "Versions",
             Self::Merkle => "Merkle",
             Self::Gossip => "Gossip",
             Self::Twins => "Twins",
             Self::Staleness => "Staleness",
             Self::Compare => "Compare",
-            Self::Ranges => "Ranges",
+            Self::HashRing => "Ranges",
         }
     }
 
@@ -62,14 +62,14 @@ impl Lens {
     pub fn title(self) -> &'static str {
         match self {
             Self::Ring => text!("Ring"),
-            Self::Diagram => text!("Diagram"),
+            Self::Messages => text!("Messages"),
             Self::Versions => text!("Versions"),
-            Self::Merkle => text!("Merkle"),
+            Self::Merkle => text!("Merkle trees"),
             Self::Gossip => text!("Gossip"),
             Self::Twins => text!("Twins"),
             Self::Staleness => text!("Staleness"),
             Self::Compare => text!("Compare"),
-            Self::Ranges => text!("Ranges"),
+            Self::HashRing => text!("Hash ring"),
         }
     }
 
@@ -77,17 +77,17 @@ impl Lens {
     pub fn words(self) -> &'static str {
         match self {
             Self::Ring => text!("Nodes, messages and the selected key"),
-            Self::Diagram => text!("Messages and operations in space and time"),
-            Self::Versions => text!("The versions of the selected key, and resolving siblings"),
+            Self::Messages => text!("The messages of one operation, in space and time"),
+            Self::Versions => text!("The versions of the selected key, with their vector clocks"),
             Self::Merkle => text!("Anti-entropy: two replicas compare their Merkle trees"),
             Self::Gossip => {
                 text!("Each node\u{2019}s beliefs about the others, and failure detection")
             }
-            Self::Twins => text!("Two runs side by side that differ in one knob"),
+            Self::Twins => text!("Two runs side by side that differ in one setting"),
             Self::Staleness => text!("The staleness curve, charts and alerts"),
             Self::Compare => text!("What each choice of R and W buys, and what it costs"),
-            Self::Ranges => {
-                text!("Every key has a place on the circle, and the next nodes keep its copies")
+            Self::HashRing => {
+                text!("Consistent hashing: the replicas of a key, and what moves when a node joins")
             }
         }
     }
@@ -96,14 +96,14 @@ impl Lens {
     pub const fn key(self) -> char {
         match self {
             Self::Ring => 'R',
-            Self::Diagram => 'D',
+            Self::Messages => 'D',
             Self::Versions => 'V',
             Self::Merkle => 'H',
             Self::Gossip => 'G',
             Self::Twins => 'T',
             Self::Staleness => 'S',
             Self::Compare => 'C',
-            Self::Ranges => 'K',
+            Self::HashRing => 'K',
         }
     }
 
@@ -111,14 +111,14 @@ impl Lens {
     pub const fn tab_id(self) -> &'static str {
         match self {
             Self::Ring => "lens-ring",
-            Self::Diagram => "lens-diagram",
+            Self::Messages => "lens-diagram",
             Self::Versions => "lens-versions",
             Self::Merkle => "lens-merkle",
             Self::Gossip => "lens-gossip",
             Self::Twins => "lens-twins",
             Self::Staleness => "lens-staleness",
             Self::Compare => "lens-compare",
-            Self::Ranges => "lens-ranges",
+            Self::HashRing => "lens-ranges",
         }
     }
 
@@ -135,6 +135,17 @@ impl Lens {
         let here = Self::ALL.iter().position(|lens| *lens == self).unwrap_or_default();
         let step = if forward { 1 } else { Self::ALL.len() - 1 };
         Self::ALL[(here + step) % Self::ALL.len()]
+    }
+
+    /// Finds the view that an address names, by its stored name or by its English title with hyphens.
+    pub(crate) fn in_address(name: &str) -> Option<Self> {
+        let aliases = [
+            ("messages", Self::Messages),
+            ("merkle-trees", Self::Merkle),
+            ("hash-ring", Self::HashRing),
+        ];
+        let mut names = Self::ALL.map(|lens| (lens.name(), lens)).into_iter().chain(aliases);
+        names.find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, lens)| lens)
     }
 
     /// Finds the lens of a name.

@@ -20,8 +20,14 @@ pub enum Offer {
     Read,
     /// Reads the key with this node as the coordinator.
     ReadFrom(NodeId),
-    /// Writes one value in place of the siblings that were just read.
+    /// Writes one value in place of the siblings that were just read. In Versions, it reads them first.
     Merge,
+    /// Lets Ann and Ben write the key at the same moment.
+    MakeConflict,
+    /// Loses one write on its way to a replica, and switches anti-entropy on.
+    LoseWrite,
+    /// Fills the cluster with keys, and then does as [`Offer::LoseWrite`].
+    AddKeysAndLoseWrite,
     /// Partitions the network.
     Partition,
     /// Heals the network.
@@ -65,6 +71,9 @@ impl Offer {
             Self::WriteAcross => text!("Write on the other side"),
             Self::Read => text!("Read" in "button"),
             Self::Merge => text!("Merge"),
+            Self::MakeConflict => text!("Make a conflict"),
+            Self::LoseWrite => text!("Lose a write"),
+            Self::AddKeysAndLoseWrite => text!("Add 200 keys and lose a write"),
             Self::Partition => text!("Partition"),
             Self::Heal => text!("Heal"),
             Self::AddNode => text!("Add a node"),

@@ -67,10 +67,7 @@ impl ViewParams {
                 value.retain(|letter| !letter.is_whitespace());
             }
             match name {
-                "lens" => {
-                    let is_it = |lens: &Lens| lens.name().eq_ignore_ascii_case(&value);
-                    params.lens = Lens::ALL.into_iter().find(is_it);
-                }
+                "lens" => params.lens = Lens::in_address(&value),
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {

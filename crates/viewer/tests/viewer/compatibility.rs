@@ -27,7 +27,7 @@ const LINKS: &str = include_str!("../../../../tests/compatibility/links.txt");
 /// The lenses with their names in addresses and in storage.
 const LENSES: [(&str, &str, Lens); 7] = [
     ("ring", "Ring", Lens::Ring),
-    ("diagram", "Diagram", Lens::Diagram),
+    ("diagram", "Diagram", Lens::Messages),
     ("versions", "Versions", Lens::Versions),
     ("merkle", "Merkle", Lens::Merkle),
     ("gossip", "Gossip", Lens::Gossip),

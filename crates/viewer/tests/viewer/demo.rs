@@ -259,7 +259,7 @@ fn anti_entropy_repairs_the_key_on_the_ring_and_the_merkle_view_shows_that_excha
         assert_eq!(tab.view().layout.lens, Lens::Merkle);
         assert_says(
             tab.caption(),
-            "1 key differed, and is repaired. Trees save bytes only with many keys",
+            "Only the key colour was sent. Here the hashes cost more than they save",
         );
     }
 }
@@ -271,13 +271,16 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
         write(&mut tab);
         take(&mut tab, Offer::Restart(node));
         tab.look(Lens::Merkle);
-        assert_says(tab.caption(), "1 key differs.");
+        assert_says(tab.caption(), "have different roots");
         tab.send(Message::Switch(Mechanism::AntiEntropy, true));
         for _ in 0..1_200 {
             tab.frame();
-            assert_says(tab.caption().split(':').next().expect("a caption"), &node.to_string());
+            assert_says(
+                tab.scene().description.split(',').next().expect("two names"),
+                &format!(" {node}"),
+            );
         }
-        assert_says(tab.caption(), "1 key differed, and is repaired.");
+        assert_says(tab.caption(), "Only the key colour was sent.");
     }
 }
 

@@ -1,106 +1,30 @@
-//! The lenses other than the ring.
+//! Messages, the hash ring, Gossip, Twins and Compare.
 
 use std::rc::Rc;
 
-use ringside_lab::timeline::MarkKind;
 use ringside_lab::twins::Knob;
-use ringside_lab::{Command, Instant};
 use ringside_viewer::features::diagram::{DiagramMessage, Step};
-use ringside_viewer::features::gossip::GossipMessage;
-use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage, Watched};
+use ringside_viewer::features::gossip::{GossipFrame, GossipMessage};
+use ringside_viewer::features::hash_ring::HashRingMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsFrame, TwinsMessage};
-use ringside_viewer::features::versions;
-use ringside_viewer::features::versions::VersionsMessage;
+use ringside_viewer::pictures::scene::{Paint, Shape};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{LensFrame, Mechanism, Message, TimeMessage, View};
 
 use crate::harness::{A, B, C, E, Tab, assert_says, at_ms};
+use crate::pictures::words;
 
 fn twins(tab: &Tab) -> Rc<TwinsFrame> {
     let LensFrame::Twins(frame) = &tab.view().snapshot.lens else { panic!("Twins is not open") };
     frame.clone()
 }
 
-fn merkle(view: &View) -> &MerkleFrame {
-    let LensFrame::Merkle(_, frame) = &view.snapshot.lens else { panic!("Merkle is not open") };
-    frame
-}
-
-fn resolution(view: &View) -> Option<versions::Stage> {
-    let LensFrame::Versions(state, _) = &view.snapshot.lens else { panic!("Versions is not open") };
-    Some(state.resolution.as_ref()?.stage.clone())
-}
-
-/// Returns a tab with `red` on the user's side of a partition and its sibling `green` on the other side.
-fn in_conflict() -> Tab {
-    let mut tab = Tab::quiet();
-    tab.set_quorum(3, 1, 1);
-    tab.click_partition();
-    tab.write_at(C, "red");
-    tab.write_at(A, "green");
-    tab.look(Lens::Versions);
-    assert_says(tab.caption(), "has 2 versions");
-    tab
-}
-
-#[test]
-fn siblings_are_resolved_by_a_read_and_a_write() {
-    let mut tab = in_conflict();
-    tab.send(Command::Heal);
-    tab.set_quorum(3, 3, 3);
-    tab.send(VersionsMessage::Resolve(Some("red and green".to_owned())));
-    assert!(matches!(resolution(&tab.view()), Some(versions::Stage::Reading(_))));
-    tab.play_until(|view| resolution(view) == Some(versions::Stage::Done));
-    for node in [A, C, E] {
-        assert_eq!(tab.values_at(node), ["red and green"]);
-    }
-}
-
-#[test]
-fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
-    let mut tab = in_conflict();
-    tab.send(Command::Heal);
-    tab.set_quorum(3, 3, 1);
-    tab.read_at(C);
-    let read = tab.operation().request;
-    tab.play_for_ms(1_000);
-    tab.write_at(C, "blue");
-    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Conflict)));
-    tab.send(TimeMessage::ToPreviousMark);
-    assert_eq!(tab.operation().request, read);
-    tab.send(Message::Explain(read));
-    let why = tab.view().time.why.clone().expect("the read is explained");
-    let sentences = why.explanation.iter().flat_map(|explanation| &explanation.sentences);
-    let words: String = sentences.map(|sentence| sentence.text.as_str()).collect();
-    assert_says(words, "each was written by a client that had not read the other");
-}
-
-#[test]
-fn a_read_that_misses_a_sibling_is_not_followed_by_a_write() {
-    let mut tab = in_conflict();
-    tab.send(VersionsMessage::Resolve(Some("red".to_owned())));
-    tab.play_until(|view| matches!(resolution(view), Some(versions::Stage::Unseen(_))));
-    assert_says(tab.caption(), "has 2 versions");
-    tab.send(Command::Heal);
-    tab.set_quorum(3, 3, 3);
-    tab.send(VersionsMessage::ReadAgain);
-    tab.play_until(|view| resolution(view) == Some(versions::Stage::Done));
-    assert_says(tab.caption(), "has one newest version");
-}
-
-#[test]
-fn at_most_two_versions_are_compared() {
-    let mut tab = in_conflict();
-    tab.write_at(C, "blue");
-    let LensFrame::Versions(_, Some(lineage)) = &tab.view().snapshot.lens else { panic!("no key") };
-    let dots: Vec<_> = lineage.versions.iter().map(|version| version.dot).collect();
-    for dot in dots.iter().chain([&dots[1]]) {
-        tab.send(VersionsMessage::Choose(*dot));
-    }
-    assert!(
-        matches!(&tab.view().snapshot.lens, LensFrame::Versions(state, _) if state.chosen == [dots[2]])
-    );
+fn gossip(tab: &Tab) -> Rc<GossipFrame> {
+    let LensFrame::Gossip(frame) = &tab.view().snapshot.lens else { panic!("Gossip is not open") };
+    frame.clone()
 }
 
 #[test]
@@ -167,36 +91,93 @@ fn a_branch_is_compared_with_the_run_that_it_left() {
 }
 
 #[test]
-fn next_exchange_runs_until_one_begins() {
-    let mut tab = Tab::quiet();
-    tab.look(Lens::Merkle);
-    assert_says(tab.caption(), "C and E: no key is known to differ.");
-    tab.send(Message::Switch(Mechanism::AntiEntropy, true));
-    tab.send(MerkleMessage::ToNextExchange);
-    assert!(!tab.view().playing && tab.now() > Instant::ZERO);
-    assert_eq!(merkle(&tab.view()).lines[0].began, tab.now());
+fn the_next_difference_shows_two_different_answers() {
+    let mut tab = Tab::scenario("latency-alone");
+    tab.look(Lens::Twins);
+    let mut seen = Vec::new();
+    for _ in 0..3 {
+        tab.send(TwinsMessage::ToNextDifference);
+        tab.wait_until(
+            |view| matches!(&view.snapshot.lens, LensFrame::Twins(frame) if frame.part.is_none()),
+        );
+        assert_says(tab.caption(), "Only R differs, and so does this answer.");
+        assert!(!seen.contains(&tab.operation().request));
+        seen.push(tab.operation().request);
+    }
 }
 
 #[test]
-fn an_exchange_finds_the_keys_that_differ() {
-    let mut tab = Tab::scenario("anti-entropy");
-    tab.look(Lens::Merkle);
-    tab.send(MerkleMessage::Watch(Watched::NewestTelling));
-    tab.play_until(|view| merkle(view).shown.as_ref().is_some_and(|trees| !trees.keys.is_empty()));
-    assert_says(tab.caption(), "differ");
+fn gossip_leads_from_a_crash_to_a_suspicion_that_all_share() {
+    let mut tab = Tab::first_visit();
+    tab.look(Lens::Gossip);
+    assert_says(tab.caption(), "Gossip is off");
+    tab.take(Offer::SwitchOn(Mechanism::Gossip));
+    tab.wait_ms(3_000);
+    assert_says(tab.caption(), "No node suspects C.");
+    tab.take(Offer::Crash(C));
+    assert_says(tab.caption(), "C is silent, and no node suspects it yet.");
+    let level = |tab: &Tab| tab.viewer.lab().suspicion_level(A, C).expect("A monitors C");
+    tab.wait_ms(1_000);
+    let early = level(&tab);
+    tab.wait_until(|view| view.snapshot.offers == [Offer::Restart(C)]);
+    assert_says(tab.caption(), "All running nodes suspect C.");
+    assert!(early < 1.0 && level(&tab) >= 1.0, "{early}");
+    assert_eq!(tab.scene().description.matches("C is down").count(), 4);
+    tab.take(Offer::Restart(C));
+    tab.wait_until(|view| view.snapshot.offers == [Offer::Crash(C)]);
 }
 
 #[test]
-fn the_suspicion_of_a_chosen_pair_is_recorded_only_while_gossip_is_open() {
+fn a_suspicion_is_recorded_only_while_the_details_of_gossip_are_open() {
     let mut tab = Tab::scenario("failure-detector");
     tab.look(Lens::Gossip);
-    tab.send(GossipMessage::Choose(A, B));
+    assert!(gossip(&tab).phi_trace.is_none());
+    tab.open_panel(SidePanel::Details);
+    tab.send(GossipMessage::SetSubject(B));
+    tab.send(GossipMessage::SetObserver(E));
     tab.play_for_ms(1_000);
-    assert!(
-        matches!(&tab.view().snapshot.lens, LensFrame::Gossip(_, frame) if frame.phi_trace.is_some())
+    assert_eq!(
+        gossip(&tab).phi_trace.as_ref().map(|trace| (trace.observer, trace.subject)),
+        Some((E, B))
     );
     tab.look(Lens::Ring);
-    assert_eq!(tab.viewer.lab().watched_phi(), None);
+    assert_eq!((tab.viewer.lab().watched_phi(), tab.view().layout.panel), (None, None));
+}
+
+#[test]
+fn messages_shows_a_stale_read_with_the_write_that_it_missed() {
+    let mut tab = Tab::first_visit();
+    tab.look(Lens::Messages);
+    tab.wait_until(|view| {
+        view.snapshot.copies.answer.as_ref().is_some_and(|answer| answer.is_warning)
+    });
+    let scene = tab.scene();
+    assert_eq!(words(&scene)[..5], ["writer", "A", "C", "E", "reader"], "B and D take no part");
+    for fact in ["written: 2 of 3", "read: blue", "A sent E yellow, which has not arrived."] {
+        assert_says(&scene.description, fact);
+    }
+}
+
+#[test]
+fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
+    let mut tab = Tab::quiet();
+    tab.set_speed("auto");
+    tab.look(Lens::Messages);
+    tab.click_write();
+    let arrows = |tab: &Tab| -> Vec<String> {
+        let shapes = tab.scene().groups.into_iter().flat_map(|group| group.shapes);
+        let paths = shapes.filter_map(|shape| {
+            if let Shape::Path(Paint::Strong, path) = shape { Some(path) } else { None }
+        });
+        paths.collect()
+    };
+    tab.wait_until(|view| {
+        view.snapshot.frame.operation.as_ref().is_some_and(|write| write.coordinator.is_some())
+    });
+    let request = arrows(&tab).remove(0);
+    tab.outcome();
+    tab.wait_ms(3_000);
+    assert!(arrows(&tab).contains(&request) && !tab.scene().moves);
 }
 
 #[test]
@@ -205,11 +186,9 @@ fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
     tab.write_at(C, "blue");
     let write = tab.operation();
     tab.play_for_ms(5_000);
-    tab.look(Lens::Diagram);
-    let diagram = |tab: &Tab| match &tab.view().snapshot.lens {
-        LensFrame::Diagram(_, frame) => frame.clone(),
-        other => panic!("{other:?}"),
-    };
+    tab.look(Lens::Messages);
+    tab.open_panel(SidePanel::Details);
+    let diagram = |tab: &Tab| tab.view().snapshot.diagram.clone().expect("the details are open").1;
     let (from, to) = diagram(&tab).window;
     assert!(from <= write.invoked && write.invoked < to);
     tab.send(DiagramMessage::Step(Step::Before));
@@ -223,25 +202,50 @@ fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
     );
     tab.send(DiagramMessage::ExplainOperation);
     assert_eq!(tab.view().time.why.as_ref().map(|why| why.request), Some(write.request));
+    tab.open_panel(SidePanel::Details);
     tab.send(RunMessage::Reset);
     assert!(diagram(&tab).chosen.is_none() && !diagram(&tab).chosen_is_gone);
 }
 
 #[test]
-fn ranges_shows_flow_lines_while_messages_are_too_fast_for_the_eye() {
-    let mut tab = Tab::scenario("healthy");
-    let is_flowing = |view: &View| matches!(&view.snapshot.lens, LensFrame::Ranges(_, frame) if frame.flow.is_some());
-    tab.look(Lens::Ranges);
-    tab.set_speed("10");
-    tab.play_until(is_flowing);
-    assert!(!is_flowing(&tab.view()));
+fn the_hash_ring_shows_a_walk_then_a_join_and_after_a_request_the_walk_again() {
+    let mut tab = Tab::first_visit();
+    tab.look(Lens::HashRing);
+    assert_says(tab.caption(), "Clockwise from there, C, E and A are its replicas.");
+    assert_says(tab.scene().description, "E again: skipped");
+    tab.send(Message::AddNode);
+    assert_says(
+        tab.caption(),
+        "F joins and takes over 8 ranges: 17% of the ring gets a new owner. With hash mod N, 83% would.",
+    );
+    tab.send(HashRingMessage::ShowHandover(false));
+    assert_says(tab.caption(), "hashes to a point");
+    tab.send(Message::AddNode);
+    assert_says(tab.caption(), "G joins");
+    tab.play_for_ms(10);
+    tab.click_read();
+    assert_says(tab.caption(), "hashes to a point");
 }
 
 #[test]
-fn ranges_lists_the_ranges_that_are_handed_over() {
+fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
+    let mut tab = Tab::scenario("placed-tokens");
+    tab.look(Lens::HashRing);
+    tab.type_key("jack");
+    let words = words(&tab.scene());
+    assert!(
+        ["jack: 168", "100", "300", "500"]
+            .iter()
+            .all(|number| words.iter().any(|word| word == number)),
+        "{words:?}"
+    );
+}
+
+#[test]
+fn the_hash_ring_lists_the_ranges_that_are_handed_over() {
     let mut tab = Tab::scenario("join-leave");
-    let is_fetching = |view: &View| matches!(&view.snapshot.lens, LensFrame::Ranges(_, picture) if !picture.frame.fetches.is_empty());
-    tab.look(Lens::Ranges);
+    let is_fetching = |view: &View| matches!(&view.snapshot.lens, LensFrame::HashRing(frame) if !frame.ring.fetches.is_empty());
+    tab.look(Lens::HashRing);
     tab.set_speed("1-3");
     tab.play_until(is_fetching);
     tab.play_until(|view| !is_fetching(view));

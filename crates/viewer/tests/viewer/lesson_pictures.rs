@@ -28,7 +28,8 @@ fn sorted(values: impl Iterator<Item = String>) -> Vec<String> {
 
 /// Returns the values that the picture gives as the outcome: the living versions in Versions, and else a read's answer.
 fn shown_values(view: &View) -> Option<Vec<String>> {
-    if let LensFrame::Versions(_, Some(lineage)) = &view.snapshot.lens {
+    if let LensFrame::Versions(frame) = &view.snapshot.lens {
+        let lineage = &frame.lineage;
         let current = lineage.current.iter().map(|index| &lineage.versions[*index]);
         return Some(sorted(current.filter_map(|version| version.value.clone())));
     }

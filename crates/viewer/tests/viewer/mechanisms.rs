@@ -62,13 +62,16 @@ fn a_node_joins_only_with_gossip_and_nodes_that_leave_are_off_the_ring() {
     assert_says(tab.notice(), "gossip, which is off");
     tab.send(Message::Switch(Mechanism::Gossip, true));
     tab.send(Command::Join(newcomer));
-    assert_eq!(tab.view().snapshot.dial.members().len(), 6, "it is shown before it has tokens");
+    assert_eq!(tab.view().snapshot.members.len(), 6, "it is shown before it has tokens");
     tab.set_speed("10");
-    tab.play_until(|view| view.snapshot.tokens.len() == 48);
+    tab.play_until(|view| {
+        view.snapshot.frame.nodes[newcomer.index()].status == ringside_lab::Status::Normal
+    });
+    assert_eq!(tab.viewer.lab().tokens().len(), 48);
     tab.play_for_ms(5_000);
     tab.send(Command::Leave(B));
-    tab.play_until(|view| view.snapshot.dial.members() == [A, C, D, E, newcomer]);
-    assert_eq!(tab.view().snapshot.tokens.len(), 40);
+    tab.play_until(|view| view.snapshot.members == [A, C, D, E, newcomer]);
+    assert_eq!(tab.viewer.lab().tokens().len(), 40);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::state::layout::{Dialog, Presentation, SidePanel};
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{LensFrame, SelectionMessage, Shortcut};
+use ringside_viewer::{SelectionMessage, Shortcut};
 
 use crate::harness::{A, Tab, assert_says, at_ms};
 
@@ -57,18 +57,6 @@ fn the_key_of_a_lens_opens_it_and_leads_back_to_the_ring() {
         assert_eq!(tab.view().layout.lens, lens);
         tab.send(Shortcut::ShowLens(lens));
         assert_eq!(tab.view().layout.lens, Lens::Ring);
-    }
-}
-
-#[test]
-fn zooming_opens_ranges() {
-    let mut tab = Tab::quiet();
-    let is_whole = |tab: &Tab| matches!(&tab.view().snapshot.lens, LensFrame::Ranges(state, _) if state.view.is_whole());
-    for back in [Shortcut::Zoom { nearer: false }, Shortcut::Fit] {
-        tab.send(Shortcut::Zoom { nearer: true });
-        assert!(tab.view().layout.lens == Lens::Ranges && !is_whole(&tab));
-        tab.send(back);
-        assert!(is_whole(&tab));
     }
 }
 

@@ -106,8 +106,8 @@ fn the_user_can_look_around_and_continue_the_story() {
     tab.send(StoryMessage::Next);
     tab.send(StoryMessage::Next);
     assert_eq!((shown(&tab.view()), tab.view().playing), (Some(2), true));
-    tab.look(Lens::Diagram);
-    assert_eq!((phase(&tab), tab.view().playing), (Some(Phase::Left), false));
+    tab.look(Lens::Messages);
+    assert_eq!((phase(&tab), tab.view().playing), (Some(Phase::Left), true));
     tab.send(StoryMessage::Resume(Place::Step(2)));
     assert_eq!((tab.view().layout.lens, tab.view().playing), (Lens::Ring, true));
 }

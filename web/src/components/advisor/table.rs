@@ -62,7 +62,7 @@ fn heads(advice: &Advice) -> Vec<Head> {
     heads.extend(advice.rows.iter().take(1).flat_map(later).map(after));
     heads.extend([
         Head::new(fresh, text!("99.9% after")),
-        Head::new(text!("under your load"), text!("reads that are old")),
+        Head::new(text!("under your load"), text!("stale reads")),
         Head::new(both, text!("messages")),
         Head::new(both, text!("bytes")),
     ]);

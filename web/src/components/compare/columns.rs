@@ -72,9 +72,9 @@ pub(crate) fn sizes(quorum: Quorum) -> String {
 
 /// Lists the heads of [`common_cells`].
 pub(crate) fn common_heads() -> [Head; 6] {
-    let (down, slowest) = (text!("copies that may be down"), text!("slowest 1%"));
+    let (down, slowest) = (text!("replicas that may be down"), text!("slowest 1%"));
     [
-        Head::new(text!("right after a write"), text!("reads that are old")),
+        Head::new(text!("right after a write"), text!("stale reads")),
         Head::new(down, text!("for a read")),
         Head::new(down, text!("for a write")),
         Head::new(text!("disks that may die"), text!("and no write is lost")),

@@ -5,30 +5,27 @@ use ringside_lab::pbs::Quantile;
 use ringside_lab::promises::{Exception, Promise, QuorumFacts, Strength};
 use ringside_lab::{Command, Instant, Quorum};
 use ringside_language::text;
-use ringside_viewer::features::proofs::{COMPARED, ProofAnswers};
-use ringside_viewer::features::staleness::{Details, Predictions};
-use ringside_viewer::format;
+use ringside_viewer::features::proofs::COMPARED;
 use ringside_viewer::state::compare::rows;
 use ringside_viewer::workers::forecast::Forecast;
+use ringside_viewer::{View, format};
 use yew::prelude::*;
 
 use super::columns::{Cell, Figures, Head, common_cells, common_heads};
 use super::table::{ChoiceRow, ChoiceTable};
 use crate::runtime::Runtime;
 
-/// Renders what each choice promises, what all orders have shown, what PBS predicts and what was measured. A press on a row applies it.
-pub(super) fn of_run(
-    runtime: &Runtime,
-    details: Option<&Details>,
-    predictions: &Predictions,
-    proofs: &ProofAnswers,
-    in_force: Quorum,
-) -> Html {
+/// Renders each choice's guarantee, what model checking has shown, what PBS predicts and what was measured. A click on a
+/// row applies it.
+pub(super) fn all_columns(runtime: &Runtime, view: &View) -> Html {
+    let details = view.snapshot.readings.details.as_ref();
+    let proofs = &view.snapshot.proofs;
+    let in_force = view.snapshot.frame.quorum;
     let promise = |quorum| details.and_then(|details| details.promise(quorum));
     let row = |quorum: Quorum| {
         let strength = promise(quorum).map(Promise::strength);
         let measured = details.and_then(|it| it.by_quorum.iter().find(|it| it.quorum == quorum));
-        let figures = Figures { measured, ..predicted(predictions.row(quorum), strength) };
+        let figures = Figures { measured, ..predicted(view, quorum) };
         let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures));
         let cells = cells
             .chain(COMPARED.map(|question| proved(proofs.get(quorum, question).map(AsRef::as_ref))))
@@ -41,7 +38,7 @@ pub(super) fn of_run(
     };
     let first = Head::new(text!("a read meets"), text!("the last write"));
     let any = text!("fewest messages in any order");
-    let last = [Head::new(any, text!("an old read")), Head::new(any, text!("new, then old"))];
+    let last = [Head::new(any, text!("a stale read")), Head::new(any, text!("new, then stale"))];
     let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).chain(last).collect();
     let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
     let runtime = runtime.clone();
@@ -50,11 +47,19 @@ pub(super) fn of_run(
     html! {
         <div class="lens-room">
             <ChoiceTable {heads} {rows} {in_force} {on_press} />
-            <small>
-                { promise(in_force).map(|it| effect(in_force, it)) }{ " " }
-                { legend(details.map_or(Instant::ZERO, |it| it.by_quorum_since)) }
-            </small>
         </div>
+    }
+}
+
+/// Renders what the choice in force does, and where the figures come from.
+pub(crate) fn compare_details(view: &View) -> Html {
+    let Some(details) = &view.snapshot.readings.details else { return Html::default() };
+    let in_force = view.snapshot.frame.quorum;
+    html! {
+        <>
+            <p>{ details.promise(in_force).map(|promise| effect(in_force, promise)) }</p>
+            <p>{ legend(details.by_quorum_since) }</p>
+        </>
     }
 }
 
@@ -65,7 +70,7 @@ fn effect(quorum: Quorum, promise: &Promise) -> String {
     sentences.extend(promise.exceptions.iter().map(Exception::words));
     sentences.extend(QuorumFacts::new(n, r, w).ok().filter(|it| it.overlap <= 0).map(|facts| {
         text!(
-            "Copies chosen at random miss each other with a chance of {chance}.",
+            "Replicas chosen at random miss each other with a chance of {chance}.",
             chance = format::percent(facts.p_miss)
         )
     }));
@@ -83,8 +88,8 @@ fn legend(since: Instant) -> String {
         String::new()
     };
     text!(
-        "Shares and times are predicted, without the client\u{2019}s way to its node. The small lines were measured while a \
-         row was in force{since}."
+        "Shares and times are predicted. A time is what the client waits, with twice the mean delay to its coordinator. \
+         The small lines were measured while a row was in force{since}."
     )
 }
 
@@ -108,12 +113,25 @@ fn proved(answer: Option<&Answer>) -> Cell {
     }
 }
 
-/// Returns the predicted figures. PBS knows nothing of what breaks a promise: its share is then the least that can be.
-fn predicted(forecast: Option<&Forecast>, strength: Option<Strength>) -> Figures<'static> {
+/// Returns the predicted figures of a choice.
+pub(super) fn predicted(view: &View, quorum: Quorum) -> Figures<'static> {
+    let details = view.snapshot.readings.details.as_ref();
+    let strength = details.and_then(|details| details.promise(quorum)).map(Promise::strength);
+    // PBS predicts the time at the coordinator. The run measures it at the client.
+    let client_ms = 2.0 * view.scenario.network.client_latency.mean_ms().unwrap_or_default();
+    figures_of(view.snapshot.predictions.row(quorum), strength, client_ms)
+}
+
+/// Converts a forecast. PBS knows nothing of what breaks a guarantee: its share is then the least that can be.
+fn figures_of(
+    forecast: Option<&Forecast>,
+    strength: Option<Strength>,
+    client_ms: f64,
+) -> Figures<'static> {
     let Some(forecast) = forecast else { return Figures::default() };
     let p99 = |quantiles: &[Quantile]| {
         let found = quantiles.iter().find(|it| (it.quantile - 0.99).abs() < 1e-9);
-        found.map(|it| (it.value_ms, it.value_ms))
+        found.map(|p99| (p99.value_ms + client_ms, p99.value_ms + client_ms))
     };
     let old = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);
     Figures {
@@ -131,7 +149,7 @@ mod tests {
     fn a_broken_promise_leaves_its_prediction_as_a_bound() {
         let share = ringside_lab::pbs::Share { value: 1.0, low: 1.0, high: 1.0 };
         let certain = Forecast { fresh: vec![(0.0, share)], ..Forecast::default() };
-        let old = |strength| predicted(Some(&certain), Some(strength)).old;
+        let old = |strength| figures_of(Some(&certain), Some(strength), 0.0).old;
         assert_eq!(old(Strength::Kept), Some((0.0, 0.0)));
         assert_eq!(old(Strength::Broken), Some((0.0, 1.0)));
     }

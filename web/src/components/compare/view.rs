@@ -1,59 +1,29 @@
-//! The lens as a whole.
+//! The view as a whole.
 
-use std::rc::Rc;
-
-use ringside_lab::Quorum;
 use ringside_language::text;
-use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::proofs::ProofAnswers;
-use ringside_viewer::features::staleness::{InstrumentReadings, Predictions};
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{LayoutMessage, View};
 use yew::prelude::*;
 
-use super::of_run::of_run;
-use crate::components::widgets::{Choice, Segments};
-use crate::runtime::use_runtime;
+use super::of_run::all_columns;
+use super::overview::overview;
+use crate::components::picture::{Tool, view_frame};
+use crate::runtime::Runtime;
 
-const RUN: &str = "run";
-const OWN: &str = "own";
-
-/// The figures of the table.
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    pub(crate) readings: Rc<InstrumentReadings>,
-    pub(crate) predictions: Rc<Predictions>,
-    /// The N, R and W in force.
-    pub(crate) quorum: Quorum,
-    /// The results of model checking.
-    pub(crate) proofs: Rc<ProofAnswers>,
-    /// The advisor, if the user has chosen their own delays.
-    pub(crate) advisor: Option<Html>,
-}
-
-/// The choice of the delays, and the table for them.
-#[component]
-pub(crate) fn CompareLens(
-    Props { readings, predictions, quorum, proofs, advisor }: &Props,
-) -> Html {
-    let runtime = use_runtime();
-    let details = readings.details.as_ref();
-    let on_choose = Callback::from({
-        let runtime = runtime.clone();
-        move |choice: String| runtime.send(LayoutMessage::ShowAdvisor(choice == OWN))
-    });
-    let choices = vec![
-        Choice::new(RUN, text!("Delays of this run")),
-        Choice::new(OWN, text!("My own delays")),
-    ];
-    html! {
-        <section class="compare lens-view" aria-labelledby="compare-heading">
-            <h2 id="compare-heading" class="visually-hidden">{ text!("Compare") }</h2>
-            <Segments label={text!("Delays")} {choices} {on_choose}
-                value={if advisor.is_some() { OWN } else { RUN }} />
-            if let Some(advisor) = advisor {
-                { advisor.clone() }
-            } else {
-                { of_run(&runtime, details, predictions, proofs, *quorum) }
-            }
-        </section>
-    }
+/// Renders the table for the delays of the run, or the `advisor` if it is open. The details bring all columns.
+pub(crate) fn compare_view(runtime: &Runtime, view: &View, advisor: Option<Html>) -> Html {
+    let choice = |name, is_advisor| {
+        Tool::choice(
+            name,
+            LayoutMessage::ShowAdvisor(is_advisor).into(),
+            is_advisor == advisor.is_some(),
+        )
+    };
+    let tools = vec![choice(text!("This run"), false), choice(text!("My latencies"), true)];
+    let table = match advisor {
+        Some(advisor) => advisor,
+        None if view.layout.panel == Some(SidePanel::Details) => all_columns(runtime, view),
+        None => overview(runtime, view),
+    };
+    view_frame(runtime, view, tools, SidePanel::Details, table)
 }

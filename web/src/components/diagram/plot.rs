@@ -6,7 +6,7 @@ use ringside_language::{Label, label, text};
 use ringside_viewer::features::diagram;
 use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::pictures::diagram::Description;
-use ringside_viewer::{LensFrame, Message, Viewer, format};
+use ringside_viewer::{Message, Viewer, format};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement, HtmlElement};
 use yew::prelude::*;
@@ -153,7 +153,7 @@ fn event_at(
 }
 
 fn has_chosen_event(runtime: &Runtime) -> bool {
-    matches!(&runtime.view().snapshot.lens, LensFrame::Diagram(state, _) if state.chosen.is_some())
+    runtime.view().snapshot.diagram.as_ref().is_some_and(|(state, _)| state.chosen.is_some())
 }
 
 impl RoomCanvas for DiagramCanvas {

@@ -1,64 +1,52 @@
-//! The diagram lens as a whole.
-
-use std::rc::Rc;
+//! The diagram in the pane, and the rest in the panel of details.
 
 use ringside_language::text;
-use ringside_viewer::features::diagram::DiagramState;
 use ringside_viewer::pictures::diagram::DiagramFrame;
-use ringside_viewer::pictures::kinds::{Family, FamilySet};
-use ringside_viewer::{LayoutMessage, format};
+use ringside_viewer::{LayoutMessage, View, format};
 use yew::prelude::*;
 
 use super::controls::Controls;
 use super::event_card::EventCard;
 use super::event_table::EventTable;
+use super::legend::Legend;
 use super::plot::Plot;
 use super::signs::Signs;
-use crate::components::ranges::Legend;
-use crate::runtime::use_runtime;
+use crate::browser::styles;
+use crate::runtime::Runtime;
 
-/// The props of `DiagramLens`.
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    /// The description of the picture, and the rows of its table.
-    pub(crate) frame: Rc<DiagramFrame>,
-    /// The state of the lens.
-    pub(crate) state: DiagramState,
-    /// The families of messages that are hidden.
-    pub(crate) hidden: FamilySet,
-    /// Whether an explanation is open, whose evidence is then highlighted.
-    pub(crate) explains: bool,
-}
+const STYLES: &str = include_str!("../../../../static/styles/diagram.css");
 
-/// The picture or its table, the controls of its window, and the selected event.
-#[component]
-pub(crate) fn DiagramLens(props: &Props) -> Html {
-    let Props { frame, state, hidden, explains } = props;
-    let runtime = use_runtime();
-    let on_toggle = use_callback(runtime, |family: Family, runtime| {
-        runtime.send(LayoutMessage::ToggleFamily(family));
-    });
+/// Renders the diagram, or the table of its events, with the controls of its window.
+pub(crate) fn diagram_picture(_: &Runtime, view: &View) -> Html {
+    styles::add(STYLES);
+    let Some((state, frame)) = &view.snapshot.diagram else { return Html::default() };
     html! {
-        <section class="diagram" aria-labelledby="diagram-heading">
-            <h2 id="diagram-heading" class="visually-hidden">{ text!("Space-time diagram") }</h2>
+        <div class="diagram" role="group" aria-label={text!("Space-time diagram")}>
             <Controls state={*state} follows={frame.follows} window={frame.window} />
             <div class="diagram-body">
                 if state.table {
                     <EventTable rows={frame.rows.clone()} chosen={state.chosen} />
                 } else {
-                    <Plot title={description(frame)} full_height={frame.full_height}
-                        ample_height={frame.ample_height} />
+                    <Plot title={description(frame)} full_height={frame.full_height} ample_height={frame.ample_height} />
                 }
             </div>
             <p class="diagram-note">{ note(frame) }</p>
+        </div>
+    }
+}
+
+/// Renders the selected event, and the legend.
+pub(crate) fn diagram_details(runtime: &Runtime, view: &View) -> Html {
+    let Some((_, frame)) = &view.snapshot.diagram else { return Html::default() };
+    let runtime = runtime.clone();
+    let on_toggle = move |family| runtime.send(LayoutMessage::ToggleFamily(family));
+    html! {
+        <>
             <EventCard event={frame.chosen.clone()} parts={frame.parts} clocks={frame.clocks.clone()}
-                gone={frame.chosen_is_gone} explains={*explains} />
-            <details class="diagram-legend">
-                <summary>{ text!("Signs") }</summary>
-                <Signs />
-                <Legend hidden={*hidden} {on_toggle} />
-            </details>
-        </section>
+                gone={frame.chosen_is_gone} explains={view.time.why.is_some()} />
+            <Signs />
+            <Legend hidden={view.layout.hidden} {on_toggle} />
+        </>
     }
 }
 

@@ -96,24 +96,22 @@ struct Subject {
 fn shown(lens: Lens) -> Vec<Subject> {
     let document = gloo::utils::document();
     let find = |selector: &str| document.query_selector(selector).ok().flatten();
-    let room = match lens {
-        Lens::Ring => find(&format!("#{LENS_BODY} .copies-box")),
-        Lens::Ranges => find(&format!("#{LENS_BODY} .stage-room")),
-        _ => None,
-    };
+    let room = find(&format!("#{LENS_BODY} .copies-box")).filter(|_| lens == Lens::Ring);
     let whole = room.or_else(|| find(&format!("#{LENS_BODY}")));
     let whole = whole.map(|element| Subject {
         name: lens.name().to_owned(),
         title: lens.title().to_owned(),
         element,
     });
-    let alone = find(&format!("#{LENS_BODY} :is(.versions-graph, .trees, .curve canvas, .live)"))
-        .map(|element| Subject {
-            name: format!("{} picture", lens.name()),
-            title: text!("The picture alone").to_owned(),
-            element,
+    let alone =
+        find(&format!("#{LENS_BODY} :is(.scene > svg, .curve canvas, .live)")).map(|element| {
+            Subject {
+                name: format!("{} picture", lens.name()),
+                title: text!("The picture alone").to_owned(),
+                element,
+            }
         });
-    let figures = document.query_selector_all(&format!("#{LENS_BODY} figure.chart")).ok();
+    let figures = document.query_selector_all("main figure.chart").ok();
     let figures = figures.iter().flat_map(|list| {
         (0..list.length()).filter_map(|place| list.item(place)?.dyn_into::<Element>().ok())
     });

@@ -18,4 +18,3 @@ pub(crate) use counters::Counters;
 pub(crate) use lists::Lists;
 pub(crate) use panel::OperationPanel;
 pub(crate) use replicas::ReplicasPanel;
-pub(crate) use version_list::VersionList;

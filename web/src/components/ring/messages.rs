@@ -16,15 +16,15 @@ use ringside_viewer::pictures::ring::{Arrangement, over};
 
 /// The places of the nodes.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
-    pub(super) ring: Rc<Arrangement>,
+pub(crate) struct Props {
+    pub(crate) ring: Rc<Arrangement>,
     /// Whether time runs. Only in a pause does Tab lead from message to message.
-    pub(super) playing: bool,
+    pub(crate) playing: bool,
 }
 
 /// Each message on its way, with what it carries. A press holds it, and another one lets it go.
 #[component]
-pub(super) fn Messages(Props { ring, playing }: &Props) -> Html {
+pub(crate) fn Messages(Props { ring, playing }: &Props) -> Html {
     let runtime = use_runtime();
     let messages = use_state(Vec::<ShownMessage>::new);
     use_effect_with((runtime.clone(), messages.setter()), |(runtime, setter)| {

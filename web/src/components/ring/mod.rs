@@ -5,6 +5,9 @@ mod drawing;
 mod menu;
 mod messages;
 mod node_look;
+mod node_name;
 mod picture;
 
+pub(crate) use messages::Messages;
+pub(crate) use node_name::node_state;
 pub(crate) use picture::ring;

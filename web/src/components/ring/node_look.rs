@@ -6,7 +6,7 @@ use ringside_lab::{NodeId, Person};
 use ringside_language::{count, text};
 use ringside_viewer::{Snapshot, View};
 
-use crate::components::ranges::{node_name, node_state, suspected_by};
+use super::node_name::{node_name, node_state, suspected_by};
 
 /// The look of a node, apart from its copy. It changes seldom, so that the drawing does too.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,7 +27,7 @@ pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeL
     let shows_keys = matches!(view.snapshot.copies.topic, Topic::Join(_)) && node.up;
     let word = match (node_state(node), node.hints.first()) {
         _ if shows_keys => Some(count!(u64::from(node.keys), "# key", "# keys")),
-        ((Some(_), word), _) => Some(word),
+        (Some(word), _) => Some(word.to_owned()),
         (_, Some((target, held))) => {
             Some(count!(u64::from(*held), "# hint for {target}", "# hints for {target}"))
         }
@@ -45,15 +45,5 @@ pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeL
 
 /// Describes all that is known of a node.
 pub(super) fn name(snapshot: &Snapshot, node: &NodeFrame) -> String {
-    node_name(&snapshot.frame, node, snapshot.overdue_keys[node.id.index()], None)
-}
-
-/// Returns the nodes in the order of their places, each with the index of its side or else of its data centre.
-pub(super) fn places(snapshot: &Snapshot) -> Vec<(NodeId, usize)> {
-    let placement = snapshot.frame.placement.as_ref();
-    let group = |node: &NodeId| {
-        let side = snapshot.sides.iter().position(|side| side.contains(node));
-        side.or(placement.map(|placement| usize::from(placement.centre(*node)))).unwrap_or_default()
-    };
-    snapshot.places.iter().map(|node| (*node, group(node))).collect()
+    node_name(&snapshot.frame, node, snapshot.overdue_keys[node.id.index()])
 }

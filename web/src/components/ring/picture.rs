@@ -6,7 +6,8 @@ use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::sorted::sort_by;
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
-use ringside_viewer::pictures::ranges::{Cuts, Point};
+use ringside_viewer::pictures::Point;
+use ringside_viewer::pictures::cuts::Cuts;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{LayoutMessage, Message, SelectionMessage, View, format};
@@ -17,22 +18,23 @@ use super::client::seat_of;
 use super::drawing::{Drawing, path, view_box};
 use super::menu::NodeMenu;
 use super::messages::Messages;
-use super::node_look::{look, name, places};
-use crate::components::ranges::clogged;
+use super::node_look::{look, name};
 use crate::runtime::{Runtime, use_runtime};
 use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, over, pair};
 
 /// The shortest line that cuts the ring, in the picture's units. A shorter one is a slip of the hand.
 const CUT_MIN: f64 = 120.0;
+/// The number of clogged links that are named one by one.
+const LISTED_CLOGS: usize = 4;
 
 /// Renders the picture of the selected key's copies.
 pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
     let snapshot = &view.snapshot;
-    let (frame, members) = (&snapshot.frame, snapshot.dial.members());
+    let frame = &snapshot.frame;
     let sides = &snapshot.sides;
     let holders: Vec<_> = snapshot.copies.copies.iter().map(|copy| copy.node).collect();
     let ring = Rc::new(Arrangement::new(Plan {
-        places: &places(snapshot),
+        places: &snapshot.places,
         copies: &holders,
         is_partitioned: !sides.is_empty(),
         drawn_line: snapshot.drawn_line,
@@ -49,7 +51,7 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
         .then(|| text!("It is partitioned: {sides}.", sides = sides.join(" | ")));
     let links: Vec<_> =
         frame.cuts.iter().filter(|_| cut.is_none()).chain(&frame.clogs).copied().collect();
-    let link_words = link_words(frame, members, cut.is_some());
+    let link_words = link_words(frame, &snapshot.members, cut.is_some());
     let key_name = if snapshot.has_several_keys {
         frame.key.as_ref().map(|key| key.key.clone())
     } else {
@@ -94,6 +96,16 @@ fn link_words(frame: &Frame, members: &[NodeId], in_pieces: bool) -> Vec<String>
     let cuts = Cuts::new(members, &frame.cuts).words().filter(|_| !in_pieces);
     let clogs = (!frame.clogs.is_empty()).then(|| clogged(&frame.clogs));
     cuts.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clogs).collect()
+}
+
+/// Names the clogged links, or counts them if they are many.
+fn clogged(clogs: &[(NodeId, NodeId)]) -> String {
+    if clogs.len() > LISTED_CLOGS {
+        return text!("clogged: {number} links", number = clogs.len());
+    }
+    let links: Vec<String> =
+        clogs.iter().map(|(from, to)| format!("{from} \u{2192} {to}")).collect();
+    text!("clogged: {links}", links = links.join(", "))
 }
 
 /// Renders the button over a node. It opens the node's menu; with Shift, or beside the panel of faults, it selects the node.

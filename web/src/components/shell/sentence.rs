@@ -4,6 +4,7 @@ use ringside_lab::copies::Sentence;
 use ringside_language::{text, translated};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::slide::Slide;
 use ringside_viewer::state::story::Phase;
@@ -114,6 +115,9 @@ fn offers(runtime: &Runtime, view: &View) -> Html {
             </button>
         }
     };
+    // Versions has the button that merges in its picture.
+    let is_in_caption =
+        |offer: &&Offer| **offer != Offer::Merge || view.layout.lens != Lens::Versions;
     // The panel that has the whole summary of a jump names its place too.
     let has_no_panel = view.embedding.is_none() && view.layout.panel != Some(SidePanel::Time);
     let jump = view.time.jump.as_ref().filter(|jump| has_no_panel && !jump.place.is_empty());
@@ -129,7 +133,7 @@ fn offers(runtime: &Runtime, view: &View) -> Html {
                     { text!("What changed?") }
                 </button>
             }
-            <>{ for snapshot.offers.iter().zip(0..).map(offer) }</>
+            <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
             if let Some(tour) = view.tour {
                 if tour.is_left {
                     <button type="button" class="link" onclick={runtime.sends(Offer::TourPart(tour.part))}>

@@ -39,12 +39,7 @@ pub(crate) enum Term {
     Tombstone,
     Agreement,
     Rank,
-    Behind,
-    Hints,
-    Suspicion,
-    KeyMarks,
     Clock,
-    Holders,
     LastWriteWins,
     Digest,
     Lost,
@@ -59,7 +54,7 @@ pub(crate) enum Term {
 const NO_WRITES: char = '\u{2205}';
 
 /// The entries of all terms, in the order of the terms: the name and the meaning.
-const ENTRIES: [(Term, Label, Label); 36] = [
+const ENTRIES: [(Term, Label, Label); 31] = [
     (
         Term::SelectedKey,
         label!("Selected key"),
@@ -214,49 +209,12 @@ const ENTRIES: [(Term, Label, Label); 36] = [
         ),
     ),
     (
-        Term::Behind,
-        label!("Behind"),
-        label!(
-            "The number of keys of which this node lacks the newest version, without those that \
-             are on their way."
-        ),
-    ),
-    (
-        Term::Hints,
-        label!("Hints"),
-        label!(
-            "Writes that this node keeps for others, to hand them over as soon as it can reach \
-             them."
-        ),
-    ),
-    (
-        Term::Suspicion,
-        label!("Suspicion"),
-        label!(
-            "The number of nodes that believe this one to be down. Each judges for itself, by the \
-             heartbeats that reach it."
-        ),
-    ),
-    (
-        Term::KeyMarks,
-        label!("Keys on the ring"),
-        label!(
-            "The keys that the cluster holds, by whether the replicas agree: some lack the newest \
-             version, or hold different ones."
-        ),
-    ),
-    (
         Term::Clock,
         label!("Clock"),
         label!(
             "For each node that numbers writes, how many of them a version knows. One version \
              replaces another if it knows all that the other knows; otherwise they are siblings."
         ),
-    ),
-    (
-        Term::Holders,
-        label!("Held by"),
-        label!("The nodes whose disks hold the version now, as a replica or as a hint."),
     ),
     (
         Term::LastWriteWins,
@@ -396,7 +354,6 @@ impl Term {
                 text!("Digest reads are off now.").to_owned()
             }
             Self::Rank => text!("Now N is {n}."),
-            Self::Suspicion if !settings.gossip.on => text!("Gossip is off now.").to_owned(),
             _ => return None,
         })
     }

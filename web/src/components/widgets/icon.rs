@@ -31,8 +31,6 @@ pub(crate) enum Picture {
     Close,
     /// A tick.
     Tick,
-    /// A parcel.
-    Parcel,
     /// A tombstone.
     Tombstone,
     /// Two arrows in a circle.
@@ -87,7 +85,6 @@ impl Picture {
             Self::Above => "M8 14.2V2M4.4 5.6L8 2l3.6 3.6M2 9h12",
             Self::More => "M2 6.8h2.4v2.4H2zM6.8 6.8h2.4v2.4H6.8zM11.6 6.8H14v2.4h-2.4z",
             Self::Pencil => "M2.5 13.5l.7-3.2L10.8 2.7l2.5 2.5-7.6 7.6zM9.2 4.3l2.5 2.5",
-            Self::Parcel => "M2.5 5h11v8.5h-11zM8 5v8.5M2.5 5L5 2.5h6L13.5 5",
         }
     }
 
@@ -100,7 +97,6 @@ impl Picture {
             | Self::Export
             | Self::Close
             | Self::Tick
-            | Self::Parcel
             | Self::Tombstone
             | Self::Redraw
             | Self::Fine

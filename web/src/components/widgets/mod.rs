@@ -17,8 +17,8 @@ mod segments;
 mod select;
 mod stepper;
 mod switch;
-mod table_section;
 mod term;
+mod text_table;
 mod value_text;
 
 pub(crate) use canvas_room::{RoomCanvas, use_canvas_room};
@@ -40,6 +40,6 @@ pub(crate) use segments::Segments;
 pub(crate) use select::Select;
 pub(crate) use stepper::Stepper;
 pub(crate) use switch::Switch;
-pub(crate) use table_section::TableSection;
 pub(crate) use term::{Explained, label_text};
-pub(crate) use value_text::{lettered_mark, mark_of, set_marks, value_mark, value_text};
+pub(crate) use text_table::text_table;
+pub(crate) use value_text::{mark_of, set_marks, value_mark, value_text};

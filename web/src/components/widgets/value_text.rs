@@ -33,17 +33,6 @@ pub(crate) fn value_mark(value: &str) -> Html {
     }
 }
 
-/// Renders the mark of a value with letters on it, for a place that has no room for the value.
-pub(crate) fn lettered_mark(value: &str) -> Html {
-    let letters = mark_of(value).letters;
-    html! {
-        <span class="lettered-mark" aria-hidden="true">
-            { value_mark(value) }
-            <span class={classes!("mark-letters", mark_of(value).hue.class())}>{ letters }</span>
-        </span>
-    }
-}
-
 /// Renders a value after its mark.
 pub(crate) fn value_text(value: &str) -> Html {
     html! { <>{ value_mark(value) }{ client_text(value) }</> }

@@ -11,7 +11,6 @@ mod palette;
 mod phi;
 mod strips;
 mod surface;
-mod twins;
 
 pub(crate) use freshness::Freshness;
 pub(crate) use over_time::{CHARTS, OverTime, Source, closed};
@@ -19,4 +18,3 @@ pub(crate) use paint::paint;
 pub(crate) use phi::{phi_plot, phi_summary, phi_table};
 pub(crate) use ringside_lab::plot::{Plot, Table};
 pub(crate) use strips::paint_strips;
-pub(crate) use twins::twins_plot;

@@ -34,7 +34,7 @@ impl Lab {
     }
 
     /// Returns the progress of a node that has begun to join, or `None` if it is down or is leaving again.
-    pub(super) fn join(&self, node: NodeId) -> Option<Join> {
+    pub fn join(&self, node: NodeId) -> Option<Join> {
         let view = self.cluster().nodes().nth(node.index())?;
         let status = view.disk.status();
         if !matches!(status, Status::Joining | Status::Normal) {

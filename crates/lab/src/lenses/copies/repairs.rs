@@ -85,7 +85,7 @@ impl Lab {
     }
 
     /// Whether a message would arrive: its link is whole, and its receiver runs.
-    fn can_arrive(&self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) fn can_arrive(&self, from: NodeId, to: NodeId) -> bool {
         let cluster = self.cluster();
         let receiver = cluster.nodes().nth(to.index());
         receiver.is_some_and(|view| view.up && !view.paused)

@@ -97,6 +97,17 @@ impl Beliefs {
 }
 
 impl Lab {
+    /// Returns how near a node is to suspecting another, from 0 just after a heartbeat to 1 at the threshold of its
+    /// failure detector. Returns `None` if the observer is down or does not monitor the subject.
+    pub fn suspicion_level(&self, observer: NodeId, subject: NodeId) -> Option<f64> {
+        let stats = self.run.cluster.heartbeat_stats((observer, subject))?;
+        let share = match self.run.cluster.settings().gossip.detection {
+            Detection::PhiAccrual { threshold } => stats.phi(self.now()) / threshold,
+            Detection::Timeout { after } => self.now().since(stats.last).as_ms() / after.as_ms(),
+        };
+        Some(share.min(1.0))
+    }
+
     /// Returns the belief of each node about each node, with the true states.
     pub fn beliefs(&self) -> Beliefs {
         let now = self.now();

@@ -1,22 +1,18 @@
 //! Exchanges, and the present trees of two nodes, as plain data for display.
 
+mod present;
 mod trees;
 
 pub use crate::observers::merkle::{Ending, Fate};
-pub use trees::{LevelFrame, TreeNode, TreesFrame};
+pub use trees::{TreeNode, TreesFrame};
 
 use ringside_sim::{MessageKind, NodeView};
-use ringside_sorted::sort_few_by_key;
 use ringside_store::merkle::Tree;
-use ringside_store::{BucketSize, Instant, Key, NodeId, PayloadSize, Range, RequestId};
+use ringside_store::{BucketSize, Instant, NodeId, PayloadSize, Range, RequestId};
 
 use crate::lab::Lab;
 use crate::lenses::frame::{FULL_TURN, VersionFrame, versions};
 use crate::observers::merkle::{Record, SentMessage};
-use trees::compare;
-
-/// The most differing keys that are listed for the present trees of two nodes.
-const MOST_STANDING: usize = 128;
 
 /// A summary of an exchange, for a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +29,8 @@ pub struct ExchangeLine {
     pub ranges: u32,
     /// The number of keys that were found to differ.
     pub differing: u32,
+    /// Whether it has brought a node a version that the node lacked.
+    pub has_repaired: bool,
     /// The number of bytes that the exchange's messages have carried so far.
     pub bytes: u64,
 }
@@ -108,6 +106,8 @@ pub struct DifferingFrame {
     pub at: Instant,
     /// The versions that each end held at that time.
     pub held: [Vec<VersionFrame>; 2],
+    /// The versions that each end holds now.
+    pub held_now: [Vec<VersionFrame>; 2],
     /// The nodes to which the exchange brought versions, with the time and whether they changed anything.
     pub brought: Vec<(NodeId, Instant, bool)>,
 }
@@ -148,9 +148,9 @@ impl Lab {
             Some(holdings) => (holdings.clone(), record.at),
             None => (self.holdings(begun.ends, &begun.ranges, begun.depth), self.now()),
         };
-        let keys = differing(record);
+        let keys = differing(self, record);
         let ranges = begun.ranges.iter().enumerate().map(|(index, range)| {
-            let root = record.compared(*range).get(&1).map(|([a, b], _)| a != b);
+            let root = record.compared(*range).get(&1).map(|[a, b]| a != b);
             range_line(*range, index, &holdings, root, &keys)
         });
         let ranges: Vec<RangeLine> = ranges.collect();
@@ -158,9 +158,8 @@ impl Lab {
         let trees = chosen.map(|index| {
             let compared = record.compared(begun.ranges[index]);
             let held = [&holdings[0][index][..], &holdings[1][index][..]];
-            TreesFrame::new(index, begun.depth, &compared, held, |at, by| {
-                record.handled_message(at, by)
-            })
+            let now = self.trees_at(begun.ends, begun.ranges[index], begun.depth);
+            TreesFrame::new(index, begun.depth, &compared, held, [&now[0], &now[1]])
         });
         Some(ExchangeFrame {
             exchange: Some(line(record)),
@@ -172,66 +171,6 @@ impl Lab {
             keys,
             bytes: bytes(record.bytes, &holdings, counted),
             left: record.left,
-        })
-    }
-
-    /// Returns the present trees of two nodes, without any exchange of messages, or `None` if one of the
-    /// nodes is down or they have no trees of the same ranges. `range` selects a range as for
-    /// [`Lab::exchange`].
-    pub fn standing_trees(&self, ends: [NodeId; 2], range: Option<usize>) -> Option<ExchangeFrame> {
-        let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
-        let [a, b] = ends.map(|end| views.get(end.index()).and_then(|view| view.node));
-        let (a, b) = (a?, b?);
-        let depth = self.run.cluster.settings().anti_entropy.depth;
-        let both = a.shared_ranges(ends[1]).iter();
-        let both = both.filter_map(|&range| Some((range, [a.tree(range)?, b.tree(range)?])));
-        let both: Vec<(Range, [&Tree; 2])> = both.collect();
-        if both.is_empty() {
-            return None;
-        }
-        let all: Vec<Range> = both.iter().map(|(range, _)| *range).collect();
-        let holdings = self.holdings(ends, &all, depth);
-        let disks = ends.map(|end| views[end.index()].disk);
-        let mut keys = Vec::new();
-        for (index, (_, trees)) in both.iter().enumerate() {
-            for (&leaf, _) in
-                compare(*trees, depth).iter().filter(|(_, (hashes, _))| hashes[0] != hashes[1])
-            {
-                let Some(bucket) = trees[0].leaf_range(leaf) else { continue };
-                let mut held: Vec<&Key> = disks.iter().flat_map(|it| it.keys_in(bucket)).collect();
-                sort_few_by_key(&mut held, |item| *item);
-                held.dedup();
-                for key in held {
-                    let held = disks.map(|disk| disk.get(key));
-                    if held[0] != held[1] && keys.len() < MOST_STANDING {
-                        let held = held.map(|it| it.map(versions).unwrap_or_default());
-                        let (key, at) = (key.name().to_owned(), self.now());
-                        let brought = Vec::new();
-                        keys.push(DifferingFrame { key, range: index, leaf, at, held, brought });
-                    }
-                }
-            }
-        }
-        let ranges = both.iter().enumerate().map(|(index, (range, [a, b]))| {
-            range_line(*range, index, &holdings, Some(a.root() != b.root()), &keys)
-        });
-        let ranges: Vec<RangeLine> = ranges.collect();
-        let trees = chosen(&ranges, range).map(|index| {
-            let held = [&holdings[0][index][..], &holdings[1][index][..]];
-            TreesFrame::new(index, depth, &compare(both[index].1, depth), held, |_, _| None)
-        });
-        let bytes = bytes(0, &holdings, self.now());
-        let messages = Vec::new();
-        Some(ExchangeFrame {
-            exchange: None,
-            ends,
-            depth,
-            ranges,
-            trees,
-            messages,
-            keys,
-            bytes,
-            left: 0,
         })
     }
 
@@ -252,6 +191,7 @@ fn line(record: &Record) -> ExchangeLine {
         ended: record.ended,
         ranges: record.begun.ranges.len() as u32,
         differing: record.differing,
+        has_repaired: record.keys.iter().flat_map(|key| &key.brought).any(|(.., changed)| *changed),
         bytes: record.bytes,
     }
 }
@@ -292,7 +232,7 @@ fn bytes(moved: u64, holdings: &Holdings, counted: Instant) -> BytesFrame {
     }
 }
 
-fn differing(record: &Record) -> Vec<DifferingFrame> {
+fn differing(lab: &Lab, record: &Record) -> Vec<DifferingFrame> {
     let begun = &record.begun;
     let keys = record.keys.iter().filter_map(|it| {
         let position = it.key.position();
@@ -307,6 +247,7 @@ fn differing(record: &Record) -> Vec<DifferingFrame> {
             leaf: Tree::new(begun.ranges[range], begun.depth).leaf_at(position),
             at: it.at,
             held,
+            held_now: lab.held_at(begun.ends, &it.key),
             brought: it.brought.clone(),
         })
     });

@@ -2,9 +2,9 @@
 
 use ringside_sorted::SortedMap;
 use ringside_store::merkle::Tree;
-use ringside_store::{BucketSize, HashPair, Instant, NodeId, Range};
+use ringside_store::{BucketSize, HashPair, Range};
 
-use crate::observers::merkle::{Fate, Record};
+use crate::observers::merkle::Record;
 
 /// The compared parts of both ends' trees of one range.
 #[derive(Clone, Debug, PartialEq)]
@@ -13,25 +13,9 @@ pub struct TreesFrame {
     pub index: usize,
     /// The depth of the trees: each has 2^depth leaves.
     pub depth: u8,
-    /// The levels from the roots down, as far as they were compared.
-    pub levels: Vec<LevelFrame>,
     /// The compared nodes in depth-first order, each before its children, clockwise. The nodes under an equal
     /// node were not compared.
     pub nodes: Vec<TreeNode>,
-}
-
-/// The compared nodes of one level.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LevelFrame {
-    /// The level, from 0 for the roots.
-    pub level: u8,
-    /// The number of hashes that were compared.
-    pub compared: u32,
-    /// The number of those that differed.
-    pub different: u32,
-    /// The sender of the hashes, their receiver, and the times of sending and comparison. `None` for the
-    /// present trees of two nodes, or if the message was not kept.
-    pub exchanged: Option<(NodeId, NodeId, Instant, Instant)>,
 }
 
 /// A compared node of both trees.
@@ -43,15 +27,16 @@ pub struct TreeNode {
     pub level: u8,
     /// The hash of the node at each end.
     pub hashes: [u64; 2],
+    /// The hash of the node at each end now, which a repair or a write may have changed since the comparison.
+    pub hashes_now: [u64; 2],
     /// The number of leaves under the node, or one for a leaf.
     pub leaves: u32,
     /// The number of keys under the node at each end.
     pub keys: [u32; 2],
 }
 
-/// The compared nodes by number: the hash at each end and, in an exchange, the time of the comparison and the
-/// node that made it.
-pub(super) type Compared = SortedMap<u32, ([u64; 2], Option<(Instant, NodeId)>)>;
+/// The compared nodes by number, with the hash at each end.
+pub(super) type Compared = SortedMap<u32, [u64; 2]>;
 
 impl TreeNode {
     /// Whether the hashes of both ends differ.
@@ -61,43 +46,36 @@ impl TreeNode {
 }
 
 impl TreesFrame {
-    /// Builds the frame of one range from its compared nodes. `exchanged` returns the sender and the time of
-    /// sending of the hashes that a node compared at a time.
+    /// Builds the frame of one range from its compared nodes.
     pub(super) fn new(
         index: usize,
         depth: u8,
         compared: &Compared,
         holdings: [&[BucketSize]; 2],
-        exchanged: impl Fn(Instant, NodeId) -> Option<(NodeId, Instant)>,
+        trees_now: [&Tree; 2],
     ) -> Self {
         let mut nodes = Vec::with_capacity(compared.len());
         let mut waiting = vec![1_u32];
         while let Some(node) = waiting.pop() {
-            let Some((hashes, _)) = compared.get(&node) else { continue };
+            let Some(hashes) = compared.get(&node) else { continue };
             let level = level(node);
             let below = depth.saturating_sub(level);
             let is_under = |leaf: u32| leaf >> below == node;
             let keys = holdings.map(|held| {
                 held.iter().filter(|it| is_under(it.leaf)).map(|it| it.keys).sum::<u32>()
             });
-            nodes.push(TreeNode { node, level, hashes: *hashes, leaves: 1 << below, keys });
+            let hashes_now = trees_now.map(|tree| tree.hash(node));
+            nodes.push(TreeNode {
+                node,
+                level,
+                hashes: *hashes,
+                hashes_now,
+                leaves: 1 << below,
+                keys,
+            });
             waiting.extend([node.saturating_mul(2).saturating_add(1), node.saturating_mul(2)]);
         }
-        let mut levels: Vec<LevelFrame> = Vec::new();
-        for (node, (hashes, at)) in compared {
-            let level = level(*node);
-            if levels.last().is_none_or(|last| last.level != level) {
-                let exchanged = at.and_then(|(at, by)| {
-                    exchanged(at, by).map(|(from, sent)| (from, by, sent, at))
-                });
-                levels.push(LevelFrame { level, compared: 0, different: 0, exchanged });
-            }
-            if let Some(last) = levels.last_mut() {
-                last.compared += 1;
-                last.different += u32::from(hashes[0] != hashes[1]);
-            }
-        }
-        Self { index, depth, levels, nodes }
+        Self { index, depth, nodes }
     }
 }
 
@@ -115,17 +93,10 @@ impl Record {
             for pair in comparison.pairs.iter().filter(|pair| pair.range == range) {
                 let HashPair { node, mine, theirs, .. } = *pair;
                 let hashes = if is_first { [mine, theirs] } else { [theirs, mine] };
-                compared.entry(node).or_insert((hashes, Some((comparison.at, comparison.by))));
+                compared.entry(node).or_insert(hashes);
             }
         }
         compared
-    }
-
-    /// Returns the sender and the time of sending of the message that a node handled at a time.
-    pub(super) fn handled_message(&self, at: Instant, by: NodeId) -> Option<(NodeId, Instant)> {
-        let handled = |fate: Fate| matches!(fate, Fate::Arrived(then) if then == at);
-        let message = self.messages.iter().find(|it| it.to == by && handled(it.fate));
-        message.map(|message| (message.from, message.sent))
     }
 }
 
@@ -135,7 +106,7 @@ pub(super) fn compare(trees: [&Tree; 2], depth: u8) -> Compared {
     let mut waiting = vec![1];
     while let Some(node) = waiting.pop() {
         let hashes = trees.map(|tree| tree.hash(node));
-        compared.insert(node, (hashes, None));
+        compared.insert(node, hashes);
         if hashes[0] != hashes[1] && level(node) < depth {
             waiting.extend([2 * node, 2 * node + 1]);
         }

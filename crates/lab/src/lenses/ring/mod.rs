@@ -1,7 +1,7 @@
-//! Data of the ring lens: placement and agreement of keys, and message rates.
+//! Data of the hash ring: placement and agreement of keys, and the ranges that change hands.
 
-mod flows;
 mod frame;
+mod handover;
 
-pub use flows::{Flow, Flows, Party};
 pub use frame::{Agreement, FetchFrame, KeyPoint, RingFrame, RingNode};
+pub use handover::{Handover, MemberChange, Transfer};

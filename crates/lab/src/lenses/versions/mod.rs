@@ -1,11 +1,9 @@
 //! The versions of a key: their descent, their holders, and the writes that last write wins would drop.
 
 mod collect;
-mod compare;
 mod graph;
 mod last_write_wins;
 
-pub use compare::{Comparison, Relation};
 pub use last_write_wins::{Dropped, LatestWins};
 
 use ringside_language::text;

@@ -157,6 +157,11 @@ impl Exchanges {
         }
     }
 
+    /// Lists the records of the running exchanges.
+    pub(crate) fn running(&self) -> impl Iterator<Item = &Record> {
+        self.running.values().map(|record| &**record)
+    }
+
     /// Lists the kept records, newest first.
     pub(crate) fn newest_first(&self) -> Vec<&Record> {
         let all = self.running.values().chain(&self.differing).chain(&self.equal);

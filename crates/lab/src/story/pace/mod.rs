@@ -4,10 +4,12 @@
 //! automatic pace lets the messages of the followed operation travel slowly enough to be watched, shows other
 //! messages a few at a time, and passes quickly over times at which nothing moves. It has no part in the run.
 
+mod exchanges;
 mod follower;
 mod preview;
 mod watcher;
 
+pub use exchanges::ExchangeWatcher;
 pub use follower::{Course, Follower, Selection};
 pub use preview::{Highlight, Preview};
 pub use watcher::Watcher;

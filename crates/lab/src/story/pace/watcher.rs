@@ -67,7 +67,7 @@ impl Lab {
     }
 
     /// Returns the time of the next event, but at most a second ahead.
-    fn next_event(&self) -> Instant {
+    pub(super) fn next_event(&self) -> Instant {
         let now = self.now();
         let latest = now + Duration::from_secs(1);
         self.next_due().unwrap_or(latest).clamp(now + Duration::from_us(1), latest)

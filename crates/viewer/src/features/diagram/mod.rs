@@ -1,4 +1,4 @@
-//! The Diagram lens: messages and operations in space and time.
+//! The diagram of all messages and operations in space and time, which the details of Messages show.
 
 mod steps;
 mod window;
@@ -18,9 +18,7 @@ use crate::pictures::diagram::{
 };
 use crate::state::lens::Lens;
 use crate::state::time::Why;
-use crate::{
-    Change, Deadline, Feature, LensFrame, Message, SelectionMessage, Session, Snapshot, Viewer,
-};
+use crate::{Change, Deadline, Feature, Message, SelectionMessage, Session, Snapshot, Viewer};
 
 /// The most rows of the table while time runs. Each row is rendered again with each snapshot.
 const ROWS_PLAYING: usize = 30;
@@ -31,7 +29,7 @@ const ROWS_PAUSED: usize = 200;
 /// The share of its width by which the window moves at once.
 const MOVE: f64 = 0.4;
 
-/// An action in the Diagram lens.
+/// An action in the diagram.
 #[derive(Clone, Copy, Debug)]
 pub enum DiagramMessage {
     /// Reports the size of the canvas.
@@ -60,12 +58,12 @@ pub enum DiagramMessage {
     ToggleTable,
 }
 
-/// The feature of the Diagram lens.
+/// The feature of the diagram.
 #[derive(Debug, Default)]
 pub struct Diagram {
     state: DiagramState,
     room: Room,
-    /// The events of the run, while the lens is open.
+    /// The events of the run, while the diagram is open.
     events: Option<Events>,
 }
 
@@ -81,7 +79,7 @@ struct Events {
 }
 
 /// Draws the diagram for a canvas with letters of `size_px`. A room without a height is as high as the lanes need.
-/// Returns `None` if the lens is closed.
+/// Returns `None` if the diagram is closed.
 pub fn picture(viewer: &Viewer, room: Room, size_px: f64) -> Option<Picture> {
     viewer.feature::<Diagram>()?.with_subject(viewer.session(), room, Some(size_px), draw)
 }
@@ -120,7 +118,7 @@ impl Diagram {
         }
     }
 
-    /// Calls `read` with the diagram as it is laid out in a room. Returns `None` if the lens is closed.
+    /// Calls `read` with the diagram as it is laid out in a room. Returns `None` if the diagram is closed.
     fn with_subject<T>(
         &self,
         session: &Session,
@@ -298,7 +296,7 @@ impl Feature for Diagram {
     }
 
     fn update(&mut self, session: &mut Session) {
-        if session.layout.lens != Lens::Diagram {
+        if session.layout.lens != Lens::Messages || !session.shows_details() {
             self.events = None;
             return;
         }
@@ -312,9 +310,7 @@ impl Feature for Diagram {
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         let frame =
             self.with_subject(session, self.room, None, |subject| self.frame(session, subject));
-        if let Some(frame) = frame {
-            snapshot.lens = LensFrame::Diagram(self.state, Rc::new(frame));
-        }
+        snapshot.diagram = frame.map(|frame| (self.state, Rc::new(frame)));
     }
 }
 

@@ -1,4 +1,4 @@
-//! The settings of the Diagram lens: its window of time, and its selected event.
+//! The settings of the diagram: its window of time, and its selected event.
 
 use ringside_lab::{Duration, Instant};
 

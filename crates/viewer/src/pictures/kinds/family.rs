@@ -54,11 +54,6 @@ impl Family {
         }
     }
 
-    /// Whether the family's dots are small and without a tail, because there are too many of them.
-    pub const fn is_quiet(self) -> bool {
-        matches!(self, Self::Gossip)
-    }
-
     /// Returns the family's kinds of messages, in the order of `MessageKind::ALL`.
     pub fn kinds(self) -> impl Iterator<Item = MessageKind> {
         MessageKind::ALL.into_iter().filter(move |kind| MessageStyle::of(*kind).family == self)

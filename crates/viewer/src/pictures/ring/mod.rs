@@ -23,7 +23,7 @@ pub const CLIENT: f64 = 58.0;
 /// The radius of a copy on the ring.
 pub const COPY: f64 = 44.0;
 /// The radius of the ring.
-const RING: f64 = 180.0;
+pub(super) const RING: f64 = 180.0;
 /// The distance by which a piece of the ring stands apart.
 const APART: f64 = 20.0;
 /// The most nodes among which copies fit on the ring. Among more, up to `INSIDE_MAX` copies step inside.

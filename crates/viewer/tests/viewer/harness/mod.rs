@@ -9,8 +9,8 @@ use std::rc::Rc;
 use ringside_viewer::features::address::{AddressMessage, AddressWriter};
 use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::{
-    advisor, diagram, explanations, files, find, gossip, lessons, merkle, proofs, ranges, readings,
-    second_window, staleness, twins, versions,
+    advisor, diagram, explanations, files, find, gossip, hash_ring, lessons, merkle, messages,
+    proofs, readings, second_window, staleness, twins, versions,
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -335,12 +335,13 @@ fn feature_of(part: Part) -> Option<Box<dyn Feature>> {
         Part::SecondWindow => Box::new(second_window::SecondWindow::default()),
         Part::Dialog(Dialog::Find) => Box::new(find::Find::default()),
         Part::Panel(SidePanel::Operation) => Box::new(explanations::Explanations),
-        Part::Lens(Lens::Diagram) => Box::new(diagram::Diagram::default()),
+        Part::Diagram => Box::new(diagram::Diagram::default()),
+        Part::Lens(Lens::Messages) => Box::new(messages::Messages::default()),
         Part::Lens(Lens::Versions) => Box::new(versions::Versions::default()),
         Part::Lens(Lens::Merkle) => Box::new(merkle::Merkle::default()),
         Part::Lens(Lens::Gossip) => Box::new(gossip::Gossip::default()),
         Part::Lens(Lens::Twins) => Box::new(twins::Twins::default()),
-        Part::Lens(Lens::Ranges) => Box::new(ranges::Ranges::default()),
+        Part::Lens(Lens::HashRing) => Box::new(hash_ring::HashRing::default()),
         Part::Overlays | Part::Dialog(_) | Part::Panel(_) | Part::Lens(_) => return None,
     })
 }

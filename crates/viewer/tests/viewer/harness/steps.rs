@@ -7,8 +7,11 @@ use ringside_lab::scenario::Load;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::features::files::FileMessage;
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::pictures::scene::{Scene, Size};
+use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::time::Stride;
@@ -115,6 +118,23 @@ impl Tab {
 
     pub(crate) fn look(&mut self, lens: Lens) {
         self.send(LayoutMessage::ShowLens(lens));
+    }
+
+    /// Clicks an action that the caption offers.
+    #[track_caller]
+    pub(crate) fn take(&mut self, offer: Offer) {
+        assert!(
+            self.view().snapshot.offers.contains(&offer),
+            "{offer:?} is not offered: {}",
+            self.caption()
+        );
+        self.send(offer);
+    }
+
+    /// Returns the picture of the open view on a laptop.
+    #[track_caller]
+    pub(crate) fn scene(&self) -> Scene {
+        scene_of(&self.viewer, Size { width: 990.0, height: 470.0 }).expect("the view has a scene")
     }
 
     pub(crate) fn open_panel(&mut self, panel: SidePanel) {

@@ -230,7 +230,13 @@ fn guides() -> BoxedStrategy<Action> {
 }
 
 fn views() -> BoxedStrategy<Action> {
-    let panels = [SidePanel::Request, SidePanel::Operation, SidePanel::Promises, SidePanel::Time];
+    let panels = [
+        SidePanel::Request,
+        SidePanel::Operation,
+        SidePanel::Promises,
+        SidePanel::Time,
+        SidePanel::Details,
+    ];
     let panels = panels.map(Some).into_iter().chain([None]);
     prop_oneof![
         1 => one_of(StalenessChart::ALL.map(LayoutMessage::ShowChart)),
@@ -242,13 +248,14 @@ fn views() -> BoxedStrategy<Action> {
         3 => one_of::<Message>([
             DiagramMessage::Step(Step::Before).into(),
             DiagramMessage::FitOperation.into(),
-            VersionsMessage::Resolve(Some("merged".to_owned())).into(),
-            VersionsMessage::ReadAgain.into(),
-            MerkleMessage::ToNextExchange.into(),
-            GossipMessage::Choose(NodeId(0), NodeId(1)).into(),
+            VersionsMessage::Replace(Some("merged".to_owned())).into(),
+            VersionsMessage::Merge.into(),
+            VersionsMessage::MakeConflict.into(),
+            MerkleMessage::LoseWrite.into(),
+            GossipMessage::SetSubject(NodeId(1)).into(),
             TwinsMessage::Compare(CompareWith::Knob(Knob::W(1))).into(),
             TwinsMessage::Compare(CompareWith::Run(1)).into(),
-            Shortcut::Zoom { nearer: true }.into(),
+            TwinsMessage::ToNextDifference.into(),
             FindMessage::Open(None).into(),
             FindMessage::Start.into(),
             WindowMessage::Open.into(),

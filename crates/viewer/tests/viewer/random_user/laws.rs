@@ -2,7 +2,7 @@
 
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
 use ringside_viewer::state::notice::Tone;
-use ringside_viewer::{Message, Part, Timer, View};
+use ringside_viewer::{LensFrame, Message, Part, Timer, View};
 
 use super::actions::Action;
 use crate::harness::{Browser, Tab};
@@ -54,6 +54,7 @@ impl Laws {
         the_answer_shown_is_the_one_in_the_run(tab);
         super::captions::every_caption_agrees_with_the_run(&tab.view());
         self.no_notice_outlives_its_cause(action, tab);
+        every_scene_can_be_read(tab);
     }
 
     fn the_address_reopens_the_same_run(&mut self, tab: &Tab) {
@@ -231,5 +232,12 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
             read.iter().flatten().all(|value| values.contains(&Some(value.clone()))),
             "{values:?} lacks some of {read:?}"
         );
+    }
+}
+
+fn every_scene_can_be_read(tab: &Tab) {
+    let has_scene = !matches!(tab.view().snapshot.lens, LensFrame::Nothing | LensFrame::Strips(_));
+    if has_scene && tab.view().seeking.is_none() {
+        crate::pictures::assert_readable(tab, "a random visit");
     }
 }

@@ -21,7 +21,7 @@ pub(super) fn LinkFaults(props: &FaultScope) -> Html {
         let picked = picked.clone();
         use_effect_with(props.chosen.clone(), move |_| picked.set((None, None)));
     }
-    let members = props.snapshot.dial.members();
+    let members = props.snapshot.members.as_slice();
     let default_ends = match (props.chosen.as_slice(), members) {
         ([from, to], _) | (_, [from, to, ..]) => (*from, *to),
         _ => return html! { <p class="sentence">{ text!("This cluster has no links.") }</p> },

@@ -34,6 +34,6 @@ impl FaultScope {
 
     /// Whether a node is in the ring or on its way into it.
     pub(super) fn is_member(&self, node: NodeId) -> bool {
-        self.snapshot.dial.node(node).is_some()
+        self.snapshot.members.contains(&node)
     }
 }

@@ -1,0 +1,75 @@
+//! Sequence diagrams: the messages of one operation, or of the few that explain an anomaly, with their contents.
+
+pub(crate) mod build;
+mod related;
+
+use ringside_sim::{Contents, Endpoint, Entry};
+use ringside_store::{Instant, NodeId, RequestId};
+
+use crate::lab::Lab;
+use crate::lenses::frame::OperationFrame;
+
+/// Operations on one key with all their messages, including those that lie ahead of the present moment.
+///
+/// With its future in it, a picture can keep one time axis while the operations go on.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Sequence {
+    /// The operations as they will end, in the order of their beginnings.
+    pub operations: Vec<OperationFrame>,
+    /// The messages, in the order in which they are sent.
+    pub messages: Vec<Arrow>,
+    /// The values that nodes store or answer with, oldest first.
+    pub accesses: Vec<Access>,
+}
+
+/// A message of a sequence.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Arrow {
+    /// The operation that it belongs to.
+    pub request: RequestId,
+    /// The sender.
+    pub from: Endpoint,
+    /// The receiver.
+    pub to: Endpoint,
+    /// The time at which it is sent.
+    pub sent: Instant,
+    /// The time at which it is handled, is lost, or stops because it is held.
+    pub ended: Instant,
+    /// How it ends.
+    pub ending: Ending,
+    /// What it carries. An answer that came too late to be looked at has [`Contents::Other`].
+    pub contents: Contents,
+}
+
+/// The end of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ending {
+    /// Its receiver handles it.
+    Delivered,
+    /// It is lost.
+    Lost,
+    /// It is held, or waits at its receiver, for longer than the sequence reaches.
+    Stalled,
+}
+
+/// A value that a node stores, or answers a read with.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Access {
+    /// The node.
+    pub node: NodeId,
+    /// The time.
+    pub at: Instant,
+    /// The value.
+    pub contents: Contents,
+}
+
+impl Lab {
+    /// Lists the journal entries of an operation so far, oldest first.
+    pub(crate) fn entries_of(&self, request: RequestId) -> Vec<Entry> {
+        if let Some(entries) = self.observers.user_operations.get(request) {
+            return entries.to_vec();
+        }
+        let own = self.journal(0..u64::MAX).filter(|entry| entry.kind.request() == Some(request));
+        own.cloned().collect()
+    }
+}

@@ -1,0 +1,60 @@
+//! The pace of the Merkle trees: one exchange that repairs something, one level a second.
+
+use ringside_store::RequestId;
+
+use super::{REAL_TIME, Stretch};
+use crate::lab::Lab;
+
+/// The real time that a message of the followed exchange takes, in milliseconds.
+const LEVEL_MS: f64 = 1_000.0;
+/// The real time for which the result of an exchange is shown, in milliseconds.
+const RESULT_MS: f64 = 5_000.0;
+/// The speed meanwhile, in virtual microseconds per real millisecond. It is low, so that the next exchange is not missed.
+const RESULT_SPEED: f64 = 2.0;
+
+/// Shows the exchanges that repair something in slow motion, and the rest of a run in real time.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct ExchangeWatcher {
+    followed: Option<RequestId>,
+    /// The real time since the last message of the followed exchange arrived, in milliseconds.
+    since_ms: f64,
+}
+
+impl ExchangeWatcher {
+    /// Creates a watcher that follows an exchange.
+    pub const fn following(exchange: RequestId) -> Self {
+        Self { followed: Some(exchange), since_ms: 0.0 }
+    }
+
+    /// The exchange that is followed, until its result has been shown.
+    pub const fn followed(&self) -> Option<RequestId> {
+        self.followed
+    }
+
+    /// Adds real time that has passed, in milliseconds at the default pace.
+    pub fn pass(&mut self, real_ms: f64) {
+        self.since_ms += real_ms;
+    }
+
+    /// Returns the next stretch of the run. Call [`ExchangeWatcher::pass`] with the real time that the stretch took,
+    /// and then ask again.
+    pub fn stretch(&mut self, lab: &Lab) -> Stretch {
+        let until = lab.next_event();
+        if self.followed.is_none() || self.since_ms >= RESULT_MS {
+            self.followed = lab.repairing_exchange();
+            self.since_ms = 0.0;
+        }
+        let Some(exchange) = self.followed else {
+            return Stretch { until, us_per_ms: REAL_TIME, skips: false };
+        };
+        let own =
+            lab.in_flight().filter(|flight| flight.request == exchange && flight.held.is_none());
+        match lab.show(own, |_| LEVEL_MS) {
+            Some(stretch) => {
+                self.since_ms = 0.0;
+                stretch
+            }
+            None => Stretch { until, us_per_ms: RESULT_SPEED, skips: false },
+        }
+    }
+}

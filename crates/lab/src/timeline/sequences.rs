@@ -1,0 +1,37 @@
+//! Sequence diagrams that reach into the future of a run.
+
+use ringside_sim::Entry;
+use ringside_store::{Duration, RequestId};
+
+use super::Timeline;
+use crate::lab::Lab;
+use crate::lenses::sequence::{Sequence, build};
+
+/// The most journal entries by which a copy of the run goes ahead to find the end of the operations.
+const MOST_AHEAD: u64 = 30_000;
+/// The virtual time by which that copy goes ahead at once.
+const STEP_AHEAD: Duration = Duration::from_ms(20);
+
+impl Timeline {
+    /// Returns the sequence of some operations. It leaves out those whose beginnings the journal no longer has.
+    ///
+    /// If an operation is under way, a copy of the run goes on to its end. The run itself does not move.
+    pub fn sequence(&mut self, requests: &[RequestId]) -> Sequence {
+        let mut entries: Vec<Vec<Entry>> =
+            requests.iter().map(|request| self.lab().entries_of(*request)).collect();
+        let is_under_way = |lab: &Lab| requests.iter().any(|request| lab.is_under_way(*request));
+        if is_under_way(self.lab()) {
+            let mut ahead = self.copy_ahead();
+            let stop = ahead.written() + MOST_AHEAD;
+            while is_under_way(&ahead) && ahead.written() < stop {
+                ahead.advance_with(ahead.now() + STEP_AHEAD, MOST_AHEAD, &mut |entry| {
+                    let request = entry.kind.request();
+                    if let Some(index) = requests.iter().position(|own| Some(*own) == request) {
+                        entries[index].push(entry.clone());
+                    }
+                });
+            }
+        }
+        build::sequence(&entries)
+    }
+}

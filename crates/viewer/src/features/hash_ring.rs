@@ -1,0 +1,229 @@
+//! The hash ring: the walk of the selected key to its replicas, or the ranges that change hands in a join.
+
+use std::rc::Rc;
+
+use ringside_lab::copies::{Join, Sentence};
+use ringside_lab::frame::{Frame, KeyFrame};
+use ringside_lab::ring::{Handover, MemberChange, RingFrame};
+use ringside_lab::scenario::Tokens;
+use ringside_lab::words::list;
+use ringside_lab::{NodeId, Token};
+use ringside_language::{count, text};
+
+use crate::state::lens::Lens;
+use crate::{Change, Feature, LensFrame, Message, Session, Snapshot, format};
+
+/// The most keys that are marked on the ring.
+const MOST_KEYS: usize = 150;
+
+/// An action in the hash ring.
+#[derive(Clone, Copy, Debug)]
+pub enum HashRingMessage {
+    /// Shows the last join or leave, or else the walk of the selected key.
+    ShowHandover(bool),
+}
+
+/// A range of the ring with its owner, the node whose token ends it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Range {
+    /// The beginning, as a fraction of the full turn.
+    pub start: f64,
+    /// The end. It is not below `start`, so it may be above 1.
+    pub end: f64,
+    /// The owner.
+    pub owner: NodeId,
+}
+
+impl Range {
+    pub(crate) fn middle(self) -> f64 {
+        f64::midpoint(self.start, self.end)
+    }
+
+    pub(crate) fn contains(self, turn: f64) -> bool {
+        (turn - self.start).rem_euclid(1.0) <= self.end - self.start
+    }
+}
+
+/// The data of the hash ring.
+#[derive(Clone, Debug, PartialEq)]
+pub struct HashRingFrame {
+    /// The keys, the shares of the nodes, and the ranges that are being fetched.
+    pub ring: RingFrame,
+    /// The ranges, clockwise.
+    pub ranges: Vec<Range>,
+    /// The ranges that the selected key passes on its walk, each with whether its owner becomes a replica.
+    pub walk: Vec<(Range, bool)>,
+    /// The last join or leave of the run.
+    pub last_change: Option<MemberChange>,
+    /// What that change does to the ring, while the picture shows it in place of the walk.
+    pub handover: Option<Rc<Handover>>,
+    /// The keys of the node that joins.
+    pub join: Option<Join>,
+    /// The token of each node as a fraction of the full turn, if each has only one.
+    pub single_tokens: Vec<(NodeId, f64)>,
+    /// The number of positions on the ring, if the scenario has placed the tokens.
+    positions: Option<u32>,
+}
+
+impl HashRingFrame {
+    /// Converts a fraction of the full turn to a position as the scenario counts them, if it has placed the tokens.
+    pub(crate) fn position(&self, turn: f64) -> Option<u32> {
+        // A token must not come out one lower by rounding.
+        self.positions.map(|positions| (turn.rem_euclid(1.0) * f64::from(positions) + 1e-6) as u32)
+    }
+}
+
+/// The feature of the hash ring.
+#[derive(Debug, Default)]
+pub struct HashRing {
+    /// The user's choice of what is shown, with the last join or leave at the time of her choice.
+    choice: Option<(MemberChange, bool)>,
+    /// The latest handover, with the members that it was computed for.
+    handover: Option<(Vec<NodeId>, Rc<Handover>)>,
+}
+
+impl HashRing {
+    /// Returns the handover to show. Unless the user has chosen, a change is shown until she makes a request.
+    fn handover(
+        &mut self,
+        session: &Session,
+        frame: &Frame,
+        change: MemberChange,
+    ) -> Option<Rc<Handover>> {
+        let request = frame.operation.as_ref().filter(|operation| operation.client.is_user());
+        let is_shown = match self.choice {
+            Some((chosen_for, is_shown)) if chosen_for == change => is_shown,
+            _ => request.is_none_or(|request| request.invoked <= change.at),
+        };
+        if !is_shown {
+            return None;
+        }
+        let members = session.lab().cluster().ring().nodes();
+        self.handover.take_if(|(known, handover)| known != members || handover.change != change);
+        let (_, handover) = self
+            .handover
+            .get_or_insert_with(|| (members.to_vec(), Rc::new(session.lab().handover(change))));
+        Some(handover.clone())
+    }
+}
+
+impl Feature for HashRing {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let Message::HashRing(HashRingMessage::ShowHandover(is_shown)) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        self.choice = session.lab().last_member_change().map(|change| (change, is_shown));
+    }
+
+    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+        *self = Self::default();
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if session.layout.lens != Lens::HashRing {
+            return;
+        }
+        let lab = session.lab();
+        let key = snapshot.frame.key.as_ref();
+        let ranges = ranges(lab.tokens());
+        let last_change = lab.last_member_change();
+        let handover =
+            last_change.and_then(|change| self.handover(session, &snapshot.frame, change));
+        let joining = handover.as_ref().filter(|handover| handover.change.joins);
+        let mut single_tokens = Vec::new();
+        if ranges.len() == lab.cluster().ring().nodes().len() {
+            single_tokens.extend(ranges.iter().map(|range| (range.owner, range.end)));
+            let new = joining.iter().flat_map(|handover| &handover.transfers);
+            let new = new.filter(|range| ranges.iter().all(|known| known.owner != range.to));
+            single_tokens.extend(new.map(|range| (range.to, range.end)));
+        }
+        let cluster = &lab.scenario().cluster;
+        let frame = HashRingFrame {
+            ring: lab.ring_frame(MOST_KEYS),
+            walk: key.map(|key| walk(&ranges, key)).unwrap_or_default(),
+            ranges,
+            last_change,
+            join: joining.and_then(|handover| lab.join(handover.change.node)),
+            handover,
+            single_tokens,
+            positions: match &cluster.tokens {
+                Tokens::Placed(placed) if cluster.partitions.is_none() => Some(placed.ring),
+                _ => None,
+            },
+        };
+        snapshot.lens_sentence =
+            frame.handover.as_deref().map(handover_caption).or_else(|| key.map(walk_caption));
+        snapshot.lens = LensFrame::HashRing(Rc::new(frame));
+    }
+}
+
+fn ranges(tokens: &[Token]) -> Vec<Range> {
+    let turn = |token: &Token| token.position as f64 / u64::MAX as f64;
+    let previous = tokens.last().into_iter().chain(tokens);
+    let range = |(index, (before, token)): (usize, (&Token, &Token))| Range {
+        start: turn(before),
+        // The first range passes the top.
+        end: turn(token) + if index == 0 { 1.0 } else { 0.0 },
+        owner: token.node,
+    };
+    previous.zip(tokens).enumerate().map(range).collect()
+}
+
+/// Walks clockwise from a key until the store's preference list is complete.
+fn walk(ranges: &[Range], key: &KeyFrame) -> Vec<(Range, bool)> {
+    let first = ranges.iter().position(|range| range.contains(key.place)).unwrap_or_default();
+    let mut missing: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
+    let mut walk = Vec::new();
+    for range in ranges[first..].iter().chain(&ranges[..first]) {
+        if missing.is_empty() {
+            break;
+        }
+        walk.push((*range, missing.contains(&range.owner)));
+        missing.retain(|node| *node != range.owner);
+    }
+    walk
+}
+
+fn walk_caption(key: &KeyFrame) -> Sentence {
+    let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
+    let nodes = if replicas.len() > 4 { format::first_few(&replicas, 4) } else { list(&replicas) };
+    Sentence::new(
+        text!(
+            "The key \u{201c}{key}\u{201d} hashes to a point on the ring.",
+            key = format::short_key(&key.key)
+        ),
+        count!(
+            replicas.len() as u64,
+            "Clockwise from there, {nodes} is its replica.",
+            "Clockwise from there, {nodes} are its replicas."
+        ),
+    )
+}
+
+fn handover_caption(handover: &Handover) -> Sentence {
+    let node = handover.change.node;
+    let share = format::whole_percent(handover.share());
+    let own =
+        handover.transfers.iter().filter(|range| range.to == node || range.from == node).count()
+            as u64;
+    let point = if handover.change.joins {
+        count!(
+            own,
+            "{node} joins and takes over # range: {share} of the ring gets a new owner.",
+            "{node} joins and takes over # ranges: {share} of the ring gets a new owner."
+        )
+    } else {
+        count!(
+            own,
+            "{node} leaves and gives up # range: {share} of the ring gets a new owner.",
+            "{node} leaves and gives up # ranges: {share} of the ring gets a new owner."
+        )
+    };
+    Sentence::new(
+        point,
+        text!(
+            "With hash mod N, {share} would.",
+            share = format::whole_percent(handover.modulo_share)
+        ),
+    )
+}

@@ -1,0 +1,132 @@
+//! The captions of the Merkle trees.
+
+use ringside_lab::copies::Sentence;
+use ringside_lab::merkle::{Ending, ExchangeFrame, ExchangeLine, TreesFrame};
+use ringside_lab::settings::AntiEntropy;
+use ringside_language::{count, text};
+
+use super::MerkleFrame;
+use crate::format;
+
+pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Sentence {
+    let Some((shown, trees)) =
+        frame.exchange.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
+    else {
+        return Sentence::new(
+            text!("No two nodes hold the same keys."),
+            text!("Merkle trees compare replicas, so they need an N of 2 or more."),
+        );
+    };
+    let [a, b] = shown.ends;
+    match &shown.exchange {
+        None => present(frame, shown, settings),
+        Some(line) if line.has_repaired => repaired(frame, shown, line),
+        Some(ExchangeLine { ended: Some((_, Ending::GivenUp | Ending::BrokenOff)), .. }) => {
+            Sentence::new(
+                text!("The exchange between {a} and {b} has stopped short."),
+                text!("It has repaired nothing."),
+            )
+        }
+        Some(line @ ExchangeLine { ended: Some(_), differing: 0, .. }) => Sentence::new(
+            text!("{a} and {b} have compared their trees, and found no key that differs."),
+            count!(
+                line.ranges,
+                "They share # range of the ring.",
+                "They share # ranges of the ring, with one tree each."
+            ),
+        ),
+        Some(line) if !frame.is_compared => Sentence::new(
+            text!("Anti-entropy: {a} sends {b} the root of each Merkle tree."),
+            count!(
+                line.ranges,
+                "They share # range of the ring.",
+                "They share # ranges of the ring, with one tree each."
+            ),
+        ),
+        Some(line) => descending(frame, shown, line, trees),
+    }
+}
+
+fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) -> Sentence {
+    let [a, b] = shown.ends;
+    if !frame.do_roots_differ() {
+        return Sentence::new(
+            text!("{a} and {b} each hash the keys of a range into a Merkle tree."),
+            text!("The roots are equal, so the keys are equal too."),
+        );
+    }
+    let detail = if settings.on {
+        text!(
+            "Anti-entropy compares the trees every {period}.",
+            period = format::span(settings.period)
+        )
+    } else {
+        text!("Anti-entropy is off, so the nodes do not compare them.").to_owned()
+    };
+    Sentence::new(text!("The Merkle trees of {a} and {b} have different roots."), detail)
+}
+
+fn descending(
+    frame: &MerkleFrame,
+    shown: &ExchangeFrame,
+    line: &ExchangeLine,
+    trees: &TreesFrame,
+) -> Sentence {
+    let [a, b] = shown.ends;
+    let equal = trees.nodes.iter().filter(|node| !node.differs());
+    let skipped: u32 = equal.map(|node| node.keys[0]).sum();
+    let skips = if skipped == 0 {
+        text!("They skip every subtree whose hashes are equal.").to_owned()
+    } else {
+        count!(
+            skipped,
+            "Equal hashes let them skip # key of this range.",
+            "Equal hashes let them skip # keys of this range."
+        )
+    };
+    let level = trees.nodes.iter().map(|node| node.level).max().unwrap_or_default();
+    match &shown.keys[..] {
+        [only] if line.differing == 1 => Sentence::new(
+            text!("Only the key {key} is different.", key = format::short_key(&only.key)),
+            skips,
+        ),
+        [_, ..] => Sentence::new(
+            count!(line.differing, "# key is different.", "# keys are different."),
+            skips,
+        ),
+        [] if !frame.do_roots_differ() => {
+            Sentence::new(text!("{a} and {b} compare the roots of this range: equal."), skips)
+        }
+        [] if level == 0 => Sentence::new(
+            text!("{a} and {b} compare the roots: different."),
+            text!("So some key below them differs."),
+        ),
+        [] if level == trees.depth => {
+            Sentence::new(text!("They have reached the leaves, and compare the keys there."), skips)
+        }
+        [] => Sentence::new(text!("They follow the difference down, to level {level}."), skips),
+    }
+}
+
+fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeLine) -> Sentence {
+    let sent: Vec<_> = shown.keys.iter().filter(|key| !key.brought.is_empty()).collect();
+    let point = match sent[..] {
+        [only] if line.differing == 1 => {
+            text!("Only the key {key} was sent.", key = format::short_key(&only.key))
+        }
+        _ if sent.len() == line.differing as usize => {
+            text!("Only the {number} keys that differ were sent.", number = sent.len())
+        }
+        _ => text!("{number} keys differed, and only such keys are sent.", number = line.differing),
+    };
+    let detail = if frame.renewed_level != Some(0) {
+        text!("The hashes change from the leaf up.")
+    } else if shown.bytes.moved > shown.bytes.full {
+        text!("Here the hashes cost more than they save: trees pay off only with many keys.")
+    } else if frame.do_roots_differ() {
+        text!("The roots still differ, by keys that this exchange has not delivered.")
+    } else {
+        text!("Now both trees have the same root.")
+    };
+    Sentence::new(point, detail)
+}

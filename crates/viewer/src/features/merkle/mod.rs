@@ -1,0 +1,273 @@
+//! The Merkle trees: the exchange of anti-entropy that repairs something, or the present trees of two replicas.
+
+mod caption;
+mod lost_write;
+
+use std::rc::Rc;
+
+use ringside_lab::frame::KeyFrame;
+use ringside_lab::merkle::{ExchangeFrame, ExchangeLine, RangeLine, TreeNode};
+use ringside_lab::story::Moment;
+use ringside_lab::timeline::Landmark;
+use ringside_lab::{ClientId, Duration, Instant, Lab, RequestId};
+
+use crate::session::{Arrival, Goal};
+use crate::state::lens::Lens;
+use crate::state::offer::Offer;
+use crate::{Change, Feature, LensFrame, Mechanism, Message, Session, Snapshot};
+
+/// The virtual time that is searched for the next step of an exchange.
+const AHEAD: Duration = Duration::from_ms(10_000);
+/// The real time in which the new hashes of a repair rise from the leaf to the root, in milliseconds.
+const RISING_MS: f64 = 1_600.0;
+
+/// An action in the Merkle trees.
+#[derive(Clone, Copy, Debug)]
+pub enum MerkleMessage {
+    /// Shows an exchange for as long as the details are open, or lets the view choose again.
+    Choose(Option<RequestId>),
+    /// Shows the trees of the range with this index for as long as the details are open.
+    SetRange(usize),
+    /// Goes to the next step of this exchange.
+    StepForward(RequestId),
+    /// Goes to the previous step of this exchange.
+    StepBack(RequestId),
+    /// Plays this exchange again from the moment at which it began.
+    WatchAgain(RequestId, Instant),
+    /// Loses one write on its way to a replica, and switches anti-entropy on. It adds keys first if there are few.
+    LoseWrite,
+}
+
+/// The data of the Merkle trees.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MerkleFrame {
+    /// The exchange or the present trees, or `None` if no two nodes hold the same keys.
+    pub exchange: Option<ExchangeFrame>,
+    /// Whether the picture marks hashes that differ. In an exchange it does once the roots have arrived.
+    pub is_compared: bool,
+    /// The deepest level that is shown.
+    pub deepest_level: u8,
+    /// The level from which on downwards the trees show their present hashes, and not those that were compared. It is
+    /// `None` before a repair.
+    pub renewed_level: Option<u8>,
+    /// The selected key.
+    pub key: Option<String>,
+    /// The exchange that the user has chosen in the details.
+    pub chosen: Option<RequestId>,
+    /// The latest exchanges, newest first.
+    pub lines: Vec<ExchangeLine>,
+}
+
+impl MerkleFrame {
+    /// Returns the hashes that the picture shows of a node at both ends.
+    pub fn hashes(&self, node: &TreeNode) -> [u64; 2] {
+        if self.renewed_level.is_some_and(|level| node.level >= level) {
+            node.hashes_now
+        } else {
+            node.hashes
+        }
+    }
+
+    /// Whether the roots differ, as the picture shows them.
+    pub fn do_roots_differ(&self) -> bool {
+        let root = self
+            .exchange
+            .iter()
+            .flat_map(|shown| &shown.trees)
+            .find_map(|trees| trees.nodes.first());
+        root.map(|root| self.hashes(root)).is_some_and(|[one, other]| one != other)
+    }
+}
+
+/// The feature of the Merkle trees.
+#[derive(Debug, Default)]
+pub struct Merkle {
+    chosen: Option<RequestId>,
+    range: Option<usize>,
+    /// The exchange that was shown before its repair, with the real time at which it was last seen so, in milliseconds.
+    unrepaired: Option<(RequestId, f64)>,
+}
+
+impl Merkle {
+    /// Chooses the trees: of an exchange that is followed or repairs something, or else those of two replicas.
+    fn choose(
+        &self,
+        session: &Session,
+        key: Option<&KeyFrame>,
+        lines: &[ExchangeLine],
+    ) -> Option<ExchangeFrame> {
+        let lab = session.lab();
+        let is_kept = |exchange: &RequestId| lines.iter().any(|line| line.exchange == *exchange);
+        let told = exchanges_of_story(session).find(is_kept);
+        let mut followed = [self.chosen, told, session.followed_exchange()].into_iter().flatten();
+        // A write that is on its way is no reason to turn from a repair.
+        let is_quiet =
+            !lab.load().on && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
+        let is_stale = is_quiet && key.is_some_and(|key| !key.agreed);
+        let repaired =
+            || lines.iter().find(|line| line.has_repaired && !is_stale).map(|line| line.exchange);
+        let exchange =
+            followed.find(is_kept).or_else(|| lab.repairing_exchange()).or_else(repaired);
+        let trees = |range| match exchange {
+            Some(exchange) => exchange_trees(lab, exchange, range),
+            None => present_trees(lab, key, range),
+        };
+        let shown = trees(self.range)?;
+        let has_key = |range: &RangeLine| {
+            let [start, end] = range.place;
+            key.is_some_and(|key| {
+                (key.place - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
+            })
+        };
+        match shown.ranges.iter().position(|range| range.differs == Some(true) && has_key(range)) {
+            Some(own) if self.range.is_none() && shown.trees.as_ref()?.index != own => {
+                trees(Some(own))
+            }
+            _ => Some(shown),
+        }
+    }
+
+    /// Lets the new hashes of a repair rise from the leaf to the root.
+    fn renewed_level(&mut self, session: &Session, shown: &ExchangeFrame) -> Option<u8> {
+        let line = shown.exchange.as_ref()?;
+        if !line.has_repaired {
+            self.unrepaired = Some((line.exchange, session.now_ms()));
+            return None;
+        }
+        let watched = self
+            .unrepaired
+            .filter(|(exchange, _)| *exchange == line.exchange && session.is_playing());
+        let share = watched.map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / RISING_MS);
+        Some(shown.depth.saturating_sub((share * f64::from(shown.depth)) as u8))
+    }
+}
+
+impl Feature for Merkle {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let Message::Merkle(message) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        session.complete_seek();
+        let (exchange, goal) = match message {
+            MerkleMessage::Choose(exchange) => {
+                self.range = None;
+                return self.chosen = exchange;
+            }
+            MerkleMessage::SetRange(range) => return self.range = Some(range),
+            MerkleMessage::LoseWrite => return lost_write::lose_write(session),
+            MerkleMessage::StepForward(exchange) => (
+                exchange,
+                Goal::Ahead(Landmark::ExchangeStep(exchange), session.lab().now() + AHEAD),
+            ),
+            MerkleMessage::StepBack(exchange) => (
+                exchange,
+                Goal::Behind(Landmark::ExchangeStep(exchange), session.run.timeline.here()),
+            ),
+            MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
+        };
+        session.seek_for_user(goal, Arrival::Silent);
+        session.complete_seek();
+        session.follow_exchange(exchange);
+        session.set_playing(matches!(message, MerkleMessage::WatchAgain(..)));
+    }
+
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        if change != Change::Seek {
+            *self = Self::default();
+        }
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        if !session.shows_details() {
+            self.chosen = None;
+            self.range = None;
+        }
+        // Only the automatic pace of this view lets go of an exchange by itself.
+        let is_paced = session.layout.lens == Lens::Merkle && session.speed.is_automatic;
+        let is_over = session
+            .followed_exchange()
+            .is_some_and(|exchange| !session.lab().is_under_way(exchange));
+        if is_over && !is_paced && session.is_playing() {
+            session.unfollow_exchange();
+        }
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if session.layout.lens != Lens::Merkle {
+            return;
+        }
+        let lines = session.lab().exchanges();
+        let key = snapshot.frame.key.as_ref();
+        let settings = snapshot.frame.settings.anti_entropy;
+        let exchange = self.choose(session, key, &lines);
+        let line = exchange.as_ref().and_then(|shown| shown.exchange.as_ref());
+        let compared =
+            exchange.iter().flat_map(|shown| &shown.ranges).any(|range| range.differs.is_some());
+        let frame = MerkleFrame {
+            is_compared: compared,
+            // Trees that wait for an exchange stay closed until it comes.
+            deepest_level: if line.is_none() && settings.on { 0 } else { u8::MAX },
+            renewed_level: exchange.as_ref().and_then(|shown| self.renewed_level(session, shown)),
+            key: key.map(|key| key.key.clone()),
+            chosen: self.chosen,
+            exchange,
+            lines,
+        };
+        snapshot.lens_sentence = Some(caption::caption(&frame, settings));
+        session.offer(snapshot, offers(&frame, session.lab()));
+        snapshot.lens = LensFrame::Merkle(Rc::new(frame));
+    }
+}
+
+/// Lists the exchanges of the story's next step and of those before, the latest first.
+fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
+    let story = session.story.as_ref().filter(|story| story.leads());
+    let steps = story.and_then(|story| {
+        let steps = &story.told.as_ref()?.telling.steps;
+        Some(&steps[..steps.len().min(story.shown? + 2)])
+    });
+    let steps = steps.into_iter().flatten().rev();
+    let of_exchange =
+        steps.filter(|step| matches!(step.step.when, Moment::Difference(_) | Moment::Exchanged(_)));
+    of_exchange.filter_map(|step| step.request)
+}
+
+/// Returns the trees of an exchange. Until its roots have arrived, they are the present roots.
+fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
+    let mut shown = lab.exchange(exchange, range)?;
+    if shown.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
+        shown.trees = lab.standing_trees(shown.ends, range).and_then(|present| present.trees);
+        if let Some(trees) = &mut shown.trees {
+            trees.nodes.truncate(1);
+        }
+    }
+    Some(shown)
+}
+
+/// Returns the present trees of two replicas of a key: of two that differ in it, if there are such.
+fn present_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Option<ExchangeFrame> {
+    let ends = if let Some((first, others)) = key.and_then(|key| key.replicas.split_first()) {
+        let differing = others.iter().find(|replica| replica.versions != first.versions);
+        [first.node, differing.or(others.first())?.node]
+    } else {
+        let cluster = lab.cluster();
+        *cluster.ring().preference_list(0, cluster.quorum().n()).first_chunk()?
+    };
+    lab.standing_trees(ends, range)
+}
+
+fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
+    let Some(shown) = &frame.exchange else { return Vec::new() };
+    let is_on = Mechanism::AntiEntropy.is_on(lab.cluster().settings());
+    let lose_write =
+        if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
+    match &shown.exchange {
+        Some(line) if lab.is_under_way(line.exchange) => Vec::new(),
+        _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
+        None if frame.do_roots_differ() && is_on => Vec::new(),
+        None if frame.do_roots_differ() => {
+            vec![Offer::SwitchOn(Mechanism::AntiEntropy), lose_write]
+        }
+        _ => vec![lose_write],
+    }
+}

@@ -1,0 +1,135 @@
+//! The Messages view: the selected operation, with those that explain it.
+
+use std::rc::Rc;
+
+use ringside_lab::copies::Sentence;
+use ringside_lab::frame::OperationFrame;
+use ringside_lab::sequence::Sequence;
+use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
+use ringside_language::text;
+
+use crate::state::lens::Lens;
+use crate::state::offer::Offer;
+use crate::{Change, Feature, LensFrame, Session, Snapshot, format};
+
+/// The data of Messages.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MessagesFrame {
+    /// The operations with their messages. It is empty before the first request.
+    pub sequence: Rc<Sequence>,
+    /// The operation that the picture is about.
+    pub selected: Option<RequestId>,
+    /// Whether that operation is a stale read.
+    pub is_stale: bool,
+    /// The previous and the next operation.
+    pub neighbours: [Option<RequestId>; 2],
+    /// The replicas of the selected key, which have lanes while no node takes part.
+    pub replicas: Vec<NodeId>,
+}
+
+/// What a sequence was built from. Anything else that happens in the run was foreseen in it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Source {
+    request: RequestId,
+    commands: usize,
+    has_ended: bool,
+    anomalies: usize,
+    /// The number of hints, which a coordinator may ask for long after the operation's messages have arrived.
+    hints: usize,
+}
+
+/// The feature of Messages.
+#[derive(Debug, Default)]
+pub struct Messages {
+    built: Option<(Source, Rc<Sequence>)>,
+}
+
+impl Messages {
+    fn sequence(&mut self, session: &mut Session, operation: &OperationFrame) -> Rc<Sequence> {
+        let source = Source {
+            request: operation.request,
+            commands: session.lab().commands().len(),
+            has_ended: operation.outcome.is_some(),
+            anomalies: operation.anomalies.len(),
+            hints: operation.hints.len(),
+        };
+        self.built.take_if(|(built_from, _)| *built_from != source);
+        let (_, sequence) = self.built.get_or_insert_with(|| {
+            let related = session.lab().related_operations(operation);
+            (source, Rc::new(session.run.timeline.sequence(&related)))
+        });
+        sequence.clone()
+    }
+}
+
+impl Feature for Messages {
+    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+        self.built = None;
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if session.layout.lens != Lens::Messages {
+            self.built = None;
+            return;
+        }
+        let latest = || session.run.operation(session.run.timeline.latest_answered(None)?);
+        let operation = snapshot.frame.operation.clone().or_else(latest);
+        let sequence = operation
+            .as_ref()
+            .map(|operation| self.sequence(session, operation))
+            .unwrap_or_default();
+        let key = snapshot.frame.key.clone();
+        if operation.as_ref().map(|operation| &operation.key) == key.as_ref().map(|key| &key.key) {
+            session.mark_values(snapshot, &values(&sequence));
+        }
+        // The ring's caption explains an operation best, as long as it is about that operation.
+        if snapshot.copies.answer.is_none() {
+            snapshot.lens_sentence = Some(caption(operation.as_ref()));
+        }
+        if operation.is_none() && key.is_some() {
+            session.offer(snapshot, vec![Offer::Write, Offer::Read]);
+        }
+        let mut anomalies = operation.iter().flat_map(|operation| &operation.anomalies);
+        snapshot.lens = LensFrame::Messages(Rc::new(MessagesFrame {
+            sequence,
+            selected: operation.as_ref().map(|operation| operation.request),
+            is_stale: anomalies.any(|anomaly| matches!(anomaly, Anomaly::Stale { .. })),
+            neighbours: operation
+                .as_ref()
+                .map(|operation| operation.neighbours)
+                .unwrap_or_default(),
+            replicas: key
+                .iter()
+                .flat_map(|key| &key.replicas)
+                .map(|replica| replica.node)
+                .collect(),
+        }));
+    }
+}
+
+fn values(sequence: &Sequence) -> Vec<&str> {
+    let mut values = Vec::new();
+    for arrow in &sequence.messages {
+        match &arrow.contents {
+            Contents::Value(value) => values.push(value.as_str()),
+            Contents::Siblings(one, other) => values.extend([one.as_str(), other.as_str()]),
+            _ => {}
+        }
+    }
+    values
+}
+
+fn caption(operation: Option<&OperationFrame>) -> Sentence {
+    let detail = text!("Time runs to the right, and each arrow is one message.");
+    let Some(operation) = operation else {
+        return Sentence::new(text!("No request has been made yet."), detail);
+    };
+    let key = format::short_key(&operation.key);
+    let at = format::moment(operation.invoked);
+    let point = if operation.operation == Operation::Get {
+        text!("The read of \u{201c}{key}\u{201d} at {at}.")
+    } else {
+        text!("The write of \u{201c}{key}\u{201d} at {at}.")
+    };
+    Sentence::new(point, detail)
+}

@@ -1,0 +1,369 @@
+//! The Twins view: a second run that follows the shown one.
+
+use std::rc::Rc;
+
+use ringside_lab::copies::{CopiesFrame, Narration, Sentence};
+use ringside_lab::frame::Frame;
+use ringside_lab::instruments::Measured;
+use ringside_lab::timeline::Timeline;
+use ringside_lab::twins::{Answered, Companion, Difference, Knob, Twins as Pair, Unpaired};
+use ringside_lab::{Duration, Instant, NodeId, Quorum};
+use ringside_language::{count, text};
+
+use crate::session::grouped_places;
+use crate::state::lens::Lens;
+use crate::state::offer::Offer;
+use crate::state::timeline_position::RunName;
+use crate::{
+    Change, Deadline, Feature, LensFrame, Message, Session, Snapshot, TimeMessage, Viewer, format,
+};
+
+/// The least real time between two frames while time runs, in milliseconds. Each holds the metrics of two runs.
+const EVERY_MS: f64 = 200.0;
+
+/// The budget of the other run before a snapshot, in milliseconds.
+const FOLLOW_BUDGET_MS: f64 = 12.0;
+
+/// The virtual time, and the number of journal entries of each run, within which the next difference is searched.
+const SEARCHED: Duration = Duration::from_ms(30_000);
+const MOST_SEARCHED_ENTRIES: u64 = 100_000;
+
+/// The run to compare with.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum CompareWith {
+    /// A twin with one setting changed.
+    Knob(Knob),
+    /// The run, or the branch, of this number.
+    Run(u32),
+    /// The run of the advisor's choice of N, R and W.
+    Advised(Quorum),
+}
+
+impl CompareWith {
+    pub(crate) const fn exists_in_every_run(self) -> bool {
+        matches!(self, Self::Knob(_))
+    }
+}
+
+/// An action in Twins.
+#[derive(Clone, Debug)]
+pub enum TwinsMessage {
+    /// Chooses the run to compare with.
+    Compare(CompareWith),
+    /// Compares with a run of the advisor's choice, which stands at its beginning.
+    CompareAdvised(Quorum, Rc<Timeline>),
+    /// Goes to the next operation whose answers differ, or else to the first one.
+    ToNextDifference,
+}
+
+/// One of the two runs at one moment.
+#[derive(Clone, Debug)]
+pub struct Side {
+    /// Its cluster and its selected key.
+    pub frame: Frame,
+    /// The measurements of its nodes.
+    pub measured: Measured,
+    /// The measurements of the operations that both runs have answered.
+    pub answered: Answered,
+    /// The replicas of the selected key, with the selected operation.
+    pub copies: CopiesFrame,
+    /// Its members clockwise, each with the index of its side or else of its data centre.
+    pub places: Vec<(NodeId, usize)>,
+    /// Whether its network is partitioned.
+    pub is_partitioned: bool,
+}
+
+/// Two runs at one moment. Frames are compared by number, since they hold too much to be compared at every
+/// rendering.
+#[derive(Clone, Debug, Default)]
+pub struct TwinsFrame {
+    /// A number unique to this frame.
+    pub number: u64,
+    /// The run compared with, or `None` before there is one.
+    pub versus: Option<CompareWith>,
+    /// The knob's value in the shown run, or `None` if it is no knob or has a value of its own.
+    pub here: Option<Knob>,
+    /// The reason why there is nothing to compare with.
+    pub problem: Option<String>,
+    /// The share of the way that the other run has come, while it is behind.
+    pub part: Option<f64>,
+    /// The knobs, each with the values other than the shown run's.
+    pub knobs: Vec<Vec<Knob>>,
+    /// The shown run and the other one, when they last were at the same moment.
+    pub sides: Option<[Side; 2]>,
+    /// The earliest-invoked operation whose outcome or duration differs.
+    pub first: Option<Difference>,
+    /// The earliest-invoked operation whose clients received different answers.
+    pub first_answer: Option<Difference>,
+    /// The number of operations that ended in both runs, and how many of them differ.
+    pub compared: (u64, u64),
+    /// The operations that ended in the shown run only, and in the other one only.
+    pub unpaired: [Unpaired; 2],
+    /// The moment up to which they were compared.
+    pub until: Instant,
+}
+
+impl TwinsFrame {
+    /// Names the shown run and the other one, by the setting in which they differ if there is one.
+    pub fn names(&self) -> [String; 2] {
+        let this_run = || text!("This run").to_owned();
+        let setting = |knob: Knob| format!("{} {}", knob.title(), knob.shown_value());
+        match self.versus {
+            Some(CompareWith::Knob(knob)) => {
+                [self.here.map_or_else(this_run, setting), setting(knob)]
+            }
+            Some(CompareWith::Run(number)) => {
+                [this_run(), RunName { number, forked_at: None }.short()]
+            }
+            Some(CompareWith::Advised(quorum)) => {
+                [this_run(), format!("N {}, R {}, W {}", quorum.n(), quorum.r(), quorum.w())]
+            }
+            None => [this_run(), text!("The other").to_owned()],
+        }
+    }
+}
+
+impl PartialEq for TwinsFrame {
+    fn eq(&self, other: &Self) -> bool {
+        self.number == other.number
+    }
+}
+
+/// The feature of Twins.
+#[derive(Debug, Default)]
+pub struct Twins {
+    /// The run of the advisor's choice, at its beginning.
+    advised: Option<Rc<Timeline>>,
+    /// The comparison, from the first time that the view is open with the present choice.
+    comparison: Option<Comparison>,
+    frame: Rc<TwinsFrame>,
+    /// The real time of that frame in milliseconds, or `None` if it is of another comparison.
+    frame_ms: Option<f64>,
+}
+
+#[derive(Debug)]
+struct Comparison {
+    /// The user's choice that it was begun for.
+    chosen: Option<CompareWith>,
+    /// The run that it compares with: the user's choice, or a proposal.
+    versus: CompareWith,
+    /// The other run, or the reason why there is none.
+    other: Result<Companion, String>,
+    /// Whether the other run is at the moment of the shown one.
+    is_in_step: bool,
+}
+
+/// Returns the other run while the view is open and that run is at the moment of the shown one.
+pub fn other_run(viewer: &Viewer) -> Option<&Companion> {
+    let comparison = viewer.feature::<Twins>()?.comparison.as_ref()?;
+    let is_shown = viewer.session().layout.lens == Lens::Twins && comparison.is_in_step;
+    if is_shown { comparison.other.as_ref().ok() } else { None }
+}
+
+impl Twins {
+    fn begin(&self, session: &Session) -> Comparison {
+        let timeline = &session.run.timeline;
+        let branches = &session.run.branches;
+        // A run is not compared with itself. It was chosen while another branch was shown.
+        let chosen = session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
+        let versus = chosen.unwrap_or_else(|| CompareWith::Knob(proposal(timeline)));
+        let beside = |other: &Timeline| Companion::beside(other.clone(), timeline);
+        let other = match versus {
+            CompareWith::Knob(knob) => {
+                Companion::twin(timeline, knob).map_err(|error| error.to_string())
+            }
+            CompareWith::Run(number) => branches
+                .kept(number)
+                .map(beside)
+                .ok_or_else(|| text!("Run {number} is no longer kept")),
+            CompareWith::Advised(_) => {
+                let other = self.advised.as_deref().map(beside);
+                other.ok_or_else(|| text!("the run is no longer kept").to_owned())
+            }
+        };
+        Comparison { chosen: session.twin, versus, other, is_in_step: false }
+    }
+
+    fn take_frame(&self, session: &Session, comparison: &Comparison) -> TwinsFrame {
+        let timeline = &session.run.timeline;
+        let frame = TwinsFrame {
+            number: self.frame.number + 1,
+            versus: Some(comparison.versus),
+            here: match comparison.versus {
+                CompareWith::Knob(knob) => knob.in_force(timeline.lab()),
+                _ => None,
+            },
+            knobs: Knob::others(timeline.lab()),
+            ..TwinsFrame::default()
+        };
+        let companion = match &comparison.other {
+            Ok(companion) => companion,
+            Err(problem) => return TwinsFrame { problem: Some(problem.clone()), ..frame },
+        };
+        let side = |timeline: &Timeline, answered| {
+            let lab = timeline.lab();
+            let frame = lab.frame(&session.selection.focus());
+            Side {
+                copies: lab.copies(&frame, Narration::WithoutRepairs),
+                places: grouped_places(lab, &frame),
+                is_partitioned: !lab.sides().is_empty(),
+                frame,
+                measured: lab.measured(),
+                answered,
+            }
+        };
+        let sides = if comparison.is_in_step {
+            let [here, there] = companion.answered();
+            Some([side(timeline, here), side(companion.timeline(), there)])
+        } else {
+            self.frame.sides.clone()
+        };
+        TwinsFrame {
+            part: (!comparison.is_in_step).then(|| companion.part(timeline)),
+            sides,
+            first: companion.first().cloned(),
+            first_answer: companion.first_answer().cloned(),
+            compared: companion.compared(),
+            unpaired: companion.unpaired(),
+            until: companion.until(),
+            ..frame
+        }
+    }
+
+    fn go_to_next_difference(&mut self, session: &mut Session) {
+        session.complete_seek();
+        let Some(Comparison { other: Ok(companion), .. }) = &mut self.comparison else { return };
+        while !companion.follow(&session.run.timeline) {}
+        let mut pair = Pair::of(session.run.timeline.copy_ahead(), companion.copy_ahead());
+        let until = session.lab().now() + SEARCHED;
+        let stop = session.lab().written() + MOST_SEARCHED_ENTRIES;
+        // Both runs go on in short steps of time, so that neither gets far ahead of the other.
+        let mut moment = session.lab().now();
+        while pair.first_answer().is_none() && moment < until && pair.sides()[0].written() < stop {
+            moment = moment + Duration::from_ms(50);
+            pair.advance_to(moment);
+        }
+        match pair.first_answer().or(companion.first_answer()) {
+            Some(difference) => {
+                session.post(TimeMessage::ToOperation(difference.told_both, difference.request));
+            }
+            None => session.notify_of_moment(text!(
+                "No answer differs up to {moment}.",
+                moment = format::moment(moment)
+            )),
+        }
+    }
+
+    fn forget_comparison(&mut self) {
+        self.comparison = None;
+        self.frame = Rc::new(TwinsFrame { number: self.frame.number + 1, ..TwinsFrame::default() });
+        self.frame_ms = None;
+    }
+}
+
+impl Feature for Twins {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        let Message::Twins(message) = message else {
+            unreachable!("the viewer routes each message to its feature");
+        };
+        match message {
+            TwinsMessage::Compare(versus) => session.twin = Some(versus),
+            TwinsMessage::CompareAdvised(quorum, run) => {
+                session.twin = Some(CompareWith::Advised(quorum));
+                self.advised = Some(run);
+                self.forget_comparison();
+            }
+            TwinsMessage::ToNextDifference => self.go_to_next_difference(session),
+        }
+    }
+
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        if change == Change::Run {
+            self.advised = None;
+        }
+        if matches!(change, Change::Run | Change::Branch) {
+            self.forget_comparison();
+        }
+    }
+
+    /// Lets the other run follow the shown one.
+    fn work(&mut self, session: &mut Session, deadline: &Deadline) {
+        if session.layout.lens != Lens::Twins {
+            return;
+        }
+        if self.comparison.as_ref().is_some_and(|comparison| comparison.chosen != session.twin) {
+            self.forget_comparison();
+        }
+        let mut comparison = self.comparison.take().unwrap_or_else(|| self.begin(session));
+        comparison.is_in_step = match &mut comparison.other {
+            Ok(companion) => deadline.repeat(&mut || companion.follow(&session.run.timeline)),
+            Err(_) => true,
+        };
+        self.comparison = Some(comparison);
+    }
+
+    fn is_busy(&self, session: &Session) -> bool {
+        let is_in_step = self.comparison.as_ref().is_some_and(|comparison| comparison.is_in_step);
+        session.layout.lens == Lens::Twins && !is_in_step
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        let deadline = session.deadline(FOLLOW_BUDGET_MS);
+        self.work(session, &deadline);
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        let (Lens::Twins, Some(comparison)) = (session.layout.lens, &self.comparison) else {
+            return;
+        };
+        let now_ms = session.now_ms();
+        let has_waited = self.frame_ms.is_none_or(|frame_ms| now_ms - frame_ms >= EVERY_MS);
+        if has_waited || session.playback.is_paused() {
+            self.frame = Rc::new(self.take_frame(session, comparison));
+            self.frame_ms = Some(now_ms);
+        }
+        snapshot.lens = LensFrame::Twins(self.frame.clone());
+        snapshot.lens_sentence = Some(caption(&self.frame));
+        if !session.lab().load().on {
+            session.offer(snapshot, vec![Offer::StartTraffic]);
+        }
+    }
+}
+
+fn caption(frame: &TwinsFrame) -> Sentence {
+    if let Some(problem) = &frame.problem {
+        return Sentence::new(text!("There is nothing to compare with: {problem}."), "");
+    }
+    let (compared, different) = frame.compared;
+    let so_far = match frame.part {
+        Some(part) => text!("The other run is catching up: {percent:.0}%", percent = part * 100.0),
+        None => count!(
+            compared,
+            "So far, {different} of # answer has differed.",
+            "So far, {different} of # answers have differed."
+        ),
+    };
+    let Some(CompareWith::Knob(knob)) = frame.versus else {
+        return Sentence::new(text!("Two runs at the same moment."), so_far);
+    };
+    let setting = knob.title();
+    let same = text!("Both runs get the same requests and the same delays.");
+    let answers = frame.sides.iter().flatten().filter_map(|side| side.copies.answer.as_ref());
+    let answers: Vec<_> =
+        answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();
+    match answers[..] {
+        _ if frame.here == Some(knob) => {
+            Sentence::new(text!("Both runs now have the same {setting}."), so_far)
+        }
+        [one, other] if one != other => {
+            Sentence::new(text!("Only {setting} differs, and so does this answer."), same)
+        }
+        _ => Sentence::new(text!("Two runs that differ only in {setting}."), so_far),
+    }
+}
+
+/// Proposes a setting to compare with: another R if there is one.
+fn proposal(timeline: &Timeline) -> Knob {
+    let mut knobs = Knob::others(timeline.lab()).into_iter().flatten();
+    knobs.find(|knob| matches!(knob, Knob::R(_))).unwrap_or(Knob::Loss(0.05))
+}

@@ -1,0 +1,131 @@
+//! The captions of Versions.
+
+use ringside_lab::copies::Sentence;
+use ringside_lab::settings::Order;
+use ringside_lab::versions::Lineage;
+use ringside_lab::words::list;
+use ringside_language::text;
+
+use super::{Stage, VersionsFrame};
+use crate::format;
+
+/// Says how the living versions came to be.
+pub(super) fn of_versions(frame: &VersionsFrame) -> Sentence {
+    let lineage = &frame.lineage;
+    let key = format::short_key(&lineage.key);
+    match (lineage.current.as_slice(), frame.lost.last()) {
+        ([], _) if lineage.key.is_empty() => Sentence::new(text!("No key is selected."), ""),
+        ([], _) => Sentence::new(
+            text!("No replica has a version of \u{201c}{key}\u{201d}."),
+            text!("Each write makes a version."),
+        ),
+        ([winner, ..], Some(loser)) if lineage.order != Order::Dotted => {
+            lost_write(lineage, *winner, *loser)
+        }
+        ([only], _) => one_version(lineage, *only),
+        ([one, other], _) => two_siblings(lineage, *one, *other),
+        (siblings, _) => Sentence::new(
+            text!("\u{201c}{key}\u{201d} has {number} siblings.", number = siblings.len()),
+            text!("The store keeps them side by side until a write replaces them."),
+        ),
+    }
+}
+
+/// Names a version within a sentence.
+fn name(lineage: &Lineage, version: usize) -> String {
+    let value = lineage.versions[version].value.as_deref();
+    value.map_or_else(|| text!("the delete").to_owned(), format::short_key)
+}
+
+fn one_version(lineage: &Lineage, version: usize) -> Sentence {
+    let value = name(lineage, version);
+    let parents = lineage.edges.iter().filter(|(_, child)| *child == version);
+    let parents: Vec<String> = parents.map(|(parent, _)| name(lineage, *parent)).collect();
+    let point = match &parents[..] {
+        [] => text!(
+            "\u{201c}{key}\u{201d} has one version: {value}.",
+            key = format::short_key(&lineage.key)
+        ),
+        [_] | [_, _] => text!("The write of {value} replaces {parents}.", parents = list(&parents)),
+        many => text!("The write of {value} replaces {number} siblings.", number = many.len()),
+    };
+    let detail = match parents.len() {
+        _ if lineage.order == Order::LastWriteWins => {
+            text!("Last write wins: the later timestamp decides.")
+        }
+        0 => text!("Its vector clock counts the writes that each node has coordinated."),
+        1 => text!("Its writer had seen the older version, so its vector clock is ahead."),
+        _ => text!("Its vector clock covers their clocks, so one version is left."),
+    };
+    Sentence::new(point, detail)
+}
+
+fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Sentence {
+    let [first, second] = [one, other].map(|version| name(lineage, version));
+    if lineage.descends(one, other) || lineage.descends(other, one) {
+        return Sentence::new(
+            text!("A false conflict: the store keeps both {first} and {second}."),
+            text!(
+                "One writer had seen the other version, but the stored clock no longer shows that."
+            ),
+        );
+    }
+    let has_gap = |version: &usize| {
+        lineage.versions[*version].cells.iter().any(|cell| !cell.beyond.is_empty())
+    };
+    let detail = text!("The store keeps both as siblings.");
+    match [one, other].into_iter().find(has_gap) {
+        Some(blind) => {
+            let (value, unseen) = if blind == one { (first, second) } else { (second, first) };
+            Sentence::new(
+                text!("The writer of {value} had not seen {unseen}: the writes are concurrent."),
+                detail,
+            )
+        }
+        None => Sentence::new(
+            text!("Each vector clock is ahead in one place: the writes are concurrent."),
+            detail,
+        ),
+    }
+}
+
+fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Sentence {
+    let is_held = lineage.holders.iter().any(|holder| holder.holds.contains(&loser));
+    let [winner, loser] = [winner, loser].map(|version| name(lineage, version));
+    let point = if lineage.order == Order::LastWriteWins {
+        text!("Last write wins: {winner} counts as later than {loser}.")
+    } else {
+        text!("A plain version vector takes {winner} for a successor of {loser}.")
+    };
+    let detail = if is_held {
+        text!("So {loser} is dropped when the replicas meet.")
+    } else {
+        text!("So {loser} is lost, although no later writer had seen it.")
+    };
+    Sentence::new(point, detail)
+}
+
+pub(super) fn of_merge(stage: &Stage, lineage: &Lineage) -> Sentence {
+    let rule = text!("A write replaces only the versions that its writer has seen.");
+    match stage {
+        Stage::Reading(_) => {
+            Sentence::new(text!("To merge the siblings, Ann first reads them."), rule)
+        }
+        Stage::Writing(_) => {
+            Sentence::new(text!("Ann has seen the siblings, and writes one value."), rule)
+        }
+        Stage::Unseen(dots) => {
+            let unseen =
+                dots.iter().filter_map(|dot| lineage.find(*dot)).map(|index| name(lineage, index));
+            let unseen = format::first_few(&unseen.collect::<Vec<_>>(), 2);
+            Sentence::new(
+                text!("Ann\u{2019}s read did not return {unseen}, so she cannot merge yet."),
+                rule,
+            )
+        }
+        Stage::Failed => Sentence::new(
+            text!("A request of the merge has failed."),
+            text!("It did not reach its quorum."),
+        ),
+    }
+}

@@ -1,0 +1,75 @@
+//! The versions that the picture shows: the living ones, their parents, and the parents' common ancestor.
+
+use ringside_lab::versions::Lineage;
+use ringside_language::text;
+
+/// The most versions of one generation that are drawn.
+const MOST_SIDE_BY_SIDE: usize = 3;
+
+/// The data of Versions. Indices refer to the versions of the lineage.
+#[derive(Clone, Debug, PartialEq)]
+pub struct VersionsFrame {
+    /// All known versions of the key.
+    pub lineage: Lineage,
+    /// The versions to draw, in up to three generations. The last one has the living versions.
+    pub generations: Vec<Vec<usize>>,
+    /// The number of living versions that are not drawn.
+    pub hidden_living: usize,
+    /// The versions that the store drops or has dropped, although no later writer has seen them. They stand among the
+    /// living ones.
+    pub lost: Vec<usize>,
+    /// Whether the picture has the button that merges siblings.
+    pub can_merge: bool,
+    /// Whether the picture says how siblings are related. It does not while a lesson asks a question.
+    pub shows_relation: bool,
+}
+
+impl VersionsFrame {
+    pub(super) fn new(lineage: Lineage) -> Self {
+        let all = || 0..lineage.versions.len();
+        let is_current = |index: &usize| lineage.current.contains(index);
+        let is_dropped = |index: &usize| {
+            lineage.latest.did_drop.iter().any(|dropped| {
+                dropped.dot == lineage.versions[*index].dot
+                    && lineage.find(dropped.by).as_ref().is_some_and(is_current)
+            })
+        };
+        let is_lost = |index: &usize| {
+            !is_current(index) && (lineage.foremost.contains(index) || is_dropped(index))
+        };
+        let lost: Vec<usize> = all().filter(is_lost).collect();
+        let front: Vec<usize> = lost.iter().chain(&lineage.current).copied().collect();
+        let mut living = latest(&front);
+        ringside_sorted::sort_few(&mut living);
+
+        let is_parent = |index: &usize| {
+            !front.contains(index)
+                && living.iter().any(|child| lineage.edges.contains(&(*index, *child)))
+        };
+        let parents = latest(&all().filter(is_parent).collect::<Vec<_>>());
+        let is_common = |index: &usize| {
+            !front.contains(index) && parents.iter().all(|parent| lineage.descends(*parent, *index))
+        };
+        let ancestor = if parents.is_empty() { None } else { all().rfind(is_common) };
+
+        let hidden_living = front.len() - living.len();
+        let mut generations = vec![Vec::from_iter(ancestor), parents, living];
+        generations.retain(|generation| !generation.is_empty());
+        Self { lineage, generations, hidden_living, lost, can_merge: false, shows_relation: true }
+    }
+
+    /// The living versions that are drawn.
+    pub fn living(&self) -> &[usize] {
+        self.generations.last().map_or(&[], Vec::as_slice)
+    }
+}
+
+fn latest(versions: &[usize]) -> Vec<usize> {
+    versions[versions.len().saturating_sub(MOST_SIDE_BY_SIDE)..].to_vec()
+}
+
+/// Names a version by its value.
+pub fn value_name(lineage: &Lineage, version: usize) -> String {
+    let value = lineage.versions[version].value.as_deref();
+    value.map_or_else(|| text!("deleted").to_owned(), crate::format::short_key)
+}

@@ -1,0 +1,259 @@
+//! The Versions view: the versions of the selected key, and the merge of siblings.
+//!
+//! A merge is a real read and then a real write by Ann. A write replaces exactly what its writer has seen, so the
+//! write is made only if the read has returned every sibling.
+
+mod caption;
+mod frame;
+
+use std::rc::Rc;
+
+use ringside_lab::copies::Sentence;
+use ringside_lab::versions::Lineage;
+use ringside_lab::{ClientId, Command, Dot, NodeId, Operation, Person, RequestId};
+
+pub use frame::{VersionsFrame, value_name};
+
+use crate::pictures::values::proposed_after;
+use crate::session::merged;
+use crate::state::lens::Lens;
+use crate::state::offer::Offer;
+use crate::{Change, Feature, LensFrame, Message, Session, Snapshot};
+
+/// An action in Versions.
+#[derive(Clone, Debug)]
+pub enum VersionsMessage {
+    /// Replaces the siblings of the selected key by one value with the parts of all of them.
+    Merge,
+    /// Replaces the siblings by this value, or by a delete.
+    Replace(Option<String>),
+    /// Lets Ann and Ben write the selected key at the same moment.
+    MakeConflict,
+}
+
+/// A merge that is under way, or that has stopped short.
+#[derive(Clone, Debug)]
+struct Merge {
+    key: String,
+    /// The value to write, or `None` for a delete.
+    value: Option<String>,
+    /// The siblings that are to be replaced.
+    siblings: Vec<Dot>,
+    stage: Stage,
+    /// The number of commands of the run after the merge's latest request. A later command makes a stop old news.
+    commands: usize,
+}
+
+/// A stage of a merge.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Stage {
+    /// This read is under way.
+    Reading(RequestId),
+    /// The read has not returned these siblings, so a write would not replace them.
+    Unseen(Vec<Dot>),
+    /// This write is under way.
+    Writing(RequestId),
+    /// The read or the write has failed.
+    Failed,
+}
+
+impl Merge {
+    fn unseen(&self, session: &Session) -> Vec<Dot> {
+        session.lab().unseen(&self.key, ClientId::USER, &self.siblings)
+    }
+
+    /// Makes the write if Ann has seen all siblings, and otherwise a read. Returns `None` if it is refused.
+    fn request(mut self, session: &mut Session) -> Option<Self> {
+        let is_read = !self.unseen(session).is_empty();
+        let operation = match self.value {
+            _ if is_read => Operation::Get,
+            Some(_) => Operation::Put,
+            None => Operation::Delete,
+        };
+        // Through a coordinator beyond a partition, Ben would make the request.
+        let chosen = session.request_form().chosen_through;
+        let through =
+            chosen.filter(|_| session.seat(&self.key, Person::You, chosen).0 == Person::You);
+        let value = self.value.clone().filter(|_| !is_read);
+        let command = ask(Person::You, operation, &self.key, value, through);
+        let request = session.act(command).ok()??;
+        self.stage = if is_read { Stage::Reading(request) } else { Stage::Writing(request) };
+        self.commands = session.lab().commands().len();
+        Some(self)
+    }
+
+    /// Goes on if the request of this stage has ended. Returns `None` once there is nothing more to do or to tell.
+    fn proceed(self, session: &mut Session) -> Option<Self> {
+        let (Stage::Reading(request) | Stage::Writing(request)) = self.stage else {
+            return (session.lab().commands().len() == self.commands).then_some(self);
+        };
+        let Some(outcome) = session.run.operation(request)?.outcome else { return Some(self) };
+        if !outcome.ok {
+            return Some(Self { stage: Stage::Failed, ..self });
+        }
+        if matches!(self.stage, Stage::Writing(_)) {
+            return None;
+        }
+        let unseen = self.unseen(session);
+        if unseen.is_empty() {
+            self.request(session)
+        } else {
+            Some(Self { stage: Stage::Unseen(unseen), ..self })
+        }
+    }
+
+    const fn is_under_way(&self) -> bool {
+        matches!(self.stage, Stage::Reading(_) | Stage::Writing(_))
+    }
+}
+
+/// The feature of Versions.
+#[derive(Debug, Default)]
+pub struct Versions {
+    merge: Option<Merge>,
+}
+
+impl Versions {
+    fn replace(&mut self, session: &mut Session, value: impl FnOnce(&Lineage) -> Option<String>) {
+        session.complete_seek();
+        let lineage = lineage(session);
+        let merge = Merge {
+            siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
+            value: value(&lineage),
+            key: lineage.key,
+            stage: Stage::Failed,
+            commands: 0,
+        };
+        self.merge = if merge.siblings.is_empty() { None } else { merge.request(session) };
+    }
+
+    /// Returns the caption and the offers of a merge of the selected key, if one is under way or has stopped short.
+    fn merge_state(
+        &self,
+        lineage: &Lineage,
+        snapshot: &Snapshot,
+    ) -> Option<(Sentence, Vec<Offer>)> {
+        let merge = self.merge.as_ref().filter(|merge| merge.key == lineage.key)?;
+        let quorum = snapshot.frame.quorum;
+        let remedy = if merge.is_under_way() {
+            None
+        } else if !snapshot.frame.cuts.is_empty() {
+            Some(Offer::Heal)
+        } else {
+            let may_hear_more = matches!(merge.stage, Stage::Unseen(_)) && quorum.r() < quorum.n();
+            may_hear_more.then_some(Offer::ChangeR(quorum.r(), quorum.n()))
+        };
+        Some((caption::of_merge(&merge.stage, lineage), Vec::from_iter(remedy)))
+    }
+}
+
+impl Feature for Versions {
+    fn handle(&mut self, session: &mut Session, message: Message) {
+        match message {
+            Message::Versions(VersionsMessage::Merge) => self.replace(session, |lineage| {
+                let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
+                let values: Vec<&str> =
+                    siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
+                (!values.is_empty()).then(|| merged(values.into_iter()))
+            }),
+            Message::Versions(VersionsMessage::Replace(value)) => self.replace(session, |_| value),
+            Message::Versions(VersionsMessage::MakeConflict) => make_conflict(session),
+            _ => unreachable!("the viewer routes each message to its feature"),
+        }
+    }
+
+    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+        self.merge = None;
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        self.merge = self.merge.take().and_then(|merge| merge.proceed(session));
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if session.layout.lens != Lens::Versions {
+            return;
+        }
+        let mut frame = VersionsFrame::new(lineage(session));
+        let is_free =
+            !session.is_only_watched() && !session.is_story_leading() && !session.is_taught();
+        let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
+        frame.can_merge = frame.lineage.current.len() > 1 && is_free && !is_merging;
+        frame.shows_relation = session.slide.is_none();
+        let drawn = frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
+        let values: Vec<&str> = drawn.filter_map(|version| version.value.as_deref()).collect();
+        session.mark_values(snapshot, &values);
+
+        let merge = self.merge_state(&frame.lineage, snapshot);
+        let (sentence, offers) =
+            merge.unwrap_or_else(|| (caption::of_versions(&frame), offers(&frame, snapshot)));
+        snapshot.lens_sentence = Some(sentence);
+        session.offer(snapshot, offers);
+        snapshot.lens = LensFrame::Versions(Rc::new(frame));
+    }
+}
+
+fn offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
+    let operation = snapshot.frame.operation.as_ref();
+    let is_waiting = operation.is_some_and(|own| own.client.is_user() && own.outcome.is_none());
+    match frame.lineage.current.len() {
+        _ if is_waiting || snapshot.frame.key.is_none() => Vec::new(),
+        0 => vec![Offer::Write, Offer::MakeConflict],
+        1 => vec![Offer::MakeConflict],
+        _ if snapshot.frame.cuts.is_empty() => vec![Offer::Merge],
+        _ => vec![Offer::Heal],
+    }
+}
+
+/// Lets Ann and Ben, who have both seen the present value, write through two different replicas.
+fn make_conflict(session: &mut Session) {
+    session.complete_instant();
+    session.selection.hold();
+    let lineage = lineage(session);
+    let key = &lineage.key;
+    let is_known = |value: &str| {
+        lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
+    };
+    let next_after = |value: &str| {
+        let next = proposed_after(value);
+        if is_known(&next) { proposed_after(&next) } else { next }
+    };
+    let proposed = session.request_form().value;
+    let anns = if is_known(&proposed) { next_after(&proposed) } else { proposed };
+    let bens = next_after(&anns);
+    let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
+    let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();
+    let is_whole = session.lab().sides().is_empty();
+    let coordinator = |session: &Session, person, replica: Option<&NodeId>| {
+        if is_whole { replica.copied() } else { session.seat(key, person, None).1 }
+    };
+    if session.act(Command::InformPeople { key: key.clone() }).is_err() {
+        return;
+    }
+    for (person, value, replica) in
+        [(Person::You, anns, replicas.first()), (Person::Other, bens, replicas.last())]
+    {
+        let through = coordinator(session, person, replica);
+        if let Err(error) = session.execute(ask(person, Operation::Put, key, Some(value), through))
+        {
+            return session.refuse(error.to_string());
+        }
+    }
+    session.select_own_operation();
+    session.set_playing(true);
+}
+
+fn ask(
+    person: Person,
+    operation: Operation,
+    key: &str,
+    value: Option<String>,
+    through: Option<NodeId>,
+) -> Command {
+    Command::Ask { person, operation, key: key.to_owned(), value, through, ttl: None }
+}
+
+/// Returns the versions of the selected key. Without a key there are none.
+fn lineage(session: &Session) -> Lineage {
+    session.lab().lineage(session.selection.shown_key().unwrap_or_default(), ClientId::USER)
+}

@@ -1,0 +1,124 @@
+//! The picture of Gossip: one node, and what each of the others believes of it.
+
+use ringside_lab::{Lab, MessageKind, NodeId};
+use ringside_language::text;
+
+use super::Point;
+use super::ring::{Plan, Spot};
+use super::scene::{InnerRing, Letters, Paint, Rect, Scene, Size, Text};
+use crate::Snapshot;
+use crate::features::gossip::{GossipFrame, Opinion};
+
+/// The number of nodes from which only those that disagree with the majority are labelled.
+const MANY_NODES: usize = 10;
+/// The most gossip messages that are drawn.
+const MOST_MESSAGES: usize = 24;
+const BAR_WIDTH: f64 = 104.0;
+
+pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    let members: Vec<NodeId> = snapshot.places.iter().map(|(node, _)| *node).collect();
+    let is_partitioned = !snapshot.sides.is_empty();
+    let plan = Plan {
+        places: &snapshot.places,
+        copies: if members.len() > MANY_NODES { &[] } else { &members },
+        is_partitioned,
+        drawn_line: snapshot.drawn_line,
+    };
+    let reach =
+        (size.width.min(size.height) / 2.0 - if size.is_narrow() { 26.0 } else { 2.0 }).min(270.0);
+    let ring = InnerRing::new(plan, size.centre(), reach);
+    ring.draw_track(&mut scene, is_partitioned);
+    for (from, to) in frame.recent.iter().take(MOST_MESSAGES) {
+        if let (Some(from), Some(to)) = (ring.node(*from), ring.node(*to)) {
+            scene.line(Paint::Rule, from, to);
+        }
+    }
+    let radius = |spot: &Spot| {
+        if spot.is_large { (spot.radius * ring.scale).min(34.0) } else { spot.radius * ring.scale }
+    };
+    for spot in &ring.arrangement.spots {
+        draw_node(&mut scene, frame, spot.node, ring.place(spot.centre), radius(spot));
+    }
+    let majority = frame.majority();
+    for spot in &ring.arrangement.spots {
+        let opinion = frame.opinion(spot.node);
+        let (words, bar) = match opinion {
+            _ if spot.node == frame.subject => (frame.truth().to_owned(), None),
+            Some(opinion) if members.len() < MANY_NODES || Some(opinion) != majority => {
+                (opinion.quote(frame.subject), lab.suspicion_level(spot.node, frame.subject))
+            }
+            _ => continue,
+        };
+        scene.describe(&format!("{}: {words}.", spot.node));
+        let is_bad = spot.node == frame.subject && !frame.answers();
+        let label = Text::word(ring.place(spot.centre), words).bad_if(is_bad);
+        draw_label(&mut scene, label, bar, spot.centre, radius(spot));
+    }
+    if let Some(majority) = majority.filter(|_| members.len() >= MANY_NODES) {
+        let words = text!("most: {belief}", belief = majority.quote(frame.subject));
+        scene.describe(&format!("{words}."));
+        scene.try_text(Text::word(size.centre(), words));
+    }
+    let gossip = lab
+        .in_flight()
+        .filter(|flight| matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer));
+    for flight in gossip.take(MOST_MESSAGES) {
+        let gone = flight.held.unwrap_or(lab.now()).since(flight.sent).as_ms();
+        let part = (gone / flight.arrives.since(flight.sent).as_ms()).min(1.0);
+        if let Some(at) = ring.between(flight.from, flight.to, part) {
+            scene.rect(Paint::Ink, Rect::square(at, 10.0), 5.0);
+        }
+    }
+    scene.moves = frame.beliefs.on;
+    scene
+}
+
+/// Draws a node: in ink if it suspects the subject, and dashed if it does not answer.
+fn draw_node(scene: &mut Scene, frame: &GossipFrame, node: NodeId, at: Point, radius: f64) {
+    let suspects = frame.opinion(node) == Some(Opinion::Down);
+    let answers = frame.beliefs.truths[node.index()].answers();
+    let paint = match (answers, suspects) {
+        (false, _) => Paint::Absent,
+        (true, true) => Paint::Ink,
+        (true, false) => Paint::Card,
+    };
+    scene.disc(paint, at, radius);
+    if radius >= 10.0 {
+        let letters = if radius > 20.0 { Letters::Big } else { Letters::StrongNote };
+        scene.text(Text::new(letters, at, node.to_string()).inverse_if(paint == Paint::Ink));
+    }
+}
+
+/// Draws a label beside its node, with a bar for the share of the suspicion that is reached. `outwards` points from the
+/// centre of the ring to the node.
+fn draw_label(
+    scene: &mut Scene,
+    label: Text,
+    suspicion: Option<f64>,
+    outwards: Point,
+    radius: f64,
+) {
+    let width = label.area().width.max(if suspicion.is_some() { BAR_WIDTH } else { 0.0 });
+    let height = if suspicion.is_some() { 38.0 } else { 18.0 };
+    let across = (radius + 12.0 + width / 2.0) * if outwards.x < -1.0 { -1.0 } else { 1.0 };
+    let down = (radius + 6.0 + height / 2.0) * if outwards.y < -100.0 { -1.0 } else { 1.0 };
+    // Above or below a node at the edge, the label moves inwards.
+    let x = label.at.x.min(scene.size.width - width / 2.0 - 1.0).max(width / 2.0 + 1.0);
+    let stacked = Point::new(x, label.at.y);
+    let places = [
+        label.at.moved(across, 0.0),
+        stacked.moved(0.0, down),
+        stacked.moved(0.0, -down),
+        label.at.moved(-across, 0.0),
+    ];
+    let mut areas = places.into_iter().map(|place| Rect::new(place, width, height));
+    let Some(area) = areas.find(|area| scene.is_free(*area)) else { return };
+    scene.text(Text { at: area.centre.moved(0.0, 9.0 - height / 2.0), ..label });
+    scene.reserve(area);
+    if let Some(share) = suspicion {
+        let left = area.centre.moved(-BAR_WIDTH / 2.0, 13.0);
+        scene.rect(Paint::Shade, Rect::from_left(left, BAR_WIDTH, 10.0), 5.0);
+        scene.rect(Paint::Ink, Rect::from_left(left, (BAR_WIDTH * share).round(), 10.0), 5.0);
+    }
+}

@@ -1,0 +1,326 @@
+//! The picture of the hash ring: its ranges as a band, with a key's walk or the ranges that change hands.
+
+use std::f64::consts::TAU;
+use std::fmt::Write as _;
+use std::rc::Rc;
+
+use ringside_lab::frame::{KeyFrame, NodeFrame};
+use ringside_lab::ring::Handover;
+use ringside_lab::{NodeId, Person};
+use ringside_language::{count, text};
+
+use super::Point;
+use super::ring::{COPY, Plan, RING, pair};
+use super::scene::{Align, InnerRing, Letters, Paint, Rect, Scene, Size, Text};
+use crate::features::hash_ring::{HashRingFrame, Range};
+use crate::{Snapshot, format};
+
+const BAND_WIDTH: f64 = 28.0;
+/// The most ranges that are told apart by gaps.
+const MOST_RANGES: usize = 300;
+/// The most ranges of a join whose old owners are named.
+const MOST_SOURCES: usize = 16;
+/// The least length of a range that is named.
+const LEAST_NAMED: f64 = 13.0;
+
+/// The band of ranges.
+#[derive(Clone, Copy)]
+struct Band {
+    centre: Point,
+    radius: f64,
+}
+
+pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    // A narrow picture has its figures below the ring.
+    let height = size.height - if size.is_narrow() { 44.0 } else { 0.0 };
+    let centre = Point::new(size.width / 2.0, height / 2.0);
+    let band = Band { centre, radius: size.width.min(height) / 2.0 - 42.0 };
+    scene.path(Paint::Band, band.arc(0.0, 1.0, 0.0));
+    let nodes = count!(snapshot.places.len() as u64, "# node", "# nodes");
+    let ranges = count!(frame.ranges.len() as u64, "# range", "# ranges");
+    scene.describe(&text!("A hash ring of {nodes} with {ranges}."));
+    let key = snapshot.frame.key.as_ref();
+    let (marked, large): (Vec<Range>, Vec<NodeId>) = match (&frame.handover, key) {
+        (Some(handover), _) => {
+            let moved = handover.transfers.iter();
+            let moved =
+                moved.map(|range| Range { start: range.start, end: range.end, owner: range.to });
+            (moved.collect(), vec![handover.change.node])
+        }
+        (None, Some(key)) => {
+            let taken =
+                frame.walk.iter().filter(|(_, is_taken)| *is_taken).map(|(range, _)| *range);
+            (taken.collect(), key.replicas.iter().map(|replica| replica.node).collect())
+        }
+        (None, None) => (Vec::new(), Vec::new()),
+    };
+    band.draw_ranges(&mut scene, frame, &marked);
+    let ring = inner_ring(frame, snapshot, band, &large);
+    draw_nodes(&mut scene, frame, snapshot, &ring, &large);
+    match (&frame.handover, key) {
+        (Some(handover), _) => draw_handover(&mut scene, frame, handover, band),
+        (None, Some(key)) => draw_walk(&mut scene, frame, key, band),
+        (None, None) => {}
+    }
+    for (_, turn) in &frame.single_tokens {
+        if let Some(position) = frame.position(*turn) {
+            band.try_label(&mut scene, *turn, Text::note(centre, position.to_string()));
+        }
+    }
+    scene.ring = Some(ring);
+    scene
+}
+
+impl Band {
+    /// Returns the point at a turn, and at a distance outwards from the middle of the band.
+    fn point(self, turn: f64, outwards: f64) -> Point {
+        let offset = Point::polar(turn, self.radius + outwards);
+        self.centre.moved(offset.x, offset.y)
+    }
+
+    /// Returns the clockwise path from one turn to another.
+    fn arc(self, start: f64, end: f64, outwards: f64) -> String {
+        let [from, half, to] =
+            [start, f64::midpoint(start, end), end].map(|turn| pair(self.point(turn, outwards)));
+        let radius = self.radius + outwards;
+        format!("M{from}A{radius:.1} {radius:.1} 0 0 1 {half}A{radius:.1} {radius:.1} 0 0 1 {to}")
+    }
+
+    fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, marked: &[Range]) {
+        // A range of no visible length still gets a thin mark.
+        let least = 2.0 / (TAU * self.radius);
+        let arcs = marked
+            .iter()
+            .map(|range| self.arc(range.start, range.end.max(range.start + least), 0.0));
+        scene.path(Paint::MarkedBand, arcs.collect());
+        if frame.ranges.len() <= MOST_RANGES {
+            let mut gaps = String::new();
+            for range in frame.ranges.iter().chain(marked) {
+                let [inner, outer] =
+                    [-1.0, 1.0].map(|side| pair(self.point(range.end, side * BAND_WIDTH / 2.0)));
+                _ = write!(gaps, "M{inner}L{outer}");
+            }
+            scene.path(Paint::Gap, gaps);
+        }
+        let mut keys = String::new();
+        for key in &frame.ring.keys {
+            _ = write!(keys, "M{}h0.1", pair(self.point(key.place, BAND_WIDTH / 2.0 + 5.0)));
+        }
+        scene.path(Paint::Dots, keys);
+        let is_marked = |turn: f64| marked.iter().any(|range| range.contains(turn));
+        let others = frame.ranges.iter().filter(|range| !is_marked(range.middle()));
+        for (range, is_on_ink) in
+            marked.iter().map(|range| (range, true)).chain(others.map(|range| (range, false)))
+        {
+            if (range.end - range.start) * TAU * self.radius >= LEAST_NAMED {
+                let name = Text::note(self.point(range.middle(), 0.0), range.owner.to_string());
+                scene.try_text(if is_on_ink { name.strong().inverse_if(true) } else { name });
+            }
+        }
+    }
+
+    /// Adds a text outside the band at a turn, if there is room. Returns whether there was.
+    fn try_label(self, scene: &mut Scene, turn: f64, label: Text) -> bool {
+        let outwards = Point::polar(turn, 1.0);
+        let area = label.area();
+        let edge = self.point(
+            turn,
+            BAND_WIDTH / 2.0 + if label.letters == Letters::Word { 22.0 } else { 12.0 },
+        );
+        let across = (2.0 * outwards.x).clamp(-1.0, 1.0) * (area.width / 2.0 + 6.0);
+        scene.try_text(Text { at: edge.moved(across, outwards.y * 8.0), ..label })
+    }
+}
+
+/// Lays out the nodes inside the band. With one token each, they stand at their tokens if there is room.
+fn inner_ring(
+    frame: &HashRingFrame,
+    snapshot: &Snapshot,
+    band: Band,
+    large: &[NodeId],
+) -> InnerRing {
+    let plan = Plan {
+        places: &snapshot.places,
+        copies: large,
+        is_partitioned: !snapshot.sides.is_empty(),
+        drawn_line: snapshot.drawn_line,
+    };
+    let mut ring = InnerRing::new(plan, band.centre, band.radius - BAND_WIDTH / 2.0 - 4.0);
+    let at_token = |node: NodeId| {
+        let (_, turn) = frame.single_tokens.iter().find(|(other, _)| *other == node)?;
+        Some(Point::polar(*turn, RING))
+    };
+    let places: Option<Vec<Point>> =
+        snapshot.places.iter().map(|(node, _)| at_token(*node)).collect();
+    let have_room = |places: &Vec<Point>| {
+        let is_apart = |(index, one): (usize, &Point)| {
+            places[..index].iter().all(|other| one.distance(*other) > 1.7 * COPY)
+        };
+        !plan.is_partitioned && places.iter().enumerate().all(is_apart)
+    };
+    if let Some(places) = places.filter(have_room) {
+        for (spot, place) in Rc::make_mut(&mut ring.arrangement).spots.iter_mut().zip(places) {
+            spot.anchor = place;
+            spot.centre = place;
+        }
+    }
+    ring
+}
+
+fn draw_nodes(
+    scene: &mut Scene,
+    frame: &HashRingFrame,
+    snapshot: &Snapshot,
+    ring: &InnerRing,
+    large: &[NodeId],
+) {
+    let is_partitioned = !snapshot.sides.is_empty();
+    ring.draw_track(scene, is_partitioned);
+    for spot in &ring.arrangement.spots {
+        let node = &snapshot.frame.nodes[spot.node.index()];
+        let at = ring.place(spot.centre);
+        if let Some((_, turn)) = frame.single_tokens.iter().find(|(other, _)| *other == node.id) {
+            let token = ring.place(Point::polar(*turn, 250.0));
+            if token.distance(at) < 80.0 {
+                scene.line(Paint::Line, at, token);
+            }
+        }
+        let radius = match (spot.is_large, spot.is_crowded) {
+            (true, _) => (spot.radius * ring.scale).max(24.0),
+            (false, false) => 16.0,
+            (false, true) => spot.radius * ring.scale,
+        };
+        let paint = match (node.up && !node.paused, spot.is_large) {
+            (false, _) => Paint::Absent,
+            (true, true) => Paint::Card,
+            (true, false) => Paint::Plain,
+        };
+        scene.disc(paint, at, radius);
+        let rank = large.iter().position(|other| *other == node.id);
+        match rank.filter(|_| spot.is_large && frame.handover.is_none()) {
+            Some(rank) => {
+                scene.text(Text::word(at.moved(0.0, -8.0), node.id.to_string()));
+                scene.text(Text::note(at.moved(0.0, 10.0), format::ordinal(rank + 1)));
+            }
+            None if spot.is_large => scene.text(Text::big(at, node.id.to_string())),
+            None if radius >= 9.0 => scene.text(Text::note(at, node.id.to_string()).strong()),
+            None => {}
+        }
+    }
+    let seats = ring.arrangement.seats.iter().zip(Person::ALL);
+    for (seat, person) in seats.filter(|_| frame.handover.is_none()) {
+        let at = ring.place(seat.centre);
+        let name = if is_partitioned { person.name() } else { text!("client") };
+        if scene.is_free(Rect::square(at, 44.0)) {
+            scene.disc(Paint::Plain, at, 26.0);
+            scene.text(Text::note(at, name));
+        }
+    }
+    for spot in ring.arrangement.spots.iter().filter(|spot| !spot.is_crowded) {
+        if let Some(note) = note(&snapshot.frame.nodes[spot.node.index()], frame, snapshot) {
+            let distance = if spot.is_large { 42.0 } else { 27.0 };
+            let beside =
+                |side: f64| Text::note(ring.place(spot.centre).moved(0.0, side * distance), &note);
+            let inwards = if spot.centre.y < 0.0 { 1.0 } else { -1.0 };
+            _ = scene.try_text(beside(inwards)) || scene.try_text(beside(-inwards));
+        }
+    }
+}
+
+/// Returns what stands beside a node: that it is down, or its rack, or its share if each key has only one replica.
+fn note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<String> {
+    match node.rack {
+        _ if !node.up => Some(text!("down" in "on the ring").to_owned()),
+        Some(rack) => Some(text!("rack {number}", number = rack + 1)),
+        None if snapshot.frame.quorum.n() == 1 => {
+            Some(format::whole_percent(frame.ring.nodes[node.id.index()].primary))
+        }
+        None => None,
+    }
+}
+
+/// Draws the key's point, and its walk to the last of its replicas.
+fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Band) {
+    const OUTWARDS: f64 = BAND_WIDTH / 2.0 + 10.0;
+    let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
+    let mut name = Letters::Word.fit(&key.key, 130.0);
+    if let Some(position) = frame.position(key.place) {
+        name = format!("{name}: {position}");
+    }
+    scene.describe(&text!(
+        "The key {name} lies at {place} of the turn. Its replicas are {nodes}.",
+        place = format::whole_percent(key.place),
+        nodes = format::first_few(&replicas, 7)
+    ));
+    if let Some((last, _)) = frame.walk.last() {
+        let end = key.place + (last.end - key.place).rem_euclid(1.0);
+        scene.path(Paint::Strong, band.arc(key.place, end, OUTWARDS));
+        scene.arrow_head(
+            Paint::Strong,
+            band.point(end - 0.01, OUTWARDS),
+            band.point(end, OUTWARDS),
+        );
+    }
+    let point = band.point(key.place, OUTWARDS);
+    scene.disc(Paint::Ink, point, 7.0);
+    if !band.try_label(scene, key.place, Text::word(point, &name)) {
+        let is_left = point.x < band.centre.x;
+        let x = if is_left { 2.0 } else { scene.size.width - 2.0 };
+        let y = if point.y < band.centre.y { 10.0 } else { 2.0 * band.centre.y - 10.0 };
+        let label = Text::word(Point::new(x, y), name).aligned(if is_left {
+            Align::Start
+        } else {
+            Align::End
+        });
+        scene.line(Paint::Dashed, point, label.area().centre.towards(point, 0.15));
+        scene.text(label);
+    }
+    if let Some(index) = frame.walk.iter().position(|(_, is_taken)| !is_taken) {
+        let (range, _) = frame.walk[index];
+        let node = range.owner;
+        let words = if frame.walk[..index].iter().any(|(earlier, _)| earlier.owner == node) {
+            text!("{node} again: skipped")
+        } else {
+            text!("{node}: skipped")
+        };
+        scene.describe(&format!("{words}."));
+        band.try_label(scene, range.middle(), Text::note(point, words));
+    }
+}
+
+/// Draws where the ranges come from, how many keys have arrived, and the shares that move.
+fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, band: Band) {
+    let Size { width, height } = scene.size;
+    let figures = [
+        (handover.share(), text!("move on this ring"), 0.0),
+        (handover.modulo_share, text!("with hash mod N"), 1.0),
+    ];
+    for (share, words, side) in figures {
+        let margin = (width / 2.0 - band.radius - 50.0) / 2.0;
+        let at = if scene.size.is_narrow() {
+            Point::new(width * (0.18 + 0.64 * side), height - 46.0)
+        } else {
+            Point::new(margin + side * (width - 2.0 * margin), height - 70.0)
+        };
+        let figure = format::whole_percent(share);
+        scene.describe(&format!("{figure} {words}."));
+        scene.text(Text::new(Letters::Huge, at, figure));
+        scene.text(Text::note(at.moved(0.0, 30.0), words));
+    }
+    if let Some(join) = frame.join.filter(|join| join.taken > 0) {
+        let words = text!("{arrived} of {taken} keys", arrived = join.arrived, taken = join.taken);
+        scene.describe(&format!("{}: {words}.", join.node));
+        scene.try_text(Text::word(band.centre, words));
+    }
+    if handover.change.joins {
+        for range in handover.transfers.iter().take(MOST_SOURCES) {
+            let words = text!("from {node}", node = range.from);
+            band.try_label(
+                scene,
+                f64::midpoint(range.start, range.end),
+                Text::note(band.centre, words),
+            );
+        }
+    }
+}

@@ -1,0 +1,293 @@
+//! The picture of Merkle trees: two trees with their hashes, the keys that differ, and the bytes that were sent.
+
+mod layout;
+
+use ringside_lab::frame::VersionFrame;
+use ringside_lab::merkle::{DifferingFrame, ExchangeFrame, TreeNode};
+use ringside_lab::{Contents, Endpoint, Lab, MessageKind, words};
+use ringside_language::{count, text};
+
+use super::Point;
+use super::ring::pair;
+use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::values::ValueMarks;
+use crate::features::merkle::MerkleFrame;
+use crate::format;
+use layout::{BOX_HEIGHT, BOX_WIDTH, Below, Placed, Room};
+
+/// The distance of the roots from the top.
+const TOP: f64 = 20.0;
+/// The height that the keys and the bytes take below the last level.
+const BOTTOM: f64 = 150.0;
+/// The least height of a level: a hash, a closed subtree and its count.
+const LEAST_ROW: f64 = 68.0;
+/// The distance from a leaf to its key.
+const TO_KEY: f64 = 40.0;
+
+/// The trees of one range, laid out.
+struct Trees<'frame> {
+    frame: &'frame MerkleFrame,
+    exchange: &'frame ExchangeFrame,
+    /// The index of the range.
+    range: usize,
+    /// The places of the two roots.
+    roots: [Point; 2],
+    nodes: Vec<Placed>,
+    /// The distance from a root down to the base of a subtree that has not been reached.
+    floor: f64,
+}
+
+pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    let Some((exchange, compared)) =
+        frame.exchange.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
+    else {
+        scene.path(Paint::Absent, triangle(size.centre().moved(0.0, -110.0), 300.0, 220.0));
+        scene.describe(text!("No two nodes hold the same keys."));
+        return scene;
+    };
+    let height = size.height - TOP - BOTTOM;
+    let rows = ((height / LEAST_ROW) as u8 + 1).clamp(3, 6).min(compared.depth.max(2) + 1);
+    let width = (size.width / 2.0 - if size.is_narrow() { 8.0 } else { 30.0 }).min(460.0);
+    let room = Room { width, rows, row_height: (height / f64::from(rows - 1)).min(90.0) };
+    let trees = Trees {
+        frame,
+        exchange,
+        range: compared.index,
+        roots: [0.25, 0.75].map(|share| Point::new(share * size.width, TOP)),
+        nodes: layout::place(compared, frame.deepest_level, room),
+        floor: f64::from(rows - 1) * room.row_height + 30.0,
+    };
+    trees.describe(&mut scene);
+    for side in [0, 1] {
+        trees.draw_tree(&mut scene, marks, side);
+    }
+    trees.draw_sign(&mut scene);
+    if let Some(line) = &exchange.exchange {
+        draw_bytes(&mut scene, exchange);
+        trees.draw_flights(&mut scene, lab, marks);
+        scene.moves = lab.is_under_way(line.exchange);
+    }
+    scene
+}
+
+impl Trees<'_> {
+    fn place(&self, side: usize, at: Point) -> Point {
+        self.roots[side].moved(at.x, at.y)
+    }
+
+    /// Lists the keys below a node that are known to differ.
+    fn keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingFrame> {
+        let levels = self.exchange.depth - node.level;
+        self.exchange
+            .keys
+            .iter()
+            .filter(move |key| key.range == self.range && key.leaf >> levels == node.node)
+    }
+
+    /// Returns the key that stands for a leaf: the selected key, or else the first one.
+    fn key_of(&self, leaf: TreeNode) -> Option<&DifferingFrame> {
+        self.keys_below(leaf).min_by_key(|key| Some(&key.key) != self.frame.key.as_ref())
+    }
+
+    fn draw_tree(&self, scene: &mut Scene, marks: &ValueMarks, side: usize) {
+        let name = self.exchange.ends[side].to_string();
+        let beside_root = self.roots[side].moved(-BOX_WIDTH / 2.0 - 12.0, 0.0);
+        scene.text(Text::big(beside_root, name).aligned(Align::End));
+        for placed in &self.nodes {
+            let at = self.place(side, placed.at);
+            let hashes = self.frame.hashes(&placed.node);
+            let differs = hashes[0] != hashes[1] && self.frame.is_compared;
+            if let Some((parent, folded)) = placed.parent {
+                let from = self.place(side, parent).moved(0.0, BOX_HEIGHT / 2.0);
+                let paint = match (folded, differs) {
+                    (1.., _) => Paint::Dashed,
+                    (0, true) => Paint::Strong,
+                    (0, false) => Paint::Line,
+                };
+                scene.line(paint, from, at.moved(0.0, -BOX_HEIGHT / 2.0));
+            }
+            self.draw_below(scene, marks, side, placed);
+            let paint = if differs { Paint::Ink } else { Paint::Plain };
+            scene.rect(paint, Rect::new(at, BOX_WIDTH, BOX_HEIGHT), 8.0);
+            scene.text(Text::new(Letters::Hash, at, short(hashes[side])).inverse_if(differs));
+        }
+    }
+
+    fn draw_below(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, placed: &Placed) {
+        let at = self.place(side, placed.at);
+        let node = placed.node;
+        let keys = count!(node.keys[side], "# key", "# keys");
+        match placed.below {
+            Below::Children => {}
+            Below::Keys => self.draw_key(scene, marks, side, placed),
+            Below::Ahead | Below::Equal if placed.below == Below::Ahead || node.level == 0 => {
+                let height = self.floor - placed.at.y - BOX_HEIGHT / 2.0;
+                let width = if node.level == 0 {
+                    scene.size.width * 0.4
+                } else {
+                    (0.6 * height).min(130.0)
+                };
+                scene.path(Paint::Shade, triangle(at.moved(0.0, 10.0), width, height));
+                scene.try_text(Text::note(at.moved(0.0, height + 24.0), keys));
+            }
+            _ => {
+                let hashes = self.frame.hashes(&node);
+                let differs = hashes[0] != hashes[1];
+                let found = self.keys_below(node).count() as u64;
+                let paint = if differs { Paint::Ink } else { Paint::Shade };
+                scene.path(paint, triangle(at.moved(0.0, 8.0), BOX_WIDTH + 6.0, 25.0));
+                let words = if differs && found > 0 {
+                    count!(found, "# differs", "# differ")
+                } else {
+                    keys
+                };
+                // The count of an empty subtree would only be noise.
+                if differs || node.keys[side] > 0 {
+                    scene.try_text(Text::note(at.moved(0.0, 43.0), words));
+                }
+            }
+        }
+    }
+
+    fn draw_key(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
+        let at = self.place(side, leaf.at).moved(0.0, TO_KEY);
+        let Some(key) = self.key_of(leaf.node) else {
+            scene.try_text(Text::note(at, count!(leaf.node.keys[side], "# key", "# keys")));
+            return;
+        };
+        let held = if key.brought.is_empty() { &key.held } else { &key.held_now };
+        scene.values(marks, &values(&held[side]), at, 27.0);
+        let name = Letters::Note.fit(&key.key, 80.0);
+        let words = match self.keys_below(leaf.node).count() - 1 {
+            0 => name,
+            others => format!("{name} +{others}"),
+        };
+        scene.try_text(Text::note(at.moved(0.0, 27.0), words));
+    }
+
+    /// Draws the result of the latest comparison between the trees.
+    fn draw_sign(&self, scene: &mut Scene) {
+        let Some(root) = self.nodes.first().filter(|_| self.frame.is_compared) else { return };
+        let hashes = self.frame.hashes(&root.node);
+        let differs = hashes[0] != hashes[1];
+        let y = if differs && !scene.size.is_narrow() { self.lowest() } else { TOP };
+        let at = Point::new(scene.size.width / 2.0, y);
+        scene.try_text(
+            Text::new(Letters::Huge, at, if differs { "\u{2260}" } else { "=" }).bad_if(differs),
+        );
+    }
+
+    /// Returns the height of the deepest level in the scene.
+    fn lowest(&self) -> f64 {
+        TOP + self.nodes.iter().map(|placed| placed.at.y).fold(0.0, f64::max)
+    }
+
+    /// Draws the way of each key that was sent, and the message that is on its way.
+    fn draw_flights(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
+        let ends = self.exchange.ends;
+        let id = self.exchange.exchange.as_ref().map(|line| line.exchange);
+        let flight = lab.in_flight().find(|flight| Some(flight.request) == id);
+        let progress = flight.map(|flight| {
+            let gone = flight.held.unwrap_or(lab.now()).since(flight.sent).as_ms();
+            let sender = usize::from(flight.from != Endpoint::Node(ends[0]));
+            (flight.kind, sender, (gone / flight.arrives.since(flight.sent).as_ms()).min(1.0))
+        });
+        let mut carries_value = false;
+        for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
+            let Some(key) = self.key_of(leaf.node) else { continue };
+            let way = |sender: usize| {
+                let [from, to] =
+                    [sender, 1 - sender].map(|side| self.place(side, leaf.at).moved(0.0, TO_KEY));
+                let inset = 26.0_f64.copysign(to.x - from.x);
+                [
+                    from.moved(inset, 6.0),
+                    from.towards(to, 0.5).moved(0.0, 64.0),
+                    to.moved(-inset, 6.0),
+                ]
+            };
+            for (receiver, ..) in key.brought.iter().filter(|(.., changed)| *changed) {
+                let [from, bend, to] = way(usize::from(*receiver == ends[0]));
+                scene.path(Paint::Strong, format!("M{}Q{} {}", pair(from), pair(bend), pair(to)));
+                scene.arrow_head(Paint::Strong, bend, to);
+            }
+            if let Some((MessageKind::TreeVersions, sender, part)) = progress
+                && !key.held_now[sender].is_empty()
+                && key.held_now[0] != key.held_now[1]
+            {
+                let [from, bend, to] = way(sender);
+                scene.path(Paint::Line, format!("M{}Q{} {}", pair(from), pair(bend), pair(to)));
+                let at = from.towards(bend, part).towards(bend.towards(to, part), part);
+                scene.values(marks, &values(&key.held_now[sender]), at, 27.0);
+                carries_value = true;
+            }
+        }
+        if let Some((kind, sender, part)) = progress.filter(|_| !carries_value) {
+            // The message keeps to the gap between the trees, so that it covers no hash.
+            let reach = if scene.size.is_narrow() { 6.0 } else { 70.0 };
+            let x = (2.0 * part - 1.0) * if sender == 0 { reach } else { -reach };
+            let at = Point::new(scene.size.width / 2.0 + x, self.lowest() + 34.0);
+            let contents =
+                if kind == MessageKind::TreeVersions { Contents::Other } else { Contents::Hashes };
+            scene.try_contents(marks, &contents, at);
+        }
+    }
+
+    fn describe(&self, scene: &mut Scene) {
+        let [a, b] = self.exchange.ends;
+        let range = self.range + 1;
+        let ranges = self.exchange.ranges.len();
+        scene.describe(&text!("The Merkle trees of {a} and {b}, range {range} of {ranges}."));
+        for placed in &self.nodes {
+            let hashes = self.frame.hashes(&placed.node);
+            let [one, other] = hashes.map(short);
+            let level = placed.node.level;
+            scene.describe(&if hashes[0] == hashes[1] {
+                text!("Level {level}: both have {one}.")
+            } else {
+                text!("Level {level}: {one} against {other}.")
+            });
+            if let Some(key) = self.key_of(placed.node).filter(|_| placed.below == Below::Keys) {
+                scene.describe(&text!(
+                    "This leaf has the key {key}.",
+                    key = format::short_key(&key.key)
+                ));
+            }
+        }
+    }
+}
+
+/// Draws the bytes that the exchange has sent beside those of all its keys.
+fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
+    let Size { width, height } = scene.size;
+    let longest = (width - 260.0).min(380.0);
+    let left = (width - longest) / 2.0 - 10.0;
+    let most = exchange.bytes.moved.max(exchange.bytes.full).max(1) as f64;
+    let bars = [
+        (text!("sent" in "bytes"), exchange.bytes.moved, Paint::Ink, height - 36.0),
+        (text!("all keys"), exchange.bytes.full, Paint::Shade, height - 12.0),
+    ];
+    for (name, bytes, paint, y) in bars {
+        let length = (bytes as f64 / most * longest).max(3.0);
+        let start = Point::new(left, y);
+        scene.text(Text::note(start.moved(-12.0, 0.0), name).aligned(Align::End));
+        scene.rect(paint, Rect::from_left(start, length, 14.0), 3.0);
+        scene.text(
+            Text::note(start.moved(length + 10.0, 0.0), words::bytes(bytes)).aligned(Align::Start),
+        );
+        scene.describe(&format!("{}: {}.", format::capital(name), words::bytes(bytes)));
+    }
+}
+
+fn values(versions: &[VersionFrame]) -> Vec<Option<&str>> {
+    versions.iter().map(|version| version.value.as_deref()).collect()
+}
+
+fn triangle(top: Point, width: f64, height: f64) -> String {
+    format!("M{}l{:.1} {height:.1}h{:.1}z", pair(top), width / 2.0, -width)
+}
+
+/// Returns the first four hexadecimal digits of a hash. The hash of an empty subtree is zero.
+fn short(hash: u64) -> String {
+    format!("{:04x}", hash >> 48)
+}

@@ -1,0 +1,289 @@
+//! The picture of Messages: a sequence diagram with a lane for each client and node that takes part.
+
+mod axis;
+
+use ringside_lab::frame::OperationFrame;
+use ringside_lab::sequence::{Arrow, Ending, Sequence};
+use ringside_lab::{ClientId, Contents, Endpoint, Instant, Operation, Person};
+use ringside_language::text;
+use ringside_sorted::sort_by;
+
+use super::Point;
+use super::ring::pair;
+use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::values::ValueMarks;
+use crate::features::messages::MessagesFrame;
+use crate::format;
+use axis::Axis;
+
+/// The room above the first lane and below the last one, for the outcomes.
+const MARGIN: f64 = 52.0;
+/// The places on an arrow at which its contents may stand, the best first.
+const CONTENTS_AT: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
+/// The parts of its way after which a lost message and a stalled message end.
+const LOST_AT: f64 = 0.72;
+const STALLED_AT: f64 = 0.5;
+/// The most messages that the description lists.
+const MOST_DESCRIBED: usize = 30;
+
+/// A sequence, laid out.
+struct Diagram<'frame> {
+    frame: &'frame MessagesFrame,
+    marks: &'frame ValueMarks,
+    now: Instant,
+    axis: Axis,
+    /// The lanes from top to bottom, each with its height in the scene.
+    lanes: Vec<(Endpoint, f64)>,
+    /// The radius of a value on a lane.
+    radius: f64,
+}
+
+pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    let ends = lanes(frame);
+    let step = ((size.height - 2.0 * MARGIN) / (ends.len().max(2) - 1) as f64).min(150.0);
+    let top = (size.height - step * ends.len().saturating_sub(1) as f64) / 2.0;
+    let left = if size.is_narrow() { 44.0 } else { 76.0 };
+    let diagram = Diagram {
+        frame,
+        marks,
+        now,
+        axis: Axis::new(&frame.sequence, left + 14.0, size.width - 30.0),
+        lanes: ends
+            .into_iter()
+            .zip(0..)
+            .map(|(end, row)| (end, top + step * f64::from(row)))
+            .collect(),
+        radius: (0.46 * step).min(21.0),
+    };
+    diagram.draw_lanes(&mut scene, left);
+    diagram.draw_waits(&mut scene);
+    let begun = || frame.sequence.messages.iter().filter(|arrow| arrow.sent <= now);
+    for arrow in begun() {
+        diagram.draw_line(&mut scene, arrow);
+    }
+    diagram.draw_accesses(&mut scene);
+    diagram.draw_contents(&mut scene);
+    for operation in frame.sequence.operations.iter().filter(|operation| operation.invoked <= now) {
+        diagram.draw_outcome(&mut scene, operation);
+    }
+    for arrow in begun().take(MOST_DESCRIBED) {
+        scene.describe(&describe(arrow, now));
+    }
+    if frame.sequence.operations.is_empty() {
+        scene.describe(text!("No request has been made yet."));
+    }
+    scene.moves = !diagram.axis.is_over(now);
+    scene
+}
+
+/// Orders the lanes: the first client, the nodes, and the other clients.
+fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
+    let Sequence { operations, messages, .. } = &*frame.sequence;
+    let mut clients: Vec<ClientId> = Vec::new();
+    for operation in operations {
+        if !clients.contains(&operation.client) {
+            clients.push(operation.client);
+        }
+    }
+    let mut nodes: Vec<Endpoint> =
+        messages.iter().flat_map(|arrow| [arrow.from, arrow.to]).collect();
+    nodes.retain(|end| matches!(end, Endpoint::Node(_)));
+    if nodes.is_empty() {
+        nodes.extend(frame.replicas.iter().copied().map(Endpoint::Node));
+    }
+    sort_by(&mut nodes, Ord::cmp);
+    nodes.dedup();
+    let mut clients = clients.into_iter().map(Endpoint::Client);
+    let first = clients.next().unwrap_or(Endpoint::Client(ClientId::USER));
+    std::iter::once(first).chain(nodes).chain(clients).collect()
+}
+
+impl Diagram<'_> {
+    fn place(&self, end: Endpoint, at: Instant) -> Point {
+        let lane = self.lanes.iter().find(|(other, _)| *other == end);
+        Point::new(self.axis.x(at), lane.map_or(0.0, |(_, y)| *y))
+    }
+
+    /// Returns the two ends of an arrow, and the part of the way between them that lies behind the message.
+    fn way(&self, arrow: &Arrow) -> (Point, Point, f64) {
+        let from = self.place(arrow.from, arrow.sent);
+        let lane = self.place(arrow.to, arrow.ended);
+        let share = match arrow.ending {
+            Ending::Delivered => 1.0,
+            Ending::Lost => LOST_AT,
+            Ending::Stalled => STALLED_AT,
+        };
+        let to = Point::new(lane.x, from.towards(lane, share).y);
+        let part = if self.now >= arrow.ended {
+            1.0
+        } else {
+            (self.axis.x(self.now) - from.x) / (to.x - from.x)
+        };
+        (from, to, part)
+    }
+
+    /// Names a lane. Clients without a name are told apart by what they do.
+    fn name(&self, end: Endpoint) -> String {
+        let Endpoint::Client(client) = end else { return format::endpoint_name(end) };
+        let own =
+            || self.frame.sequence.operations.iter().filter(|operation| operation.client == client);
+        let reads = own().filter(|operation| operation.operation == Operation::Get).count();
+        let name = match Person::of(client) {
+            Some(person) => person.name(),
+            None if reads == 0 => text!("writer"),
+            None if reads == own().count() => text!("reader"),
+            None => text!("client"),
+        };
+        name.to_owned()
+    }
+
+    fn draw_lanes(&self, scene: &mut Scene, left: f64) {
+        for (end, y) in &self.lanes {
+            scene.line(Paint::Rule, Point::new(left, *y), Point::new(scene.size.width - 4.0, *y));
+            let name = self.name(*end);
+            // A long name stands above its lane.
+            let raised = if Letters::Word.width(&name) < left - 4.0 { 0.0 } else { 16.0 };
+            let is_upper = *y < scene.size.height / 2.0;
+            let at = Point::new(2.0, if is_upper { y - raised } else { y + raised });
+            scene.try_text(Text::word(at, name).aligned(Align::Start));
+        }
+    }
+
+    fn draw_waits(&self, scene: &mut Scene) {
+        let bottom = scene.size.height - 10.0;
+        for (x, wait) in self.axis.long_waits.iter().filter(|(x, _)| *x <= self.axis.x(self.now)) {
+            scene.line(Paint::Dashed, Point::new(*x, MARGIN - 10.0), Point::new(*x, bottom - 12.0));
+            scene.try_text(Text::note(
+                Point::new(*x, bottom),
+                format!("+{}", format::length(*wait)),
+            ));
+        }
+    }
+
+    fn draw_line(&self, scene: &mut Scene, arrow: &Arrow) {
+        let (from, to, part) = self.way(arrow);
+        let paint =
+            if Some(arrow.request) == self.frame.selected { Paint::Strong } else { Paint::Line };
+        scene.line(paint, from, from.towards(to, part));
+        if self.now >= arrow.ended {
+            match arrow.ending {
+                Ending::Lost => {
+                    scene.path(Paint::Bad, format!("M{}m-8-8l16 16m0-16l-16 16", pair(to)));
+                }
+                Ending::Stalled => {
+                    scene.path(Paint::Strong, format!("M{}m4-8v16m6-16v16", pair(to)));
+                }
+                Ending::Delivered => scene.arrow_head(paint, from, to),
+            }
+        }
+    }
+
+    /// Draws the values that nodes have stored or answered with. The places of later ones are kept free.
+    fn draw_accesses(&self, scene: &mut Scene) {
+        for access in &self.frame.sequence.accesses {
+            let at = self.place(Endpoint::Node(access.node), access.at);
+            if access.at > self.now {
+                scene.reserve(Rect::square(at, 1.8 * self.radius));
+            } else if self.radius > 12.0 {
+                scene.disc(Paint::Card, at, self.radius);
+                if access.contents == Contents::NoValue {
+                    scene.values(self.marks, &[], at, 22.0);
+                } else {
+                    scene.contents(self.marks, &access.contents, at);
+                }
+            }
+        }
+    }
+
+    /// Draws what the messages carry. Each sign rides with its message as far as a free place on the arrow.
+    fn draw_contents(&self, scene: &mut Scene) {
+        let mut signs = Vec::new();
+        for arrow in
+            self.frame.sequence.messages.iter().filter(|arrow| arrow.contents != Contents::Other)
+        {
+            let (from, to, part) = self.way(arrow);
+            let area = |share: f64| Rect::square(from.towards(to, share), 24.0);
+            let Some(rest) = CONTENTS_AT.into_iter().find(|share| scene.is_free(area(*share)))
+            else {
+                continue;
+            };
+            scene.reserve(area(rest));
+            if arrow.sent <= self.now {
+                signs.push((arrow, from.towards(to, part.min(rest)), part < rest));
+            }
+        }
+        signs.sort_by_key(|(.., is_riding)| *is_riding);
+        for (arrow, at, is_riding) in signs {
+            // A riding sign is left out while it passes a text, such as the sign of another message.
+            let area = Rect::square(at, 22.0);
+            if !is_riding || scene.texts().all(|(_, taken)| !taken.overlaps(area)) {
+                scene.contents(self.marks, &arrow.contents, at);
+            }
+        }
+    }
+
+    /// Names an operation at its client: what was asked, and then how it ended.
+    fn draw_outcome(&self, scene: &mut Scene, operation: &OperationFrame) {
+        let outcome = operation.outcome.as_ref().filter(|outcome| outcome.at <= self.now);
+        let is_read = operation.operation == Operation::Get;
+        let words = match outcome {
+            None if is_read => text!("reads" in "a client").to_owned(),
+            None => text!("writes" in "a client").to_owned(),
+            Some(outcome) if !outcome.ok => text!("failed").to_owned(),
+            Some(outcome) if is_read => {
+                let values: Vec<&str> = outcome
+                    .versions
+                    .iter()
+                    .filter_map(|version| version.value.as_deref())
+                    .collect();
+                let found = if values.is_empty() {
+                    text!("nothing").to_owned()
+                } else {
+                    values.join(" | ")
+                };
+                text!("read: {value}", value = Letters::Word.fit(&found, 150.0))
+            }
+            Some(_) => text!(
+                "written: {votes} of {asked}",
+                votes = operation.lamps.len(),
+                asked = operation.replicas.len()
+            ),
+        };
+        let client = Endpoint::Client(operation.client);
+        scene.describe(&format!("{}: {words}.", format::capital(&format::endpoint_name(client))));
+        let is_selected = Some(operation.request) == self.frame.selected;
+        let is_bad =
+            outcome.is_some_and(|outcome| !outcome.ok || (is_selected && self.frame.is_stale));
+        let at = self.place(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
+        let half = Letters::Word.width(&words) / 2.0 + 1.0;
+        let x = at.x.min(scene.size.width - half).max(half);
+        let away = if at.y < scene.size.height / 2.0 { -1.0 } else { 1.0 };
+        for distance in [20.0, 40.0] {
+            if scene
+                .try_text(Text::word(Point::new(x, at.y + away * distance), &words).bad_if(is_bad))
+            {
+                break;
+            }
+        }
+    }
+}
+
+fn describe(arrow: &Arrow, now: Instant) -> String {
+    let contents = match &arrow.contents {
+        Contents::Value(value) => format::short_key(value.as_str()),
+        Contents::Siblings(..) => text!("siblings").to_owned(),
+        Contents::Question => text!("a read").to_owned(),
+        Contents::Acknowledgement => text!("a confirmation").to_owned(),
+        Contents::Failure => text!("a failure").to_owned(),
+        Contents::NoValue => text!("no value").to_owned(),
+        _ => text!("an answer").to_owned(),
+    };
+    let from = format::capital(&format::endpoint_name(arrow.from));
+    let to = format::endpoint_name(arrow.to);
+    match arrow.ending {
+        Ending::Delivered if now >= arrow.ended => text!("{from} sent {to} {contents}."),
+        Ending::Lost if now >= arrow.ended => text!("{from} sent {to} {contents}, which was lost."),
+        _ => text!("{from} sent {to} {contents}, which has not arrived."),
+    }
+}

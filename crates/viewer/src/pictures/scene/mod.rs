@@ -1,0 +1,246 @@
+//! Scenes: the pictures of the views, as shapes and texts with their places.
+//!
+//! A scene is laid out for the size of its pane. Its unit is a fifteenth of the smallest letter, so text keeps a
+//! readable size on any screen, and a small pane gets a simpler picture. The origin is at the top left.
+
+mod shape;
+mod text;
+
+use std::rc::Rc;
+
+use ringside_lab::Contents;
+
+pub use shape::{Paint, Rect, Shape};
+pub use text::{Align, Letters, Text, Tone};
+
+use super::Point;
+use super::ring::{Arrangement, pair};
+use super::values::ValueMarks;
+
+/// The size of a scene.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Size {
+    /// The width.
+    pub width: f64,
+    /// The height.
+    pub height: f64,
+}
+
+impl Size {
+    /// Whether parts have to be stacked, as on a phone.
+    pub(crate) fn is_narrow(self) -> bool {
+        self.width < 700.0
+    }
+
+    pub(crate) fn centre(self) -> Point {
+        Point::new(self.width / 2.0, self.height / 2.0)
+    }
+}
+
+/// Shapes that move and fade together.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Group {
+    /// Its identity. A group with a new key slides in, and one with a known key moves to its new origin.
+    pub key: String,
+    /// The point that its shapes are placed from.
+    pub origin: Point,
+    /// Whether it is pale, because it belongs to the past.
+    pub is_faded: bool,
+    /// The shapes, from back to front.
+    pub shapes: Vec<Shape>,
+}
+
+/// The place of a ring within a scene, over which the app draws the ring's messages.
+#[derive(Clone, Debug, PartialEq)]
+pub struct InnerRing {
+    /// The places of the nodes, in the units of the ring.
+    pub arrangement: Rc<Arrangement>,
+    /// The centre of the ring.
+    pub centre: Point,
+    /// The length of one unit of the ring.
+    pub scale: f64,
+}
+
+/// A picture.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Scene {
+    /// The size that it is laid out for.
+    pub size: Size,
+    /// The groups, from back to front.
+    pub groups: Vec<Group>,
+    /// What the picture shows, in sentences for a screen reader.
+    pub description: String,
+    /// The place of the button that merges siblings, if there is one.
+    pub merge_button: Option<Rect>,
+    /// The ring whose messages are shown, if there is one.
+    pub ring: Option<InnerRing>,
+    /// Whether the picture changes between two snapshots.
+    pub moves: bool,
+    /// The areas that optional texts keep out of.
+    taken: Vec<Rect>,
+}
+
+impl Scene {
+    pub(crate) fn new(size: Size) -> Self {
+        Self {
+            size,
+            groups: vec![Group::default()],
+            description: String::new(),
+            merge_button: None,
+            ring: None,
+            moves: false,
+            taken: Vec::new(),
+        }
+    }
+
+    /// Lists the texts, each with the area that it takes in the scene.
+    pub fn texts(&self) -> impl Iterator<Item = (&Text, Rect)> {
+        self.groups.iter().flat_map(|group| {
+            group.shapes.iter().filter_map(|shape| match shape {
+                Shape::Text(text) => Some((text, text.area().moved(group.origin))),
+                _ => None,
+            })
+        })
+    }
+
+    /// Begins a group. All shapes from now on belong to it, and are placed from its origin.
+    pub(crate) fn begin(&mut self, key: String, origin: Point, is_faded: bool) {
+        self.groups.push(Group { key, origin, is_faded, shapes: Vec::new() });
+    }
+
+    fn group(&mut self) -> &mut Group {
+        let Some(group) = self.groups.last_mut() else {
+            unreachable!("a scene begins with a group")
+        };
+        group
+    }
+
+    /// Adds a sentence to the description.
+    pub(crate) fn describe(&mut self, sentence: &str) {
+        if !self.description.is_empty() {
+            self.description.push(' ');
+        }
+        self.description.push_str(sentence);
+    }
+
+    pub(crate) fn path(&mut self, paint: Paint, path: String) {
+        self.group().shapes.push(Shape::Path(paint, path));
+    }
+
+    pub(crate) fn scaled_path(&mut self, paint: Paint, path: String, origin: Point, unit: f64) {
+        self.group().shapes.push(Shape::ScaledPath(paint, path, origin, unit));
+    }
+
+    pub(crate) fn line(&mut self, paint: Paint, from: Point, to: Point) {
+        self.path(paint, format!("M{}L{}", pair(from), pair(to)));
+    }
+
+    /// Adds the head of an arrow that comes from one point and ends at another.
+    pub(crate) fn arrow_head(&mut self, paint: Paint, from: Point, tip: Point) {
+        let back = tip.towards(from, 11.0 / tip.distance(from).max(1.0));
+        let across = Point::new((back.y - tip.y) * 0.55, (tip.x - back.x) * 0.55);
+        let [left, right] =
+            [1.0, -1.0].map(|side| pair(back.moved(side * across.x, side * across.y)));
+        self.path(paint, format!("M{left}L{}L{right}", pair(tip)));
+    }
+
+    pub(crate) fn rect(&mut self, paint: Paint, rect: Rect, corner_radius: f64) {
+        self.group().shapes.push(Shape::Box(paint, rect, corner_radius));
+    }
+
+    /// Adds a circle, which optional texts keep out of.
+    pub(crate) fn disc(&mut self, paint: Paint, centre: Point, radius: f64) {
+        self.rect(paint, Rect::square(centre, 2.0 * radius), radius);
+        self.reserve(Rect::square(centre, 1.8 * radius));
+    }
+
+    /// Adds the shape of a value. `None` is a delete.
+    pub(crate) fn value(
+        &mut self,
+        marks: &ValueMarks,
+        value: Option<&str>,
+        centre: Point,
+        size: f64,
+    ) {
+        let mark = value.map(|value| marks.of(value));
+        self.group().shapes.push(Shape::Value(mark, Rect::square(centre, size)));
+    }
+
+    /// Adds the shapes of up to three values side by side, or a dash for none.
+    pub(crate) fn values(
+        &mut self,
+        marks: &ValueMarks,
+        values: &[Option<&str>],
+        centre: Point,
+        size: f64,
+    ) {
+        let shown = &values[..values.len().min(3)];
+        if shown.is_empty() {
+            self.line(Paint::Line, centre.moved(-size / 4.0, 0.0), centre.moved(size / 4.0, 0.0));
+        }
+        let size = size * 2.0 / (1.0 + shown.len() as f64).max(2.0);
+        for (index, value) in shown.iter().enumerate() {
+            let offset = (index as f64 - (shown.len() - 1) as f64 / 2.0) * size;
+            self.value(marks, *value, centre.moved(offset, 0.0), size);
+        }
+    }
+
+    /// Adds what a message carries, unless that would cover something.
+    pub(crate) fn try_contents(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
+        if self.is_free(Rect::square(centre, 22.0)) {
+            self.contents(marks, contents, centre);
+        }
+    }
+
+    /// Adds what a message carries, with the signs of the ring.
+    pub(crate) fn contents(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
+        const SIZE: f64 = 22.0;
+        let stroke = |steps: &str| format!("M{}{steps}", pair(centre));
+        match contents {
+            Contents::Value(value) => return self.value(marks, Some(value.as_str()), centre, SIZE),
+            Contents::Siblings(one, other) => {
+                return self.values(
+                    marks,
+                    &[Some(one.as_str()), Some(other.as_str())],
+                    centre,
+                    SIZE,
+                );
+            }
+            _ => self.rect(Paint::Sign, Rect::square(centre, SIZE), SIZE / 2.0),
+        }
+        match contents {
+            Contents::Question => self.text(Text::note(centre, "?").strong()),
+            Contents::Hashes => self.text(Text::note(centre, "#").strong()),
+            Contents::Acknowledgement => self.path(Paint::Strong, stroke("m-5 0l3.5 4l6.5-8")),
+            Contents::Failure => self.path(Paint::Bad, stroke("m-4-4l8 8m0-8l-8 8")),
+            Contents::NoValue => self.path(Paint::Line, stroke("m-5 0h10")),
+            _ => {}
+        }
+    }
+
+    pub(crate) fn text(&mut self, text: Text) {
+        self.reserve(text.area());
+        self.group().shapes.push(Shape::Text(text));
+    }
+
+    /// Adds a text if there is room for it. Returns whether there was.
+    pub(crate) fn try_text(&mut self, text: Text) -> bool {
+        let has_room = self.is_free(text.area());
+        if has_room {
+            self.text(text);
+        }
+        has_room
+    }
+
+    /// Keeps optional texts out of an area.
+    pub(crate) fn reserve(&mut self, area: Rect) {
+        let area = area.moved(self.group().origin);
+        self.taken.push(area);
+    }
+
+    /// Whether an area lies within the scene, and nothing has taken a part of it.
+    pub(crate) fn is_free(&mut self, area: Rect) -> bool {
+        let area = area.moved(self.group().origin);
+        area.is_within(self.size) && self.taken.iter().all(|taken| !taken.overlaps(area))
+    }
+}

@@ -1,0 +1,151 @@
+//! The picture of Twins: the ring of each run with the selected operation, and its count of stale reads.
+
+use ringside_lab::NodeId;
+use ringside_lab::copies::{Answer, CopyFrame};
+use ringside_language::text;
+
+use super::Point;
+use super::ring::{Plan, pair};
+use super::scene::{InnerRing, Letters, Paint, Scene, Size, Text};
+use super::values::ValueMarks;
+use crate::features::twins::{Side, TwinsFrame};
+use crate::format;
+
+/// The height of a run's name above its ring, and of its count below.
+const NAME_HEIGHT: f64 = 30.0;
+const COUNT_HEIGHT: f64 = 62.0;
+
+pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    let Some(sides) = &frame.sides else {
+        for share in [0.25, 0.75] {
+            scene.disc(
+                Paint::Absent,
+                Point::new(share * size.width, size.height / 2.0),
+                size.width / 7.0,
+            );
+        }
+        scene.describe(text!("The other run is being opened."));
+        return scene;
+    };
+    let reach = (size.width / 4.0 - 2.0).min((size.height - NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
+    for ((side, name), share) in sides.iter().zip(frame.names()).zip([0.25, 0.75]) {
+        let centre =
+            Point::new(share * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
+        let letters = if size.is_narrow() { Letters::Word } else { Letters::Big };
+        scene.describe(&format!("{name}:"));
+        let name = letters.fit(&name, size.width / 2.0 - 10.0);
+        scene.text(Text::new(letters, centre.moved(0.0, -reach - 16.0), name));
+        draw_ring(&mut scene, side, marks, centre, reach);
+        let staleness = &side.answered.staleness;
+        let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
+        let figure = text!("{part} of {cases}", part = stale, cases = reads);
+        scene.describe(&format!("{figure} {}.", text!("reads were stale")));
+        let letters = if size.is_narrow() { Letters::Big } else { Letters::Huge };
+        scene.text(
+            Text::new(letters, centre.moved(0.0, reach + 20.0), figure).bad_if(staleness.stale > 0),
+        );
+        scene.text(Text::note(centre.moved(0.0, reach + 50.0), text!("reads were stale")));
+    }
+    scene
+}
+
+fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, reach: f64) {
+    let copies = &side.copies.copies;
+    let holders: Vec<NodeId> = copies.iter().map(|copy| copy.node).collect();
+    let plan = Plan {
+        places: &side.places,
+        copies: &holders,
+        is_partitioned: side.is_partitioned,
+        drawn_line: None,
+    };
+    let ring = InnerRing::new(plan, centre, reach);
+    ring.draw_track(scene, side.is_partitioned);
+    let answer = side.copies.answer.as_ref();
+    let seat = answer
+        .and_then(|answer| answer.coordinator)
+        .map_or(0, |node| ring.arrangement.seat_of(node));
+    let seat = ring.arrangement.seats[seat];
+    let client = ring.place(seat.centre);
+    for copy in copies.iter().filter(|copy| copy.is_read && answer.is_some()) {
+        if let Some(replica) = ring.node(copy.node) {
+            scene.line(Paint::Line, client, replica);
+        }
+    }
+    for spot in &ring.arrangement.spots {
+        let at = ring.place(spot.centre);
+        let radius = spot.radius * ring.scale;
+        let node = &side.frame.nodes[spot.node.index()];
+        let copy = copies.iter().find(|copy| copy.node == spot.node).filter(|_| spot.is_large);
+        let paint = match copy {
+            _ if !node.up || node.paused => Paint::Absent,
+            Some(_) => Paint::Card,
+            None => Paint::Plain,
+        };
+        scene.disc(paint, at, radius);
+        if let Some(copy) = copy {
+            draw_replica(scene, copy, marks, at, radius);
+        }
+    }
+    draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(33.0));
+}
+
+fn draw_replica(scene: &mut Scene, copy: &CopyFrame, marks: &ValueMarks, at: Point, radius: f64) {
+    let values: Vec<Option<&str>> =
+        copy.versions.iter().map(|version| version.value.as_deref()).collect();
+    scene.values(marks, &values, at, 0.85 * radius);
+    let outer = 1.22 * radius;
+    let half = |sweep: u8| {
+        format!(
+            "M{}a{outer:.1} {outer:.1} 0 0 {sweep} 0 {:.1}",
+            pair(at.moved(0.0, -outer)),
+            2.0 * outer
+        )
+    };
+    if copy.is_written {
+        scene.path(Paint::Written, half(0));
+    }
+    if copy.is_read {
+        scene.path(Paint::Read, half(1));
+    }
+    scene.describe(&text!("{node} has {value}.", node = copy.node, value = names(&values)));
+}
+
+fn draw_answer(
+    scene: &mut Scene,
+    answer: Option<&Answer>,
+    marks: &ValueMarks,
+    centre: Point,
+    radius: f64,
+) {
+    let is_warning = answer.is_some_and(|answer| answer.is_warning);
+    scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
+    let word = |words: &str| Letters::StrongNote.fit(words, 1.75 * radius);
+    match answer {
+        Some(Answer { values: Some(values), verb: Some(verb), .. }) => {
+            let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();
+            scene.values(marks, &values, centre.moved(0.0, -12.0), 25.0);
+            scene.text(Text::note(centre.moved(0.0, 13.0), word(&names(&values))).strong());
+            scene.describe(&format!("{}: {}.", format::capital(verb), names(&values)));
+        }
+        Some(Answer { verb: Some(verb), .. }) => {
+            scene.text(Text::note(centre, word(verb)).strong().bad_if(is_warning));
+            scene.describe(&format!("{}.", format::capital(verb)));
+        }
+        Some(Answer { votes: Some(votes), .. }) => {
+            let count =
+                text!("{counted} of {needed}", counted = votes.counted, needed = votes.needed);
+            scene.text(Text::word(centre, count));
+        }
+        _ => scene.text(Text::note(centre, text!("client"))),
+    }
+}
+
+fn names(values: &[Option<&str>]) -> String {
+    match values {
+        [] => text!("nothing").to_owned(),
+        [None] => text!("deleted").to_owned(),
+        [Some(value)] => format::short_key(value),
+        several => text!("{number} values", number = several.len()),
+    }
+}

@@ -1,0 +1,359 @@
+//! The picture of Versions: a card for each version with its vector clock, from ancestors to the living versions.
+
+use ringside_lab::settings::Order;
+use ringside_lab::versions::{Cell, Lineage};
+use ringside_lab::words::list;
+use ringside_language::text;
+
+use super::Point;
+use super::ring::pair;
+use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::values::ValueMarks;
+use crate::features::versions::{VersionsFrame, value_name};
+use crate::format;
+
+const CARD_HEIGHT: f64 = 74.0;
+/// The width of one entry of a clock, and of a timestamp.
+const ENTRY: f64 = 58.0;
+const TIMESTAMP: f64 = 150.0;
+/// The most entries of a clock that are drawn.
+const MOST_ENTRIES: usize = 4;
+/// The least room between two generations.
+const GAP: f64 = 44.0;
+const BUTTON_WIDTH: f64 = 210.0;
+/// The most cards and buttons above each other in a narrow picture.
+const MOST_ROWS: usize = 4;
+
+/// The versions that fit into the picture, with their places.
+struct Cards<'frame> {
+    frame: &'frame VersionsFrame,
+    /// The indices of the clock entries that are drawn.
+    entries: Vec<usize>,
+    /// The widths of the part of a card that has the value, and of the part that has the clock.
+    value_width: f64,
+    clock_width: f64,
+    /// The index of each version in the lineage, and the centre of its card.
+    places: Vec<(usize, Point)>,
+    button: Option<Point>,
+}
+
+pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    if frame.living().is_empty() {
+        scene.rect(Paint::Absent, Rect::new(size.centre(), 240.0, CARD_HEIGHT), 14.0);
+        scene.text(Text::word(size.centre(), text!("nothing")));
+        scene.describe(text!("No replica has a version of the key."));
+        return scene;
+    }
+    let cards = Cards::new(frame, size);
+    cards.draw_edges(&mut scene);
+    for (version, centre) in &cards.places {
+        cards.draw_card(&mut scene, marks, *version, *centre);
+    }
+    scene.begin("notes".to_owned(), Point::default(), false);
+    cards.draw_counts(&mut scene);
+    if frame.shows_relation {
+        for pair in frame.living().windows(2) {
+            cards.draw_comparison(&mut scene, pair[0], pair[1]);
+        }
+    }
+    scene.merge_button = cards.button.map(|centre| Rect::new(centre, BUTTON_WIDTH, CARD_HEIGHT));
+    scene
+}
+
+impl<'frame> Cards<'frame> {
+    fn new(frame: &'frame VersionsFrame, size: Size) -> Self {
+        let lineage = &frame.lineage;
+        let entries = entries(frame);
+        let has_timestamps = lineage.order == Order::LastWriteWins;
+        let clock_width =
+            10.0 + if has_timestamps { TIMESTAMP } else { ENTRY * entries.len() as f64 };
+        let names = frame.generations.iter().flatten().map(|version| value_name(lineage, *version));
+        let widest = names.map(|name| Letters::Word.width(&name)).fold(0.0, f64::max);
+        let value_width = (widest + 24.0).clamp(100.0, 200.0);
+        let mut cards =
+            Self { frame, entries, value_width, clock_width, places: Vec::new(), button: None };
+        if size.is_narrow() {
+            cards.place_in_rows(size);
+        } else {
+            cards.place_in_columns(size);
+        }
+        cards
+    }
+
+    fn width(&self) -> f64 {
+        self.value_width + self.clock_width
+    }
+
+    /// Lets time run to the right. The oldest generations give way if there is no room.
+    fn place_in_columns(&mut self, size: Size) {
+        let button_room = if self.frame.can_merge { BUTTON_WIDTH + GAP } else { 0.0 };
+        let room = size.width - 16.0 - button_room + GAP;
+        let value_room = |columns: usize| room / columns as f64 - GAP - self.clock_width;
+        let mut generations = &self.frame.generations[..];
+        while generations.len() > 1 && value_room(generations.len()) < self.value_width.min(150.0) {
+            generations = &generations[1..];
+        }
+        self.value_width = self.value_width.min(value_room(generations.len()));
+        let columns = generations.len() as f64;
+        let spare = (room - columns * (self.width() + GAP)) / (columns + 1.0);
+        let gap = GAP + spare.min(50.0);
+        let step = self.width() + gap;
+        let whole_width = columns * step + if self.frame.can_merge { BUTTON_WIDTH } else { -gap };
+        let left = (size.width - whole_width) / 2.0;
+        let middle = size.height / 2.0;
+        for (column, versions) in generations.iter().enumerate() {
+            let x = left + column as f64 * step + self.width() / 2.0;
+            let reach = if versions.len() == 2 { 115.0 } else { 180.0 };
+            let reach = f64::min(reach, middle - 66.0);
+            for (row, version) in versions.iter().enumerate() {
+                let from_middle = 2.0 * row as f64 / (versions.len() - 1).max(1) as f64 - 1.0;
+                let y = if versions.len() == 1 { middle } else { middle + from_middle * reach };
+                self.places.push((*version, Point::new(x, y)));
+            }
+        }
+        let button = Point::new(left + columns * step + BUTTON_WIDTH / 2.0, middle);
+        self.button = self.frame.can_merge.then_some(button);
+    }
+
+    /// Lets time run downwards, with one card in each row.
+    fn place_in_rows(&mut self, size: Size) {
+        self.value_width = self.value_width.min(size.width - 80.0 - self.clock_width);
+        let versions: Vec<usize> = self.frame.generations.concat();
+        let most = MOST_ROWS - usize::from(self.frame.can_merge);
+        let versions = &versions[versions.len().saturating_sub(most)..];
+        let rows = (versions.len() + usize::from(self.frame.can_merge)) as f64;
+        let step = ((size.height - 130.0) / (rows - 1.0).max(1.0)).min(150.0);
+        let centre =
+            |row: usize| size.centre().moved(10.0, (row as f64 - (rows - 1.0) / 2.0) * step);
+        self.places =
+            versions.iter().enumerate().map(|(row, version)| (*version, centre(row))).collect();
+        self.button = self.frame.can_merge.then(|| centre(versions.len()));
+    }
+
+    fn centre(&self, version: usize) -> Option<Point> {
+        self.places.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
+    }
+
+    /// Returns the distance from the centre of a card to that of a drawn entry of its clock.
+    fn entry_offset(&self, index: usize) -> f64 {
+        self.value_width - self.width() / 2.0 + (index as f64 + 0.5) * ENTRY
+    }
+
+    fn draw_edges(&self, scene: &mut Scene) {
+        let half = self.width() / 2.0;
+        let is_narrow = scene.size.is_narrow();
+        let curve = |from: Point, to: Point, to_half: f64| {
+            let start = from.moved(if is_narrow { -half } else { half }, 0.0);
+            let end = to.moved(-to_half, 0.0);
+            let bend = if is_narrow { start.x - 50.0 } else { f64::midpoint(start.x, end.x) };
+            format!(
+                "M{}C{bend:.1} {:.1} {bend:.1} {:.1} {}",
+                pair(start),
+                start.y,
+                end.y,
+                pair(end)
+            )
+        };
+        let living = self.frame.living();
+        for (older, newer) in &self.frame.lineage.edges {
+            if let (Some(from), Some(to)) = (self.centre(*older), self.centre(*newer))
+                && !living.contains(older)
+                && (is_narrow || from.x < to.x)
+            {
+                scene.path(Paint::Line, curve(from, to, half));
+            }
+        }
+        if let Some(button) = self.button {
+            for from in living.iter().filter_map(|version| self.centre(*version)) {
+                scene.path(Paint::Dashed, curve(from, button, BUTTON_WIDTH / 2.0));
+            }
+        }
+    }
+
+    fn draw_card(&self, scene: &mut Scene, marks: &ValueMarks, index: usize, centre: Point) {
+        let VersionsFrame { lineage, lost, .. } = self.frame;
+        let version = &lineage.versions[index];
+        let is_living = self.frame.living().contains(&index);
+        let is_lost = lost.contains(&index);
+        scene.begin(format!("{} {}", version.dot, lineage.key), centre, !is_living);
+        let origin = Point::default();
+        let paint = if is_living && !is_lost { Paint::Card } else { Paint::Plain };
+        scene.rect(paint, Rect::new(origin, self.width(), CARD_HEIGHT), 14.0);
+        let value = origin.moved((self.value_width - self.width()) / 2.0, 0.0);
+        let name = value_name(lineage, index);
+        scene.value(marks, version.value.as_deref(), value.moved(0.0, -13.0), 27.0);
+        scene.text(Text::word(
+            value.moved(0.0, 18.0),
+            Letters::Word.fit(&name, self.value_width - 12.0),
+        ));
+        let clock = if lineage.order == Order::LastWriteWins {
+            self.draw_timestamp(scene, index)
+        } else {
+            self.draw_clock(scene, index)
+        };
+        if is_lost {
+            let corner = Point::new(self.width() / 2.0 - 8.0, 8.0 - CARD_HEIGHT / 2.0);
+            scene.line(Paint::Bad, Point::new(-corner.x, -corner.y), corner);
+        }
+        let holders = holders(lineage, index);
+        let is_lower_of_two = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
+        let y = if is_lower_of_two { 1.0 } else { -1.0 } * (CARD_HEIGHT / 2.0 + 15.0);
+        let place = match holders.len() {
+            0 if is_lost => text!("lost").to_owned(),
+            0 => String::new(),
+            _ => text!("on {nodes}", nodes = format::first_few(&holders, 4)),
+        };
+        let left = Point::new(6.0 - self.width() / 2.0, y);
+        scene.try_text(Text::note(left, &place).aligned(Align::Start).bad_if(is_lost));
+        let state = if is_living && !is_lost { text!("current") } else { text!("replaced") };
+        let facts = [state, &clock, &place].into_iter().filter(|fact| !fact.is_empty());
+        scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
+    }
+
+    /// Draws the entries of a clock, and returns them in words. A sibling's own entry is in ink.
+    fn draw_clock(&self, scene: &mut Scene, index: usize) -> String {
+        let lineage = &self.frame.lineage;
+        let version = &lineage.versions[index];
+        let is_sibling = lineage.current.len() > 1 && lineage.current.contains(&index);
+        let mut words = Vec::new();
+        for (column, entry) in self.entries.iter().enumerate() {
+            let actor = &lineage.actors[*entry];
+            let is_ahead =
+                is_sibling && self.frame.shows_relation && *actor == version.dot.actor.to_string();
+            let centre = Point::new(self.entry_offset(column), 0.0);
+            let paint = if is_ahead { Paint::Ink } else { Paint::Shade };
+            scene.rect(paint, Rect::new(centre, ENTRY - 6.0, 54.0), 8.0);
+            scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_ahead));
+            let count = version.cells[*entry].to_string();
+            let sizes = [Letters::Big, Letters::Word];
+            let letters = sizes.into_iter().find(|letters| letters.width(&count) < ENTRY - 6.0);
+            let letters = letters.unwrap_or(Letters::StrongNote);
+            let fitted = letters.fit(&count, ENTRY - 2.0);
+            scene.text(Text::new(letters, centre.moved(0.0, 10.0), fitted).inverse_if(is_ahead));
+            words.push(format!("{actor} {count}"));
+        }
+        text!("vector clock {entries}", entries = words.join(", "))
+    }
+
+    /// Draws the timestamp of a version, and returns it in words.
+    fn draw_timestamp(&self, scene: &mut Scene, index: usize) -> String {
+        let written = self.frame.lineage.versions[index].written;
+        let at = written.map_or_else(|| "?".to_owned(), format::moment);
+        let centre = Point::new(self.value_width - self.width() / 2.0 + TIMESTAMP / 2.0, 0.0);
+        scene.rect(Paint::Shade, Rect::new(centre, TIMESTAMP, 54.0), 8.0);
+        scene.text(Text::note(centre.moved(0.0, -14.0), text!("timestamp")));
+        scene.text(Text::big(centre.moved(0.0, 10.0), &at));
+        text!("timestamp {at}")
+    }
+
+    /// Counts the living versions and the earlier ones that are not drawn.
+    fn draw_counts(&self, scene: &mut Scene) {
+        let VersionsFrame { lineage, hidden_living, .. } = self.frame;
+        if let Some((_, last)) = self.places.last().filter(|_| *hidden_living > 0) {
+            let more = text!("+{more} more", more = hidden_living);
+            let below = last.moved(self.width() / 2.0, CARD_HEIGHT / 2.0 + 15.0);
+            scene.describe(&format!("{more}."));
+            scene.text(Text::word(below, more).aligned(Align::End));
+        }
+        let known = lineage.versions.iter().filter(|version| version.past.is_some()).count();
+        let earlier = (known + lineage.left_out).saturating_sub(self.places.len() + hidden_living);
+        if earlier > 0 {
+            let words = if lineage.since.is_some() {
+                text!("{earlier} or more earlier")
+            } else {
+                text!("{earlier} earlier")
+            };
+            scene.describe(&format!("{words}."));
+            let first = self.places[0].1;
+            let above = first.moved(self.width() / 2.0, -CARD_HEIGHT / 2.0 - 15.0);
+            let edge = Point::new(4.0, scene.size.height - 10.0);
+            if !scene.try_text(Text::note(above, &words).aligned(Align::End)) {
+                scene.try_text(Text::note(edge, words).aligned(Align::Start));
+            }
+        }
+    }
+
+    /// Compares the clocks of two siblings entry by entry, between their cards.
+    fn draw_comparison(&self, scene: &mut Scene, upper: usize, lower: usize) {
+        let lineage = &self.frame.lineage;
+        let (Some(top), Some(bottom)) = (self.centre(upper), self.centre(lower)) else { return };
+        if lineage.order == Order::LastWriteWins {
+            return;
+        }
+        let middle = top.towards(bottom, 0.5);
+        let mut comparisons = Vec::new();
+        for (column, entry) in self.entries.iter().enumerate() {
+            let [one, other] =
+                [upper, lower].map(|version| &lineage.versions[version].cells[*entry]);
+            let sign = sign(one, other);
+            let at = middle.moved(self.entry_offset(column), 0.0);
+            let words = format!("{one} {sign} {other}");
+            let has_room = Letters::Word.width(&words) < ENTRY - 4.0;
+            scene.try_text(Text::word(at, if has_room { &words } else { sign }));
+            for side in [-1.0, 1.0] {
+                let reach = middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0;
+                if reach > 24.0 {
+                    scene.line(
+                        Paint::Rule,
+                        at.moved(0.0, side * 16.0),
+                        at.moved(0.0, side * reach),
+                    );
+                }
+            }
+            comparisons.push(format!("{} {words}", lineage.actors[*entry]));
+        }
+        let names = list(&[value_name(lineage, upper), value_name(lineage, lower)]);
+        scene.describe(&format!("{names}: {}.", comparisons.join(", ")));
+        if !lineage.descends(upper, lower) && !lineage.descends(lower, upper) {
+            let left = middle.moved(self.entry_offset(0) - ENTRY / 2.0 - 8.0, 0.0);
+            scene.try_text(Text::word(left, text!("concurrent")).aligned(Align::End).bad_if(true));
+        }
+    }
+}
+
+/// Chooses the entries of the clocks to draw. Of too many, the living versions' own come first, and then those that
+/// differ.
+fn entries(frame: &VersionsFrame) -> Vec<usize> {
+    let lineage = &frame.lineage;
+    let drawn = || frame.generations.iter().flatten().map(|version| &lineage.versions[*version]);
+    let is_used = |entry: &usize| drawn().any(|version| version.cells[*entry] != Cell::default());
+    let mut entries: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
+    let rank = |entry: &usize| {
+        let mut living = frame.living().iter().map(|version| &lineage.versions[*version]);
+        let is_own = living.any(|version| version.dot.actor.to_string() == lineage.actors[*entry]);
+        let differs =
+            drawn().zip(drawn().skip(1)).any(|(one, next)| one.cells[*entry] != next.cells[*entry]);
+        (is_own, differs)
+    };
+    while entries.len() > MOST_ENTRIES {
+        let least = entries.iter().copied().rev().min_by_key(rank);
+        entries.retain(|entry| Some(*entry) != least);
+    }
+    entries
+}
+
+/// Compares two entries by the writes that each of them covers.
+fn sign(one: &Cell, other: &Cell) -> &'static str {
+    let covers = |high: &Cell, low: &Cell| {
+        let has = |counter: &u64| *counter <= high.upto || high.beyond.contains(counter);
+        low.upto <= high.upto && low.beyond.iter().all(has)
+    };
+    match (covers(one, other), covers(other, one)) {
+        (true, true) => "=",
+        (true, false) => ">",
+        (false, true) => "<",
+        (false, false) => "\u{2260}",
+    }
+}
+
+/// Lists by name the nodes that hold a version, as a replica or as a hint.
+fn holders(lineage: &Lineage, version: usize) -> Vec<ringside_lab::NodeId> {
+    let holding = lineage.holders.iter().filter(|holder| {
+        holder.holds.contains(&version)
+            || holder.hints.iter().any(|hint| hint.holds.contains(&version))
+    });
+    let mut nodes: Vec<_> = holding.map(|holder| holder.node).collect();
+    ringside_sorted::sort_few(&mut nodes);
+    nodes
+}

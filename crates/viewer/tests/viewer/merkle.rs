@@ -1,0 +1,168 @@
+//! The Merkle trees: an exchange from the roots down to the key that is repaired.
+
+use std::rc::Rc;
+
+use ringside_lab::{Command, Instant};
+use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::{LensFrame, Mechanism, Message};
+
+use crate::harness::{Browser, C, Tab, assert_says, at_ms};
+use crate::pictures::assert_readable;
+
+fn merkle(tab: &Tab) -> Rc<MerkleFrame> {
+    let LensFrame::Merkle(frame) = &tab.view().snapshot.lens else {
+        panic!("the trees are not open")
+    };
+    frame.clone()
+}
+
+/// Watches until the roots are equal again, and returns each caption with the real time at which it came.
+fn watch_repair(tab: &mut Tab) -> Vec<(String, f64)> {
+    let mut seen: Vec<(String, f64)> = Vec::new();
+    for _ in 0..1_000 {
+        if seen.last().is_none_or(|(last, _)| *last != tab.caption()) {
+            seen.push((tab.caption(), tab.real_time_ms()));
+            assert_readable(tab, &tab.caption());
+        }
+        if tab.caption().ends_with("Now both trees have the same root.") {
+            return seen;
+        }
+        tab.frame();
+    }
+    panic!("the trees stay different: {seen:#?}");
+}
+
+fn with_lost_write() -> Tab {
+    let mut tab = Tab::first_visit();
+    tab.look(Lens::Merkle);
+    tab.wait_until(|view| !view.playing);
+    tab.take(Offer::AddKeysAndLoseWrite);
+    tab
+}
+
+#[test]
+fn a_lost_write_is_found_one_level_a_second_and_only_its_key_is_sent() {
+    let mut tab = with_lost_write();
+    let key = tab.view().selection.key.clone();
+    let seen = watch_repair(&mut tab);
+    let came_ms = |part: &str| {
+        let found = seen.iter().find(|(caption, _)| caption.contains(part));
+        found.unwrap_or_else(|| panic!("{part:?} is not in {seen:#?}")).1
+    };
+    let levels = [
+        "the root of each",
+        "the roots: different",
+        "to level 1",
+        "to level 2",
+        "to level 3",
+        "the leaves",
+    ];
+    for pair in levels.windows(2) {
+        let took_ms = came_ms(pair[1]) - came_ms(pair[0]);
+        assert!((800.0..1_300.0).contains(&took_ms), "{pair:?}: {took_ms}");
+    }
+    assert!(came_ms(&format!("Only the key {key} is different.")) < came_ms("from the leaf up"));
+    let shown = merkle(&tab).exchange.clone().expect("the exchange is shown");
+    assert!(shown.bytes.moved < shown.bytes.full / 2, "{:?}", shown.bytes);
+
+    tab.wait_ms(30_000);
+    assert_eq!(
+        merkle(&tab).exchange.as_ref().map(|later| later.exchange.clone()),
+        Some(shown.exchange),
+        "the view stays"
+    );
+    tab.take(Offer::LoseWrite);
+    assert_says(tab.caption(), "different roots");
+    watch_repair(&mut tab);
+}
+
+#[test]
+fn the_buttons_step_through_an_exchange_and_play_it_again() {
+    let mut tab = with_lost_write();
+    watch_repair(&mut tab);
+    let line = merkle(&tab).exchange.clone().and_then(|shown| shown.exchange).expect("an exchange");
+    tab.send(MerkleMessage::WatchAgain(line.exchange, line.began));
+    assert!(tab.view().playing && tab.now() == line.began);
+    for expected in ["the roots: different", "to level 1"] {
+        tab.send(MerkleMessage::StepForward(line.exchange));
+        assert_says(tab.caption(), expected);
+    }
+    tab.send(MerkleMessage::StepBack(line.exchange));
+    assert_says(tab.caption(), "the roots: different");
+    tab.play();
+    watch_repair(&mut tab);
+}
+
+#[test]
+fn an_exchange_over_one_key_says_that_trees_need_many() {
+    let mut tab = Tab::quiet();
+    tab.send(Command::Isolate(C));
+    tab.write_at(crate::harness::A, "green");
+    tab.play_for_ms(1_000);
+    tab.send(Command::Heal);
+    tab.look(Lens::Merkle);
+    assert_says(tab.caption(), "Anti-entropy is off");
+    assert_says(tab.scene().description, "This leaf has the key colour.");
+    tab.take(Offer::SwitchOn(Mechanism::AntiEntropy));
+    tab.play_for_ms(6_000);
+    assert_says(tab.caption(), "trees pay off only with many keys");
+    assert_eq!(tab.view().snapshot.offers, [Offer::AddKeysAndLoseWrite]);
+}
+
+#[test]
+fn forty_differing_keys_open_two_paths_at_most() {
+    let mut tab = Tab::scenario("anti-entropy");
+    tab.play_to(at_ms(4_000));
+    for number in 0..150 {
+        tab.send(Command::Put {
+            key: format!("k{number}"),
+            value: "new".to_owned(),
+            through: None,
+            ttl: None,
+        });
+    }
+    tab.play_to(at_ms(8_900));
+    tab.set_speed("auto");
+    tab.look(Lens::Merkle);
+    tab.play();
+    tab.wait_until(|view| view.snapshot.frame.now > at_ms(9_000));
+    watch_repair(&mut tab);
+    let shown = merkle(&tab).exchange.clone().expect("the exchange is shown");
+    assert!(shown.keys.len() >= 40, "{}", shown.keys.len());
+    assert!((1..=2).contains(&tab.scene().description.matches("This leaf").count()));
+}
+
+#[test]
+fn the_story_shows_its_own_exchange_from_the_roots_down() {
+    let mut tab = Browser::default().open("?scenario=anti-entropy");
+    tab.wait_until(|view| view.layout.lens == Lens::Merkle);
+    let seen = watch_repair(&mut tab);
+    for level in 1..6 {
+        assert!(
+            seen.iter().any(|(caption, _)| caption.contains(&format!("to level {level}"))),
+            "{seen:#?}"
+        );
+    }
+}
+
+#[test]
+fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
+    let mut tab = Tab::quiet();
+    tab.send(Message::Switch(Mechanism::AntiEntropy, true));
+    tab.play_for_ms(6_000);
+    tab.look(Lens::Merkle);
+    tab.open_panel(SidePanel::Details);
+    let line = merkle(&tab)
+        .lines
+        .iter()
+        .rfind(|line| line.began > Instant::ZERO)
+        .cloned()
+        .expect("an exchange");
+    tab.send(MerkleMessage::Choose(Some(line.exchange)));
+    assert_says(tab.caption(), "found no key that differs");
+    tab.open_panel(SidePanel::Log);
+    assert_says(tab.caption(), "The roots are equal");
+}

@@ -1,0 +1,111 @@
+//! Every scene can be read: in every built-in scenario, and on a laptop, on Stage and on a phone.
+
+use ringside_lab::BUILT_IN;
+use ringside_viewer::Shortcut;
+use ringside_viewer::pictures::scene::{Scene, Size};
+use ringside_viewer::pictures::scene_of;
+use ringside_viewer::state::lens::Lens;
+
+use crate::harness::{Browser, Tab};
+
+/// The sizes of the pane at 1366x768, on Stage at 1280x720, and at 390x844.
+const SIZES: [Size; 3] = [
+    Size { width: 990.0, height: 470.0 },
+    Size { width: 790.0, height: 400.0 },
+    Size { width: 480.0, height: 508.0 },
+];
+/// The most words of a picture. Its buttons may add ten.
+const MOST_WORDS: usize = 50;
+const VIEWS: [Lens; 6] =
+    [Lens::Messages, Lens::Versions, Lens::Merkle, Lens::HashRing, Lens::Gossip, Lens::Twins];
+
+pub(crate) fn words(scene: &Scene) -> Vec<String> {
+    scene.texts().map(|(text, _)| text.words.clone()).collect()
+}
+
+/// Asserts that the picture of the open view has few words, all within the pane and none on top of another.
+#[track_caller]
+pub(crate) fn assert_readable(tab: &Tab, place: &str) {
+    for size in SIZES {
+        let place = format!("{place}, {:?}, {} wide", tab.view().layout.lens, size.width);
+        let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{place}: no picture"));
+        assert!(!scene.description.is_empty(), "{place}: no description");
+        assert!(!format!("{scene:?}").contains("NaN"), "{place}: {scene:?}");
+        let texts: Vec<_> = scene.texts().collect();
+        for (index, (text, area)) in texts.iter().enumerate() {
+            assert!(area.is_within(size), "{place}: {text:?} is cut off");
+            let covered = texts[..index].iter().find(|(_, other)| other.overlaps(*area));
+            assert!(covered.is_none(), "{place}: {text:?} is on top of {covered:?}");
+        }
+        let is_word = |word: &&str| {
+            word.chars().filter(|letter| letter.is_alphabetic()).count() > 1
+                && u16::from_str_radix(word, 16).is_err()
+        };
+        let count =
+            texts.iter().flat_map(|(text, _)| text.words.split(' ')).filter(is_word).count();
+        assert!(count <= MOST_WORDS, "{place}: {count} words");
+    }
+}
+
+#[test]
+fn every_view_can_be_read_at_every_step_of_every_story() {
+    for built_in in BUILT_IN {
+        let mut tab = Browser::default().open(&format!("?scenario={}", built_in.name));
+        tab.wait_until(|view| view.story.as_ref().is_some_and(|story| story.shown.is_some()));
+        let steps =
+            tab.view().story.as_ref().map_or(0, ringside_viewer::state::story::StoryState::steps);
+        for step in 1..=steps {
+            let was_playing = tab.view().playing;
+            for lens in VIEWS {
+                tab.look(lens);
+                assert_readable(&tab, &format!("{} {step}", built_in.name));
+                assert_eq!(
+                    tab.view().playing,
+                    was_playing,
+                    "{}: {lens:?} stops time",
+                    built_in.name
+                );
+            }
+            tab.look(Lens::Ring);
+            tab.send(Shortcut::Stride { forward: true });
+            tab.wait_until(|view| view.seeking.is_none());
+        }
+    }
+}
+
+#[test]
+fn no_view_stops_a_first_visit() {
+    for lens in VIEWS {
+        let mut tab = Tab::first_visit();
+        tab.look(lens);
+        for _ in 0..20 {
+            assert!(tab.view().playing, "{lens:?}");
+            assert_readable(&tab, "a first visit");
+            tab.wait_ms(200);
+        }
+    }
+}
+
+#[test]
+fn large_clusters_can_be_read() {
+    for (nodes, n, tokens) in [(1, 1, 1), (10, 3, 8), (10, 9, 1), (30, 5, 8), (100, 3, 256)] {
+        let mut tab = Tab::quiet();
+        let cluster = format!(
+            r#"{{"nodes": {nodes}, "tokens": {tokens}, "n": {n}, "r": 1, "w": 1, "request_timeout": "1s"}}"#
+        );
+        let rest = r#""store": {"gossip": {"on": true}}, "network": {"latency": {"constant": "5ms"}, "client_latency": {"constant": "3ms"}, "client_timeout": "2s"}"#;
+        tab.drop_file(
+            "large.json",
+            &format!(
+                r#"{{"format": 2, "title": "Large", "duration": "10s", "cluster": {cluster}, {rest}}}"#
+            ),
+        );
+        assert_eq!(tab.cluster().nodes.len(), nodes, "{}", tab.notice());
+        tab.click_write();
+        tab.outcome();
+        for lens in VIEWS {
+            tab.look(lens);
+            assert_readable(&tab, &cluster);
+        }
+    }
+}

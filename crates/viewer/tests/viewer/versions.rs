@@ -1,0 +1,142 @@
+//! Versions: vector clocks, conflicts and merges.
+
+use ringside_lab::Command;
+use ringside_lab::settings::Order;
+use ringside_lab::timeline::MarkKind;
+use ringside_viewer::features::versions::VersionsMessage;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::{Message, Shortcut, TimeMessage};
+
+use crate::harness::{A, C, E, Tab, assert_says};
+use crate::pictures::{assert_readable, words};
+
+/// Returns a tab with `red` on the user's side of a partition and its sibling `green` on the other side.
+fn in_conflict() -> Tab {
+    let mut tab = Tab::quiet();
+    tab.set_quorum(3, 1, 1);
+    tab.click_partition();
+    tab.write_at(C, "red");
+    tab.write_at(A, "green");
+    tab.look(Lens::Versions);
+    assert_says(tab.caption(), "the writes are concurrent");
+    tab
+}
+
+#[test]
+fn a_remote_makes_a_conflict_and_merges_it() {
+    let mut tab = Tab::first_visit();
+    tab.look(Lens::Versions);
+    tab.wait_until(|view| !view.playing);
+    assert_says(tab.caption(), "The write of yellow replaces blue.");
+    tab.send(Shortcut::Stride { forward: true });
+    tab.wait_until(|view| view.snapshot.offers == [Offer::Merge]);
+    tab.wait_ms(10_000);
+    assert_says(tab.caption(), "Each vector clock is ahead in one place");
+    let scene = tab.scene();
+    assert!(scene.merge_button.is_some());
+    assert_says(&scene.description, "green and blue: A 2 < 3, C 1 > 0.");
+    assert_readable(&tab, "a conflict");
+    tab.send(Shortcut::Stride { forward: true });
+    assert_says(tab.caption(), "Ann first reads them");
+    tab.wait_until(|view| view.snapshot.offers == [Offer::MakeConflict]);
+    assert_says(tab.caption(), "The write of blue+green replaces green and blue.");
+    assert_readable(&tab, "a merge");
+}
+
+#[test]
+fn siblings_are_replaced_by_a_read_and_a_write() {
+    let mut tab = in_conflict();
+    tab.send(Command::Heal);
+    tab.set_quorum(3, 3, 3);
+    tab.send(VersionsMessage::Replace(Some("red and green".to_owned())));
+    tab.play_for_ms(500);
+    for node in [A, C, E] {
+        assert_eq!(tab.values_at(node), ["red and green"]);
+    }
+}
+
+#[test]
+fn a_read_that_misses_a_sibling_is_not_followed_by_a_write() {
+    let mut tab = in_conflict();
+    tab.send(VersionsMessage::Merge);
+    tab.play_for_ms(500);
+    assert_says(tab.caption(), "so she cannot merge yet");
+    assert_eq!(
+        (tab.values_at(A), tab.values_at(C)),
+        (vec!["green".to_owned()], vec!["red".to_owned()])
+    );
+    tab.take(Offer::Heal);
+    tab.set_quorum(3, 3, 3);
+    tab.take(Offer::Merge);
+    tab.play_for_ms(500);
+    assert_eq!(tab.values_at(C), ["green+red"]);
+}
+
+#[test]
+fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
+    let mut tab = in_conflict();
+    tab.send(Command::Heal);
+    tab.set_quorum(3, 3, 1);
+    tab.read_at(C);
+    let read = tab.operation().request;
+    tab.play_for_ms(1_000);
+    tab.write_at(C, "blue");
+    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Conflict)));
+    tab.send(TimeMessage::ToPreviousMark);
+    assert_eq!(tab.operation().request, read);
+    tab.send(Message::Explain(read));
+    let why = tab.view().time.why.clone().expect("the read is explained");
+    let sentences = why.explanation.iter().flat_map(|explanation| &explanation.sentences);
+    let words: String = sentences.map(|sentence| sentence.text.as_str()).collect();
+    assert_says(words, "each was written by a client that had not read the other");
+}
+
+#[test]
+fn last_write_wins_shows_timestamps_and_the_lost_write() {
+    let mut tab = Tab::quiet();
+    tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
+    tab.look(Lens::Versions);
+    tab.take(Offer::MakeConflict);
+    tab.play_for_ms(500);
+    assert_says(tab.caption(), "Last write wins:");
+    let words = words(&tab.scene());
+    assert_eq!(words.iter().filter(|word| *word == "timestamp").count(), 2);
+    assert!(words.contains(&"lost".to_owned()) && tab.scene().merge_button.is_none());
+    assert_readable(&tab, "last write wins");
+}
+
+#[test]
+fn twelve_siblings_with_long_values_are_three_cards_and_a_count() {
+    let mut tab = Tab::quiet();
+    tab.look(Lens::Versions);
+    for number in 0..12 {
+        // None of these writes knows of another, because none has ended.
+        let value = format!("a very long value that would fill the whole picture, number {number}");
+        let through = Some(ringside_lab::NodeId(number % 5));
+        tab.send(Command::Put { key: "colour".to_owned(), value, through, ttl: None });
+    }
+    tab.play_for_ms(500);
+    assert_says(tab.caption(), "has 12 siblings");
+    assert!(words(&tab.scene()).contains(&"+9 more".to_owned()));
+    assert_readable(&tab, "twelve siblings");
+    tab.set_quorum(3, 3, 3);
+    tab.take(Offer::Merge);
+    tab.play_for_ms(500);
+    assert_says(tab.caption(), "replaces 12 siblings");
+    assert_readable(&tab, "twelve merged siblings");
+}
+
+#[test]
+fn a_history_of_500_versions_is_three_cards_and_a_count() {
+    let mut tab = Tab::quiet();
+    for _ in 0..500 {
+        tab.click_write();
+        tab.send(TimeMessage::StepForward(ringside_viewer::state::time::Stride::Operation));
+    }
+    tab.look(Lens::Versions);
+    let scene = tab.scene();
+    assert_eq!(scene.groups.iter().filter(|group| group.key.ends_with("colour")).count(), 3);
+    assert_says(&scene.description, "or more earlier");
+    assert_readable(&tab, "500 versions");
+}

@@ -1,0 +1,140 @@
+//! The details of Gossip: one node's suspicion over time, and what every node believes of every other.
+
+use std::rc::Rc;
+
+use ringside_lab::gossip::{Beliefs, PhiTrace};
+use ringside_lab::{Detection, NodeId};
+use ringside_language::{count, number, text};
+use ringside_viewer::features::gossip::{GossipFrame, GossipMessage, Opinion};
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::{View, format};
+use yew::prelude::*;
+
+use super::select;
+use crate::components::staleness::{Chart, most_rows};
+use crate::components::widgets::glossary::Term;
+use crate::components::widgets::text_table;
+use crate::graphics::charts::{Table, phi_plot, phi_summary, phi_table};
+use crate::runtime::Runtime;
+
+/// The most nodes of the matrix. Of more, it lists those that are involved in the most wrong beliefs.
+const MOST_NODES: usize = 16;
+
+pub(super) fn details(runtime: &Runtime, view: &View, frame: &GossipFrame) -> Html {
+    let members = &view.snapshot.members;
+    let options = |choose: fn(NodeId) -> GossipMessage, except: Option<NodeId>| {
+        let nodes = members.iter().filter(|node| Some(**node) != except);
+        nodes.map(|node| (node.to_string(), choose(*node).into())).collect()
+    };
+    let subject = frame.subject;
+    html! {
+        <>
+            <div class="details-row">
+                { select(runtime, text!("Subject"), options(GossipMessage::SetSubject, None), &subject.to_string()) }
+                if let Some(trace) = &frame.phi_trace {
+                    { select(runtime, text!("Observer"), options(GossipMessage::SetObserver, Some(subject)), &trace.observer.to_string()) }
+                }
+            </div>
+            if let Some(trace) = &frame.phi_trace {
+                <PhiChart trace={trace.clone()} theme={view.layout.theme} playing={view.playing} />
+            }
+            { matrix(&frame.beliefs) }
+        </>
+    }
+}
+
+/// Renders one row for each observer, and one column for each subject.
+fn matrix(beliefs: &Beliefs) -> Html {
+    let is_wrong = |observer: usize, subject: usize| {
+        observer != subject
+            && beliefs.rows[observer].as_ref().is_some_and(|row| row[subject].error.is_some())
+    };
+    let all = 0..beliefs.truths.len();
+    let mut listed: Vec<usize> = all.clone().collect();
+    if listed.len() > MOST_NODES {
+        let errors = |node: usize| {
+            all.clone().filter(|other| is_wrong(node, *other) || is_wrong(*other, node)).count()
+        };
+        let mut ranked: Vec<(usize, usize)> =
+            listed.iter().map(|node| (all.end * 2 - errors(*node), *node)).collect();
+        ringside_lab::sorted::sort_by(&mut ranked, Ord::cmp);
+        listed = ranked.into_iter().take(MOST_NODES).map(|(_, node)| node).collect();
+    }
+    let names: Vec<String> =
+        listed.iter().map(|node| beliefs.truths[*node].node.to_string()).collect();
+    let cell = |observer: usize, subject: usize| match &beliefs.rows[observer] {
+        Some(row) if is_wrong(observer, subject) => {
+            text!("{belief} (wrong)", belief = Opinion::of(&row[subject]).word())
+        }
+        Some(row) if observer != subject => Opinion::of(&row[subject]).word().to_owned(),
+        _ => "\u{2013}".to_owned(),
+    };
+    let row = |(observer, name): (&usize, &String)| {
+        std::iter::once(name.clone())
+            .chain(listed.iter().map(|subject| cell(*observer, *subject)))
+            .collect()
+    };
+    let heads: Vec<&str> =
+        std::iter::once(text!("Observer")).chain(names.iter().map(String::as_str)).collect();
+    let title = if listed.len() < all.end {
+        text!("Beliefs of the {number} nodes with the most errors", number = listed.len())
+    } else {
+        text!("Beliefs by observer and subject").to_owned()
+    };
+    text_table(&title, &heads, listed.iter().zip(&names).map(row).collect())
+}
+
+#[derive(PartialEq, Properties)]
+struct Props {
+    trace: PhiTrace,
+    theme: Theme,
+    playing: bool,
+}
+
+/// The chart of a failure detector's value, with its table.
+#[component]
+fn PhiChart(Props { trace, theme, playing }: &Props) -> Html {
+    let is_table = use_state(|| false);
+    let contents = if *is_table { phi_table(trace, most_rows(*playing)) } else { Table::default() };
+    let PhiTrace { observer, subject, .. } = trace;
+    let is_phi = matches!(trace.detection, Detection::PhiAccrual { .. });
+    let title = if is_phi {
+        text!("Phi of {subject} at {observer}")
+    } else {
+        text!("Silence of {subject} at {observer}")
+    };
+    let table = *is_table;
+    html! {
+        <Chart id="phi" {title} term={is_phi.then_some(Term::Phi)} summary={phi_summary(trace)} caption={caption(trace)}
+            empty={text!("There is nothing to chart: the observer is stopped, or gossip is off.")} theme={*theme} {table}
+            plot={Rc::new(phi_plot(trace))} contents={Rc::new(contents)} on_table={move |()| is_table.set(!table)} />
+    }
+}
+
+/// Describes what the failure detector bases its current suspicion on.
+fn caption(phi_trace: &PhiTrace) -> String {
+    let PhiTrace { observer, subject, detection, now, .. } = phi_trace;
+    let Some((Some(statistics), latest)) = phi_trace
+        .beats
+        .last()
+        .map(|(_, statistics)| (*statistics, phi_trace.latest().unwrap_or_default()))
+    else {
+        return text!("{observer} does not monitor {subject} now.");
+    };
+    let silent = format::length(now.since(statistics.last));
+    match detection {
+        Detection::PhiAccrual { threshold } => {
+            let mean = format::length(ringside_lab::Duration::from_us(statistics.mean_us as u64));
+            text!(
+                "Silent for {silent}, and usually heard every {mean} (the mean of the last \
+                 {intervals}): phi is {latest:.1}, and the threshold {threshold}. If {subject} were \
+                 up, a silence this long would have a chance of one in 10 to the power of phi.",
+                intervals = count!(statistics.intervals, "# interval", "# intervals"),
+                threshold = number(&threshold.to_string())
+            )
+        }
+        Detection::Timeout { after } => {
+            text!("Silent for {silent}, and suspected after {after}.", after = format::span(*after))
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! The details of the hash ring: the shares of the nodes, the ranges that are being fetched, and the keys.
+
+use ringside_lab::frame::{Frame, NodeFrame};
+use ringside_lab::ring::{Agreement, FetchFrame, KeyPoint, RingFrame, RingNode};
+use ringside_lab::sorted::sort_by_key;
+use ringside_language::{count, text};
+use ringside_viewer::format;
+use yew::prelude::*;
+
+use crate::components::ring::node_state;
+use crate::components::widgets::text_table;
+
+/// The most rows of the tables of ranges and of keys.
+const MOST_ROWS: usize = 40;
+
+pub(super) fn details(ring: &RingFrame, frame: &Frame) -> Html {
+    let node_heads = [
+        text!("Node"),
+        text!("State"),
+        text!("Keys"),
+        text!("Owner of"),
+        text!("Replica of"),
+        text!("Keys behind"),
+    ];
+    let nodes = frame.nodes.iter().zip(&ring.nodes).map(|(node, shares)| node_row(node, shares));
+    let fetch_heads = [text!("To"), text!("From"), text!("Part of the ring"), text!("Done")];
+    let mut keys: Vec<&KeyPoint> = ring.keys.iter().collect();
+    sort_by_key(&mut keys, |key| std::cmp::Reverse((key.agreement, key.asked)));
+    keys.truncate(MOST_ROWS);
+    let title =
+        text!("Keys: {shown} of {held}", shown = keys.len(), held = format::thousands(ring.held));
+    html! {
+        <>
+            { text_table(text!("Nodes"), &node_heads, nodes.collect()) }
+            if !ring.fetches.is_empty() {
+                { text_table(text!("Ranges being handed over"), &fetch_heads, ring.fetches.iter().take(MOST_ROWS).map(fetch_row).collect()) }
+            }
+            { text_table(&title, &[text!("Key"), text!("Place"), text!("Replicas")], keys.into_iter().map(key_row).collect()) }
+        </>
+    }
+}
+
+fn node_row(node: &NodeFrame, shares: &RingNode) -> Vec<String> {
+    let otherwise = if shares.share > 0.0 { text!("up") } else { text!("not in the ring") };
+    vec![
+        node.id.to_string(),
+        node_state(node).unwrap_or(otherwise).to_owned(),
+        format::thousands(node.keys.into()),
+        format::whole_percent(shares.primary),
+        format::whole_percent(shares.share),
+        format::thousands(shares.debt.into()),
+    ]
+}
+
+fn fetch_row(fetch: &FetchFrame) -> Vec<String> {
+    let from = fetch.from.map_or_else(|| text!("waits").to_owned(), |node| node.to_string());
+    vec![
+        fetch.to.to_string(),
+        from,
+        format::percent(fetch.end - fetch.start),
+        format::whole_percent(fetch.done),
+    ]
+}
+
+fn key_row(key: &KeyPoint) -> Vec<String> {
+    vec![format::client_text(&key.key), format::percent(key.place), agreement(key)]
+}
+
+/// Describes whether the replicas of a key agree.
+fn agreement(key: &KeyPoint) -> String {
+    let lacking = format::first_few(&key.lacking, 5);
+    match key.agreement {
+        Agreement::Full => text!("all replicas agree").to_owned(),
+        Agreement::Behind => {
+            let number = key.lacking.len() as u64;
+            count!(number, "{lacking} lacks the newest", "{lacking} lack the newest")
+        }
+        Agreement::Apart => text!("{lacking} hold different versions"),
+    }
+}

@@ -1,0 +1,179 @@
+//! The details of the Merkle trees: the choice of an exchange and a range, the keys that differ, and the messages.
+
+use ringside_lab::MessageKind;
+use ringside_lab::frame::VersionFrame;
+use ringside_lab::merkle::{
+    DifferingFrame, Ending, ExchangeFrame, ExchangeLine, ExchangeMessage, Fate, RangeLine,
+};
+use ringside_language::{count, text};
+use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
+use ringside_viewer::format;
+use yew::prelude::*;
+
+use super::select;
+use crate::components::widgets::text_table;
+use crate::runtime::Runtime;
+
+/// The most ranges that are offered besides those that differ.
+const MOST_RANGES: usize = 60;
+
+pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
+    let automatic = text!("The one that repairs something");
+    let mut exchanges = vec![(automatic.to_owned(), MerkleMessage::Choose(None).into())];
+    exchanges.extend(
+        frame
+            .lines
+            .iter()
+            .map(|line| (exchange_name(line), MerkleMessage::Choose(Some(line.exchange)).into())),
+    );
+    let chosen =
+        frame.lines.iter().find(|line| Some(line.exchange) == frame.chosen).map(exchange_name);
+    html! {
+        <>
+            { select(runtime, text!("Exchange"), exchanges, chosen.as_deref().unwrap_or(automatic)) }
+            { frame.exchange.as_ref().map(|shown| exchange(runtime, shown)) }
+        </>
+    }
+}
+
+fn exchange(runtime: &Runtime, shown: &ExchangeFrame) -> Html {
+    let here = shown.trees.as_ref().map_or(0, |trees| trees.index);
+    let name = |index: usize| range_name(index, &shown.ranges[index], shown.ranges.len());
+    let is_offered = |index: &usize| {
+        *index < MOST_RANGES || *index == here || shown.ranges[*index].differing > 0
+    };
+    let ranges = (0..shown.ranges.len())
+        .filter(is_offered)
+        .map(|index| (name(index), MerkleMessage::SetRange(index).into()));
+    let [one, other] = shown.ends.map(|node| text!("{node} held"));
+    let key_heads = [text!("Key"), &one, &other, text!("Afterwards")];
+    let message_heads =
+        [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
+    html! {
+        <>
+            if here < shown.ranges.len() {
+                { select(runtime, text!("Range"), ranges.collect(), &name(here)) }
+            }
+            if !shown.keys.is_empty() {
+                { text_table(text!("Keys that differ"), &key_heads, shown.keys.iter().map(key_row).collect()) }
+            }
+            if shown.left > 0 {
+                <p>{ text!("Left for a later exchange by the limit per second: {keys}.", keys = count!(shown.left, "# key", "# keys")) }</p>
+            }
+            if shown.exchange.is_some() {
+                { text_table(text!("Messages of the exchange"), &message_heads, shown.messages.iter().map(message_row).collect()) }
+                <p>{ how_bytes_are_counted(shown) }</p>
+            }
+        </>
+    }
+}
+
+fn key_row(key: &DifferingFrame) -> Vec<String> {
+    let held = |versions: &[VersionFrame]| {
+        let name = |version: &VersionFrame| {
+            let value = version
+                .value
+                .as_deref()
+                .map_or_else(|| text!("deleted").to_owned(), format::client_text);
+            format!("{value} ({})", version.dot)
+        };
+        if versions.is_empty() {
+            text!("nothing").to_owned()
+        } else {
+            format::joined(&versions.iter().map(name).collect::<Vec<_>>())
+        }
+    };
+    let brought = key.brought.iter().filter(|(.., changed)| *changed);
+    let brought: Vec<String> = brought
+        .map(|(to, at, _)| text!("brought to {to} at {at}", at = format::moment(*at)))
+        .collect();
+    vec![
+        format::client_text(&key.key),
+        held(&key.held[0]),
+        held(&key.held[1]),
+        format::joined(&brought),
+    ]
+}
+
+fn message_row(message: &ExchangeMessage) -> Vec<String> {
+    let arrived = match message.fate {
+        Fate::UnderWay => text!("on its way").to_owned(),
+        Fate::Arrived(at) => format::moment(at),
+        Fate::Lost(at, _) => text!("lost at {at}", at = format::moment(at)),
+    };
+    let link = format!("{} \u{2192} {}", message.from, message.to);
+    vec![link, content(message), format::thousands(message.payload.bytes), arrived]
+}
+
+fn content(message: &ExchangeMessage) -> String {
+    let payload = &message.payload;
+    match (message.kind, message.level) {
+        (MessageKind::TreeHashes, Some(0)) => count!(payload.hashes, "# root", "# roots"),
+        (MessageKind::TreeHashes, Some(level)) => count!(
+            payload.hashes,
+            "{hashes} hash of level {level}",
+            "{hashes} hashes of level {level}",
+            hashes = payload.hashes
+        ),
+        (MessageKind::TreeHashes, None) => text!("no hash: nothing differs").to_owned(),
+        (MessageKind::TreeKeys, _) => {
+            count!(payload.keys, "# key with digests", "# keys with digests")
+        }
+        _ => {
+            let items = count!(payload.items, "# key with versions", "# keys with versions");
+            if payload.wanted == 0 {
+                items
+            } else {
+                let wanted = count!(payload.wanted, "# key", "# keys");
+                text!("{items}, and asks for {wanted}")
+            }
+        }
+    }
+}
+
+fn range_name(index: usize, range: &RangeLine, all: usize) -> String {
+    let result = match range.differs {
+        None => text!("not compared yet").to_owned(),
+        Some(false) => text!("equal").to_owned(),
+        Some(true) if range.differing == 0 => text!("differs").to_owned(),
+        Some(true) => count!(range.differing, "# key differs", "# keys differ"),
+    };
+    let keys = count!(range.keys[0].max(range.keys[1]), "# key", "# keys");
+    text!("{place} of {all}: {result}, {keys}", place = index + 1)
+}
+
+/// Names an exchange in the list.
+fn exchange_name(line: &ExchangeLine) -> String {
+    let [a, b] = line.ends;
+    text!(
+        "{a} with {b} at {began}: {result}",
+        began = format::moment(line.began),
+        result = result(line)
+    )
+}
+
+/// Describes the result of an exchange, or its progress.
+fn result(line: &ExchangeLine) -> String {
+    let found = match line.differing {
+        0 => text!("nothing differs").to_owned(),
+        keys => count!(keys, "{keys} key differs", "{keys} keys differ"),
+    };
+    match line.ended {
+        Some((_, Ending::Complete)) => found,
+        Some((_, Ending::GivenUp)) => text!("timed out").to_owned(),
+        Some((_, Ending::BrokenOff)) => text!("interrupted").to_owned(),
+        None if line.differing > 0 => text!("in progress, {found}"),
+        None => text!("in progress").to_owned(),
+    }
+}
+
+fn how_bytes_are_counted(frame: &ExchangeFrame) -> String {
+    text!(
+        "The store counts the bytes of a plain encoding: 13 for the envelope of a message, 16 for a range, \
+         12 for a hash with its number, 8 for a digest, and for a version its value, 12 for its dot and \
+         for each entry of its clock, and 24 for its rank and times; a key takes the length of its name. \
+         “Sent” is the sum of all messages sent, answers included. “All keys” is every key of \
+         the ranges once, from the replica that holds more, as counted at {when}.",
+        when = format::moment(frame.bytes.counted)
+    )
+}

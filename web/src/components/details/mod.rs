@@ -1,0 +1,53 @@
+//! The panel "Details": what the open view knows beyond its picture.
+
+mod gossip;
+mod hash_ring;
+mod merkle;
+mod twins;
+mod versions;
+
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::lens::Lens;
+use ringside_viewer::{LensFrame, Message, View};
+use yew::prelude::*;
+
+use crate::browser::styles;
+use crate::components::compare::compare_details;
+use crate::components::diagram::diagram_details;
+use crate::components::widgets::{Choice, Panel, Select};
+use crate::runtime::Runtime;
+
+const STYLES: &str = include_str!("../../../../static/styles/details.css");
+
+pub(crate) fn details_panel(runtime: &Runtime, view: &View) -> Html {
+    styles::add(STYLES);
+    let contents = match &view.snapshot.lens {
+        LensFrame::Messages(_) => diagram_details(runtime, view),
+        LensFrame::Versions(frame) => versions::details(runtime, frame),
+        LensFrame::Merkle(frame) => merkle::details(runtime, frame),
+        LensFrame::HashRing(frame) => hash_ring::details(&frame.ring, &view.snapshot.frame),
+        LensFrame::Gossip(frame) => gossip::details(runtime, view, frame),
+        LensFrame::Twins(frame) => twins::details(runtime, frame, &view.snapshot.position),
+        _ if view.layout.lens == Lens::Compare => compare_details(view),
+        LensFrame::Nothing | LensFrame::Strips(_) => Html::default(),
+    };
+    html! { <Panel name="details" title={SidePanel::Details.title()}>{ contents }</Panel> }
+}
+
+/// Renders a list of named options, each with the message that chooses it.
+fn select(
+    runtime: &Runtime,
+    label: &'static str,
+    options: Vec<(String, Message)>,
+    chosen: &str,
+) -> Html {
+    let choices: Vec<Choice> =
+        options.iter().map(|(name, _)| Choice::new(name.clone(), name.clone())).collect();
+    let runtime = runtime.clone();
+    let on_choose = move |name: String| {
+        if let Some((_, message)) = options.iter().find(|(other, _)| *other == name) {
+            runtime.send(message.clone());
+        }
+    };
+    html! { <Select {label} {choices} value={chosen.to_owned()} {on_choose} /> }
+}

@@ -1,0 +1,229 @@
+//! The details of Twins: the choice of what differs, the first difference, and the figures of both runs.
+
+use ringside_lab::promises::{Dependent, needs};
+use ringside_lab::twins::{Difference, Knob, Unpaired};
+use ringside_language::{Label, count, label, text};
+use ringside_viewer::features::twins::{CompareWith, Side, TwinsFrame, TwinsMessage};
+use ringside_viewer::state::timeline_position::TimelinePosition;
+use ringside_viewer::{Message, TimeMessage, format};
+use yew::prelude::*;
+
+use super::select;
+use crate::components::widgets::text_table;
+use crate::runtime::Runtime;
+
+/// The name of a figure, and the function that writes it for a run.
+type Figure = (Label, fn(&Side) -> String);
+
+/// The figures of the operations that both runs have answered.
+const OF_OPERATIONS: [Figure; 16] = [
+    (label!("Reads that met their quorum"), |side| format::thousands(side.answered.reads.ok)),
+    (label!("Failed reads"), |side| format::thousands(side.answered.reads.failed)),
+    (label!("Read latency, p50"), |side| ms(side.answered.reads.p50_ms)),
+    (label!("Read latency, p99"), |side| ms(side.answered.reads.p99_ms)),
+    (label!("Writes that met their quorum"), |side| format::thousands(side.answered.writes.ok)),
+    (label!("Failed writes"), |side| format::thousands(side.answered.writes.failed)),
+    (label!("Write latency, p50"), |side| ms(side.answered.writes.p50_ms)),
+    (label!("Write latency, p99"), |side| ms(side.answered.writes.p99_ms)),
+    (label!("Stale reads"), |side| format::thousands(side.answered.staleness.stale)),
+    (label!("Share of stale reads"), |side| stale_share(side)),
+    (label!("Staleness age, p95"), |side| ms(side.answered.staleness.age_ms.p95)),
+    (label!("Staleness age, p99"), |side| ms(side.answered.staleness.age_ms.p99)),
+    (label!("Staleness age, oldest"), |side| ms(side.answered.staleness.age_ms.max)),
+    (label!("Reads with siblings"), |side| format::thousands(side.answered.conflicts)),
+    (label!("Reads older than an earlier read"), |side| format::thousands(side.answered.went_back)),
+    (label!("Reads that miss the client\u{2019}s own write"), |side| {
+        format::thousands(side.answered.missed_own)
+    }),
+];
+
+/// The figures of the nodes at the present moment.
+const OF_NODES: [Figure; 10] = [
+    (label!("Convergence, p50"), |side| ms(side.measured.convergence_ms.p50)),
+    (label!("Convergence, p99"), |side| ms(side.measured.convergence_ms.p99)),
+    (label!("Writes not converged"), |side| {
+        format::thousands(side.measured.convergence_ms.pending)
+    }),
+    (label!("Acknowledged writes lost"), |side| {
+        format::thousands(side.measured.convergence_ms.lost)
+    }),
+    (label!("Replicas behind"), |side| format::thousands(side.measured.debt.pairs)),
+    (label!("Hints held"), |side| format::thousands(side.measured.hint_queue.held)),
+    (label!("Read repairs"), |side| format::thousands(side.measured.repairs.read_repairs)),
+    (label!("Merkle repairs"), |side| format::thousands(side.measured.repairs.merkle_fixed)),
+    (label!("Messages sent"), |side| format::thousands(side.frame.totals.sent)),
+    (label!("Messages lost"), |side| format::thousands(side.frame.totals.dropped)),
+];
+
+fn ms(value: Option<f64>) -> String {
+    value.map_or("\u{2013}".to_owned(), format::length_ms)
+}
+
+pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
+    let [one, other] = twins.names();
+    let table = |title, figures: &[Figure]| {
+        let [shown, twin] = twins.sides.as_ref()?;
+        let row =
+            |(name, figure): &Figure| vec![name.text().to_owned(), figure(shown), figure(twin)];
+        Some(text_table(title, &[text!("Figure"), &one, &other], figures.iter().map(row).collect()))
+    };
+    let first = twins.first_answer.as_ref().or(twins.first.as_ref());
+    html! {
+        <>
+            <div class="details-row">{ choosers(runtime, twins, position) }</div>
+            <p>{ comparison(twins) }{ still_open(twins.unpaired, &other) }</p>
+            { first.map(|difference| first_difference(runtime, twins, difference)) }
+            { table(text!("Operations that both runs have answered"), &OF_OPERATIONS) }
+            { table(text!("Nodes, so far"), &OF_NODES) }
+        </>
+    }
+}
+
+/// Renders the choice of the setting or the branch to compare with, and of the setting's value in the twin.
+fn choosers(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
+    let option = |name: String, versus| (name, Message::from(TwinsMessage::Compare(versus)));
+    let knobs = twins.knobs.iter().filter_map(|values| values.first());
+    let mut options: Vec<_> =
+        knobs.map(|knob| option(knob.title().to_owned(), CompareWith::Knob(*knob))).collect();
+    let branches = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
+    options.extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
+    let Some(CompareWith::Knob(knob)) = twins.versus else {
+        let [_, other] = twins.names();
+        if let Some(advised @ CompareWith::Advised(_)) = twins.versus {
+            options.push(option(other.clone(), advised));
+        }
+        return select(runtime, text!("Differs in"), options, &other);
+    };
+    let mut values: Vec<Knob> =
+        twins.knobs.iter().flatten().filter(|other| other.name() == knob.name()).copied().collect();
+    if !values.contains(&knob) {
+        values.push(knob);
+    }
+    let values =
+        values.into_iter().map(|value| option(value.shown_value(), CompareWith::Knob(value)));
+    html! {
+        <>
+            { select(runtime, text!("Differs in"), options, knob.title()) }
+            { select(runtime, text!("In the twin"), values.collect(), &knob.shown_value()) }
+        </>
+    }
+}
+
+fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Difference) -> Html {
+    let head = if twins.first_answer.is_some() {
+        text!("First different answer")
+    } else {
+        text!("First difference, in time only")
+    };
+    let names = twins.names();
+    let answers = [0, 1].map(|side| {
+        let took = format::length_ms(difference.took_ms[side]);
+        format!(
+            "{}: {}.",
+            names[side],
+            text!("{answer}, after {time}", answer = difference.answers[side], time = took)
+        )
+    });
+    html! {
+        <p>
+            <b>{ head }</b>{ text!(" at {time}: ", time = format::moment(difference.invoked)) }
+            { format!("{}. {} ", difference.words, answers.join(" ")) }
+            <button type="button" class="link" onclick={runtime.sends(TimeMessage::ToOperation(difference.told_both, difference.request))}>
+                { text!("Go there") }
+            </button>
+        </p>
+    }
+}
+
+/// Writes the share of stale reads.
+fn stale_share(side: &Side) -> String {
+    let staleness = &side.answered.staleness;
+    match staleness.reads {
+        0 => "\u{2013}".to_owned(),
+        reads => format::share_of(staleness.stale, reads),
+    }
+}
+
+/// Describes what is compared.
+fn comparison(twins: &TwinsFrame) -> String {
+    match twins.versus {
+        Some(CompareWith::Knob(knob)) if twins.here == Some(knob) => text!(
+            "Both have {knob} = {value} now: choose another value for the twin.",
+            knob = knob.title(),
+            value = knob.shown_value()
+        ),
+        Some(CompareWith::Knob(knob)) => text!(
+            "The twin has {knob} = {value} from its start. Seed, load, faults and your commands are \
+             the same in both runs, except commands on single messages.{lack}",
+            knob = knob.title(),
+            value = knob.shown_value(),
+            lack = lacks(twins, knob)
+        ),
+        Some(CompareWith::Run(_) | CompareWith::Advised(_)) => {
+            text!("Both runs at the same moment. Your commands act on this run only.").to_owned()
+        }
+        None => text!("The other run is being opened.").to_owned(),
+    }
+}
+
+/// Describes what the knob's setting lacks in the twin to have an effect; empty if it lacks nothing.
+fn lacks(twins: &TwinsFrame, knob: Knob) -> String {
+    let of = match knob {
+        Knob::Sloppy(true) => Dependent::Sloppy,
+        Knob::Register(true) => Dependent::Register,
+        _ => return String::new(),
+    };
+    let Some([_, twin]) = &twins.sides else { return String::new() };
+    let mut needs =
+        needs(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_promise).into_iter();
+    needs.find(|need| need.of == of).map_or_else(String::new, |need| format!(" {}", need.words))
+}
+
+/// Describes the operations that are not compared, because one of the runs has not answered them.
+fn still_open([here, there]: [Unpaired; 2], other: &str) -> String {
+    let mut parts = Vec::new();
+    let mut add = |number: u64, words: String| parts.extend((number > 0).then_some(words));
+    add(
+        here.open,
+        count!(
+            here.open,
+            "# operation answered in this run, and still open in the other ({other})",
+            "# operations answered in this run, and still open in the other ({other})"
+        ),
+    );
+    add(
+        there.open,
+        count!(
+            there.open,
+            "# operation answered in the other run ({other}), and still open in this one",
+            "# operations answered in the other run ({other}), and still open in this one"
+        ),
+    );
+    let alone = here.alone + there.alone;
+    let words = count!(
+        alone,
+        "# operation requested in one run only",
+        "# operations requested in one run only"
+    );
+    add(alone, words);
+    if parts.is_empty() {
+        return String::new();
+    }
+    text!(" Not compared: {operations}.", operations = parts.join("; "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_not_compared_is_named() {
+        let unpaired = |open, alone| Unpaired { open, alone };
+        assert_eq!(still_open([unpaired(0, 0); 2], "Twin: R = 1"), "");
+        assert_eq!(
+            still_open([unpaired(0, 0), unpaired(1, 2)], "Twin: R = 1"),
+            " Not compared: 1 operation answered in the other run (Twin: R = 1), and still open in this one; \
+             2 operations requested in one run only."
+        );
+    }
+}

@@ -1,0 +1,145 @@
+//! The details of Versions: all versions with their whole clocks, other ways to resolve siblings, and lost writes.
+
+use ringside_lab::settings::Order;
+use ringside_lab::versions::{Dropped, Lineage, WriteEnding};
+use ringside_language::{count, text};
+use ringside_viewer::features::versions::{VersionsFrame, VersionsMessage, value_name};
+use ringside_viewer::format;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlInputElement};
+use yew::prelude::*;
+
+use crate::components::widgets::glossary::Term;
+use crate::components::widgets::{Explained, text_table};
+use crate::runtime::Runtime;
+
+pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
+    let lineage = &frame.lineage;
+    let heads = [text!("Version"), text!("Vector clock"), text!("Held by"), text!("Written")];
+    let rows = (0..lineage.versions.len()).rev().map(|version| row(lineage, version)).collect();
+    html! {
+        <>
+            if frame.can_merge {
+                { resolve(runtime, lineage) }
+            }
+            { text_table(text!("All versions, newest first"), &heads, rows) }
+            <p><Explained of={Term::Clock}>{ clocks(lineage) }</Explained>{ " " }{ history(lineage) }</p>
+            <p><Explained of={Term::LastWriteWins}>{ text!("Last write wins") }</Explained>{ ": " }{ lost_writes(lineage) }</p>
+        </>
+    }
+}
+
+fn row(lineage: &Lineage, index: usize) -> Vec<String> {
+    let version = &lineage.versions[index];
+    let entries =
+        lineage.actors.iter().zip(&version.cells).map(|(actor, cell)| format!("{actor}:{cell}"));
+    let mut holders = Vec::new();
+    for holder in &lineage.holders {
+        holders.extend(holder.holds.contains(&index).then(|| holder.node.to_string()));
+        for hint in holder.hints.iter().filter(|hint| hint.holds.contains(&index)) {
+            holders.push(text!("{node} for {target}", node = holder.node, target = hint.target));
+        }
+    }
+    let writer = version.writer.map(|writer| {
+        format!("{}, {}", format::client_name(writer.client), format::moment(writer.at))
+    });
+    let ending = match version.ending {
+        _ if version.expired => text!("expired"),
+        WriteEnding::Acknowledged => text!("acknowledged"),
+        WriteEnding::Failed => text!("failed"),
+        WriteEnding::Unknown => text!("not acknowledged yet"),
+    };
+    vec![
+        format!("{} ({})", value_name(lineage, index), version.dot),
+        entries.collect::<Vec<_>>().join(" "),
+        format::joined(&holders),
+        writer.map_or_else(|| ending.to_owned(), |writer| format!("{writer}; {ending}")),
+    ]
+}
+
+/// Renders a button for each sibling that keeps only that sibling, and a field for a value merged by hand.
+fn resolve(runtime: &Runtime, lineage: &Lineage) -> Html {
+    let keep = |index: &usize| {
+        let message = VersionsMessage::Replace(lineage.versions[*index].value.clone());
+        html! {
+            <button type="button" onclick={runtime.sends(message)}>
+                { text!("Keep {value}", value = value_name(lineage, *index)) }
+            </button>
+        }
+    };
+    let sender = runtime.clone();
+    let on_submit = move |event: SubmitEvent| {
+        event.prevent_default();
+        let field = event
+            .target_dyn_into::<Element>()
+            .and_then(|form| form.query_selector("input").ok()?);
+        if let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) {
+            sender.send(VersionsMessage::Replace(Some(field.value())));
+        }
+    };
+    html! {
+        <form class="details-row" autocomplete="off" onsubmit={on_submit}>
+            <>{ for lineage.current.iter().map(keep) }</>
+            <label class="field">
+                <span class="field-name">{ text!("Or merge by hand") }</span>
+                <input type="text" required=true maxlength="200" spellcheck="false" autocapitalize="off" />
+            </label>
+            <button type="submit" class="primary">{ text!("Write merged") }</button>
+        </form>
+    }
+}
+
+fn clocks(lineage: &Lineage) -> &'static str {
+    match lineage.order {
+        Order::Dotted => text!("Dotted version vectors in force."),
+        Order::Plain => text!("Plain version vectors in force."),
+        Order::LastWriteWins => text!("Last write wins in force."),
+    }
+}
+
+/// Says where the known history begins.
+fn history(lineage: &Lineage) -> String {
+    let mut sentences = Vec::from_iter(lineage.since.map(|at| {
+        text!(
+            "The history of this key is known since {at}; of older versions only those are known that a disk still holds.",
+            at = format::moment(at)
+        )
+    }));
+    if lineage.left_out > 0 {
+        sentences.push(count!(
+            lineage.left_out as u64,
+            "# earlier version is left out.",
+            "# earlier versions are left out."
+        ));
+    }
+    sentences.join(" ")
+}
+
+/// Names the writes that the store has dropped unseen, and those that last write wins would have dropped.
+fn lost_writes(lineage: &Lineage) -> String {
+    let names = |dropped: &[Dropped]| {
+        let name = |value: &Option<String>| {
+            value.as_deref().map_or_else(|| text!("a delete").to_owned(), format::client_text)
+        };
+        let names: Vec<String> =
+            dropped.iter().map(|write| format!("{} ({})", name(&write.value), write.dot)).collect();
+        format::first_few(&names, 12)
+    };
+    let latest = &lineage.latest;
+    let mut sentences = Vec::new();
+    if !latest.would_drop.is_empty() {
+        sentences
+            .push(text!("it would have dropped {writes}.", writes = names(&latest.would_drop)));
+    } else if !latest.in_force {
+        sentences.push(text!("it would have dropped nothing so far.").to_owned());
+    } else {
+        sentences.push(text!("it is in force.").to_owned());
+    }
+    if !latest.did_drop.is_empty() {
+        sentences.push(text!(
+            "The store has dropped {writes}, which no later writer had seen.",
+            writes = names(&latest.did_drop)
+        ));
+    }
+    sentences.join(" ")
+}

@@ -1,0 +1,76 @@
+//! The frame of a view: its heading, its few buttons, and "Details".
+
+use ringside_language::text;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{LayoutMessage, Message, View};
+use yew::prelude::*;
+
+use crate::browser::styles;
+use crate::components::shell::back_to_ring;
+use crate::keys::{self, KeyScope, Navigation};
+use crate::runtime::Runtime;
+
+const STYLES: &str = include_str!("../../../../static/styles/picture.css");
+
+/// A button above a picture.
+pub(crate) struct Tool {
+    label: String,
+    /// What it sends, or `None` while it is disabled.
+    message: Option<Message>,
+    /// Whether it is the chosen one of several, or `None` if it is an action.
+    is_chosen: Option<bool>,
+}
+
+impl Tool {
+    pub(crate) fn action(label: impl Into<String>, message: Option<Message>) -> Self {
+        Self { label: label.into(), message, is_chosen: None }
+    }
+
+    pub(crate) fn choice(label: &str, message: Message, is_chosen: bool) -> Self {
+        Self { label: label.to_owned(), message: Some(message), is_chosen: Some(is_chosen) }
+    }
+}
+
+/// Renders a view with its buttons. "Details" opens and closes a panel.
+pub(crate) fn view_frame(
+    runtime: &Runtime,
+    view: &View,
+    tools: Vec<Tool>,
+    details: SidePanel,
+    picture: Html,
+) -> Html {
+    styles::add(STYLES);
+    let on_key = {
+        let runtime = runtime.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
+                // Elsewhere this key deselects the selected nodes.
+                event.stop_propagation();
+                back_to_ring(&runtime);
+            }
+        })
+    };
+    let button = |Tool { label, message, is_chosen }| {
+        html! {
+            <button type="button" aria-pressed={is_chosen.map(|is_chosen| is_chosen.to_string())}
+                disabled={message.is_none()} onclick={message.map(|message| runtime.sends(message))}>{ label }</button>
+        }
+    };
+    let is_open = view.layout.panel == Some(details);
+    html! {
+        <section class="lens-view" aria-labelledby="view-heading" onkeydown={on_key}>
+            <h2 id="view-heading" class="visually-hidden">{ view.layout.lens.title() }</h2>
+            <div class="view-tools">
+                <>{ for tools.into_iter().map(button) }</>
+                // An embedded run has no panels, and a lesson needs their place.
+                if view.embedding.is_none() && !view.is_taught() {
+                    <button type="button" class="view-details" aria-expanded={is_open.to_string()}
+                        onclick={runtime.sends(LayoutMessage::ShowPanel((!is_open).then_some(details)))}>
+                        { text!("Details") }
+                    </button>
+                }
+            </div>
+            { picture }
+        </section>
+    }
+}

@@ -1,0 +1,9 @@
+//! The views other than the ring: a row of buttons, and a picture that fills the rest of the pane.
+
+mod frame;
+mod scene;
+mod shapes;
+mod tools;
+
+pub(crate) use frame::{Tool, view_frame};
+pub(crate) use tools::scene_view;

@@ -1,0 +1,72 @@
+//! The shapes of a scene as SVG.
+
+use ringside_viewer::pictures::ring::pair;
+use ringside_viewer::pictures::scene::{Align, Group, Letters, Shape, Text, Tone};
+use yew::prelude::*;
+
+use crate::components::widgets::Picture;
+
+pub(super) fn group(group: &Group) -> Html {
+    let class =
+        classes!((!group.key.is_empty()).then_some("slides"), group.is_faded.then_some("is-faded"));
+    let style = format!("transform:translate({:.1}px,{:.1}px)", group.origin.x, group.origin.y);
+    // Yew matches children without keys from the last one on, so a new shape at the end would change all others.
+    let shapes = group.shapes.iter().enumerate().map(|(index, drawn)| shape(index, drawn));
+    html! { <g key={group.key.clone()} {class} {style}>{ for shapes }</g> }
+}
+
+fn shape(key: usize, shape: &Shape) -> Html {
+    let path = |class: &'static str, d: AttrValue, transform: Option<String>| {
+        html! { <path {key} {class} {d} {transform} /> }
+    };
+    match shape {
+        Shape::Path(paint, d) => path(paint.class(), d.clone().into(), None),
+        Shape::ScaledPath(paint, d, origin, unit) => path(
+            paint.class(),
+            d.clone().into(),
+            Some(format!("translate({}) scale({unit:.3})", pair(*origin))),
+        ),
+        Shape::Value(mark, area) => {
+            let (class, d) = match mark {
+                Some(mark) => (mark.hue.class(), mark.outline.path()),
+                None => ("is-deleted", Picture::Tombstone.path()),
+            };
+            let transform =
+                format!("translate({}) scale({:.2})", pair(area.corner()), area.width / 16.0);
+            html! { <path {key} class={classes!("shape", class)} {d} {transform} /> }
+        }
+        Shape::Box(paint, area, radius) => {
+            let corner = area.corner();
+            let [x, y, width, height, rx] =
+                [corner.x, corner.y, area.width, area.height, *radius].map(number);
+            html! { <rect {key} class={paint.class()} {x} {y} {width} {height} {rx} /> }
+        }
+        Shape::Text(words) => text(key, words),
+    }
+}
+
+fn text(key: usize, text: &Text) -> Html {
+    let letters = match text.letters {
+        Letters::Note => "is-note",
+        Letters::Hash => "is-hash",
+        Letters::StrongNote | Letters::Word | Letters::Big | Letters::Huge => "is-strong",
+    };
+    let tone = match text.tone {
+        Tone::Plain => None,
+        Tone::Inverse => Some("is-inverse"),
+        Tone::Bad => Some("is-bad"),
+    };
+    let anchor = match text.align {
+        Align::Start => "start",
+        Align::Middle => "middle",
+        Align::End => "end",
+    };
+    html! {
+        <text {key} class={classes!(letters, tone)} x={number(text.at.x)} y={number(text.at.y)} text-anchor={anchor}
+            font-size={number(text.letters.size())}>{ &text.words }</text>
+    }
+}
+
+fn number(length: f64) -> String {
+    format!("{length:.1}")
+}

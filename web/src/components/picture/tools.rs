@@ -1,0 +1,76 @@
+//! The views that are a scene, each with its buttons.
+
+use ringside_language::text;
+use ringside_viewer::features::hash_ring::{HashRingFrame, HashRingMessage};
+use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
+use ringside_viewer::features::twins::TwinsMessage;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{LensFrame, Message, Part, SelectionMessage, View};
+use yew::prelude::*;
+
+use super::frame::{Tool, view_frame};
+use super::scene::ScenePicture;
+use crate::runtime::Runtime;
+
+/// Renders the open view. While the details of Messages are open, the diagram of all messages takes the picture's place.
+pub(crate) fn scene_view(runtime: &Runtime, view: &View) -> Html {
+    let tools = match &view.snapshot.lens {
+        // A lesson and an embedded run show only the picture.
+        _ if view.is_taught() || view.embedding.is_some() => Vec::new(),
+        LensFrame::Messages(frame) => {
+            let [previous, next] = frame
+                .neighbours
+                .map(|request| Some(SelectionMessage::SelectOperation(request?).into()));
+            vec![
+                Tool::action(text!("Previous"), previous),
+                Tool::action(text!("Next operation"), next),
+            ]
+        }
+        LensFrame::Merkle(frame) => merkle_tools(frame),
+        LensFrame::HashRing(frame) => hash_ring_tools(frame),
+        LensFrame::Twins(frame) => {
+            let next = frame.sides.is_some().then(|| TwinsMessage::ToNextDifference.into());
+            vec![Tool::action(text!("Next difference"), next)]
+        }
+        _ => Vec::new(),
+    };
+    let diagram = view.snapshot.diagram.as_ref().and_then(|_| runtime.render(Part::Diagram, view));
+    let picture = diagram.unwrap_or_else(|| html! { <ScenePicture playing={view.playing} /> });
+    view_frame(runtime, view, tools, SidePanel::Details, picture)
+}
+
+fn merkle_tools(frame: &MerkleFrame) -> Vec<Tool> {
+    let Some(line) = frame.exchange.as_ref().and_then(|shown| shown.exchange.as_ref()) else {
+        return Vec::new();
+    };
+    let is_over = line.ended.is_some() && (line.has_repaired || line.differing == 0);
+    vec![
+        Tool::action(
+            text!("Previous"),
+            frame.is_compared.then(|| MerkleMessage::StepBack(line.exchange).into()),
+        ),
+        Tool::action(
+            text!("Next comparison"),
+            (!is_over).then(|| MerkleMessage::StepForward(line.exchange).into()),
+        ),
+        Tool::action(
+            text!("Watch again"),
+            Some(MerkleMessage::WatchAgain(line.exchange, line.began).into()),
+        ),
+    ]
+}
+
+fn hash_ring_tools(frame: &HashRingFrame) -> Vec<Tool> {
+    let mut tools = vec![Tool::action(text!("Add a node"), Some(Message::AddNode))];
+    if let Some(change) = frame.last_change {
+        let shows_handover = frame.handover.is_some();
+        let name = if change.joins { text!("Last join") } else { text!("Last leave") };
+        tools.push(Tool::choice(
+            text!("Key"),
+            HashRingMessage::ShowHandover(false).into(),
+            !shows_handover,
+        ));
+        tools.push(Tool::choice(name, HashRingMessage::ShowHandover(true).into(), shows_handover));
+    }
+    tools
+}

@@ -1,0 +1,97 @@
+//! All that is known of a node, in words.
+
+use ringside_lab::frame::{Frame, NodeFrame, VersionFrame};
+use ringside_lab::{Duration, NodeId, Status};
+use ringside_language::{count, text};
+
+use ringside_viewer::format;
+
+/// The number of other nodes that are named one by one.
+const NAMED: usize = 5;
+
+/// Returns the one word for a node that is not well, or `None` if it is.
+pub(crate) fn node_state(node: &NodeFrame) -> Option<&'static str> {
+    match node.status {
+        _ if !node.up => Some(text!("down" in "on the ring")),
+        _ if node.paused => Some(text!("paused")),
+        Status::Joining => Some(text!("joining")),
+        Status::Leaving => Some(text!("leaving")),
+        _ => (node.slow_by > Duration::ZERO).then_some(text!("slow")),
+    }
+}
+
+/// Lists the nodes that believe a node to be down.
+pub(super) fn suspected_by(frame: &Frame, node: NodeId) -> Vec<NodeId> {
+    let suspicious = frame.nodes.iter().filter(|other| other.suspects.contains(&node));
+    suspicious.map(|other| other.id).collect()
+}
+
+/// Describes a node that is `behind` on this many keys.
+pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String {
+    let suspected_by = suspected_by(frame, node.id);
+    let mut parts = vec![text!("Node {node}", node = node.id)];
+    parts.push(if node.up { text!("up") } else { text!("down") }.to_owned());
+    parts.push(count!(node.keys, "# key", "# keys"));
+    let mut add = |holds: bool, part: &dyn Fn() -> String| parts.extend(holds.then(part));
+    add(frame.placement.is_some(), &|| text!("data centre {number}", number = node.centre + 1));
+    if let Some(rack) = node.rack {
+        add(true, &|| text!("rack {number}", number = rack + 1));
+    }
+    add(node.status == Status::Joining, &|| text!("joining").to_owned());
+    add(node.status == Status::Leaving, &|| text!("leaving").to_owned());
+    add(node.fetching > 0, &|| {
+        count!(node.fetching, "# range still to fetch", "# ranges still to fetch")
+    });
+    add(node.paused, &|| text!("paused").to_owned());
+    add(node.slow_by > Duration::ZERO, &|| {
+        text!("slower by {time}", time = format::span(node.slow_by))
+    });
+    add(node.waiting > 0, &|| count!(node.waiting, "# message waiting", "# messages waiting"));
+    add(node.skew_us != 0, &|| skew(node.skew_us));
+    for (target, held) in &node.hints {
+        add(true, &|| count!(*held, "keeps # hint for {target}", "keeps # hints for {target}"));
+    }
+    add(behind > 0, &|| count!(behind, "behind on # key", "behind on # keys"));
+    add(node.tombstones > 0, &|| count!(node.tombstones, "# tombstone", "# tombstones"));
+    add(!suspected_by.is_empty(), &|| {
+        text!("believed to be down by {nodes}", nodes = format::first_few(&suspected_by, NAMED))
+    });
+    add(!node.suspects.is_empty(), &|| {
+        text!("believes {nodes} to be down", nodes = format::first_few(&node.suspects, NAMED))
+    });
+    let mut replicas = frame.key.iter().flat_map(|key| &key.replicas).zip(1..);
+    let (held, rank) = replicas
+        .find(|(it, _)| it.node == node.id)
+        .map(|(it, rank)| (&it.versions, format::ordinal(rank)))
+        .unzip();
+    parts.extend(rank.map(|rank| text!("{rank} replica of the selected key")));
+    parts.extend(held.map(|held| text!("holds {versions} of it", versions = words(held))));
+    if node.coordinating > 0 {
+        parts.push(count!(
+            node.coordinating,
+            "coordinates # operation",
+            "coordinates # operations"
+        ));
+    }
+    if node.wipes > 0 {
+        parts.push(count!(node.wipes, "disk lost # time", "disk lost # times"));
+    }
+    parts.join(", ")
+}
+
+fn skew(us: i64) -> String {
+    let size = format::span(Duration::from_us(us.unsigned_abs()));
+    if us > 0 { text!("clock {size} ahead") } else { text!("clock {size} behind") }
+}
+
+/// Describes what a replica holds: `blue`, `blue and red`, or `nothing`.
+fn words(versions: &[VersionFrame]) -> String {
+    let value = |version: &VersionFrame| match &version.value {
+        Some(value) => format::client_text(value),
+        None => text!("a delete").to_owned(),
+    };
+    if versions.is_empty() {
+        return text!("nothing").to_owned();
+    }
+    format::first_few(&versions.iter().map(value).collect::<Vec<_>>(), NAMED)
+}

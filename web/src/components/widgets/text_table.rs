@@ -1,0 +1,25 @@
+//! A table of plain text.
+
+use yew::prelude::*;
+
+/// Renders a table under a title. The first cell of each row is its head. The table scrolls sideways if it has to.
+pub(crate) fn text_table(title: &str, heads: &[&str], rows: Vec<Vec<String>>) -> Html {
+    let row = |cells: Vec<String>| {
+        let mut cells = cells.into_iter();
+        html! {
+            <tr>
+                <th scope="row">{ cells.next() }</th>
+                { for cells.map(|cell| html! { <td>{ cell }</td> }) }
+            </tr>
+        }
+    };
+    html! {
+        <div class="lens-table" tabindex="0" role="group" aria-label={title.to_owned()}>
+            <table>
+                <caption>{ title }</caption>
+                <thead><tr>{ for heads.iter().map(|head| html! { <th scope="col">{ *head }</th> }) }</tr></thead>
+                <tbody>{ for rows.into_iter().map(row) }</tbody>
+            </table>
+        </div>
+    }
+}
