@@ -1,18 +1,23 @@
 // Benchmark of the page in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 60] [--only first|frames|ten|memory]
+//   node bench/bench.mjs --ringside PATH [--minutes 60] [--beside SITE] [--only first|frames|views|ten|memory]
 //
-// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table.
+// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the views are
+// also measured in the site of that folder, in turns.
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
 import { show, within } from '../browser/ringside.mjs';
+import { answerFrom } from '../browser/server.mjs';
 import { framesOf, quantile } from './trace.mjs';
 
 const { values: options } = parseArgs({
   options: {
     ringside: { type: 'string' },
     minutes: { type: 'string', default: '60' },
+    beside: { type: 'string' },
     only: { type: 'string' },
   },
 });
@@ -26,7 +31,16 @@ const SCENES = [
   { name: '10 nodes', nodes: 10, rate: 480, limits: { 1: 5, 4: 12 } },
   { name: '100 nodes', nodes: 100, rate: 3_200, limits: { 1: 12 } },
   // Two seconds of this run are some 15,000 events.
-  { name: 'a diagram of 2 s of 10 nodes', nodes: 10, rate: 480, wider: 4, limits: { 1: 12 } },
+  { name: 'the zoomable diagram, 2 s of 10 nodes', nodes: 10, rate: 480, wider: 4, limits: { 1: 12 } },
+];
+
+/** The views at real time: the key of each, the changes to the healthy scenario, the throttle, and the aim. */
+const VIEWS = [
+  ...Object.entries({ Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's', Compare: 'c', 'Hash ring': 'k', Gossip: 'g', Twins: 't' }).map(
+    ([name, key]) => ({ name, key, changes: { 'store.gossip.on': true, 'store.anti_entropy.on': true }, throttle: 4, aim: '25 ms' }),
+  ),
+  { name: 'Staleness at 200 requests a second', key: 's', changes: { 'load.rate': 200 }, throttle: 4, aim: '50 frames a second' },
+  { name: 'Messages with 10 nodes under load', key: 'd', crowd: { nodes: 10, rate: 480 }, throttle: 1, aim: '12 ms' },
 ];
 
 /** Returns the fragment that opens a run of the healthy scenario with some fields changed. */
@@ -92,13 +106,10 @@ const crowded = (scene) =>
 /** The milliseconds in which frames are measured. */
 const TRACED = 10_000;
 
-/** Measures the main thread's work per frame at real time, and the messages in flight. */
-async function frames(browser, base, scene, throttle) {
-  const { page } = await open(browser, base, scene.address ?? crowded(scene), { throttle });
+/** Plays at real time, and measures the main thread's work per frame. */
+async function traceFrames(browser, page) {
   await setSpeed(page, REAL_TIME);
-  if (scene.wider) await page.getByRole('tab', { name: 'Diagram', exact: true }).click();
-  for (let step = 0; step < (scene.wider ?? 0); step += 1) await button(page, 'Wider window').click();
-  await button(page, 'Play').click();
+  if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
   await page.waitForTimeout(4_000);
   await browser.startTracing(page, {
     categories: ['devtools.timeline', 'disabled-by-default-devtools.timeline'],
@@ -106,18 +117,45 @@ async function frames(browser, base, scene, throttle) {
   await page.waitForTimeout(TRACED);
   const work = framesOf(JSON.parse((await browser.stopTracing()).toString()).traceEvents);
   await button(page, 'Pause').click();
+  return { rate: (work.length / TRACED) * 1e3, p50: quantile(work, 0.5), p95: quantile(work, 0.95) };
+}
+
+/** Measures the frames of a scene, and the messages in flight. */
+async function frames(browser, base, scene, throttle) {
+  const { page } = await open(browser, base, scene.address ?? crowded(scene), { throttle });
+  if (scene.wider) {
+    await page.getByRole('tab', { name: 'Messages', exact: true }).click();
+    await button(page, 'Details').click();
+    for (let step = 0; step < scene.wider; step += 1) await button(page, 'Wider window').click();
+  }
+  const work = await traceFrames(browser, page);
   await show(page, 'Log');
   const flying = await page.getByRole('tab', { name: /^In flight \d+/ }).innerText();
   await page.context().close();
-  return {
-    scene: scene.name,
-    throttle,
-    flying: Number(flying.match(/\d+/)[0]),
-    rate: (work.length / TRACED) * 1e3,
-    p50: quantile(work, 0.5),
-    p95: quantile(work, 0.95),
-    limit: scene.limits[throttle],
-  };
+  return { scene: scene.name, throttle, flying: Number(flying.match(/\d+/)[0]), ...work, limit: scene.limits[throttle] };
+}
+
+/** Measures the frames of a view. */
+async function viewFrames(browser, base, { key, changes, crowd, throttle }) {
+  const { page } = await open(browser, base, crowd ? crowded(crowd) : link(changes), { throttle });
+  await page.keyboard.press(key);
+  const work = await traceFrames(browser, page);
+  await page.context().close();
+  return work;
+}
+
+/** Measures each view, and then the same view of the other site if there is one. */
+async function views(browser, base) {
+  const other = createServer((request, response) => answerFrom(options.beside, request, response));
+  if (options.beside) await once(other.listen(0, '127.0.0.1').unref(), 'listening');
+  const measured = [];
+  for (const view of VIEWS) {
+    const work = await viewFrames(browser, base, view);
+    const beside = options.beside && (await viewFrames(browser, `http://127.0.0.1:${other.address().port}/`, view));
+    measured.push({ view: view.name, throttle: view.throttle, aim: view.aim, ...work, beside });
+  }
+  other.close();
+  return measured;
 }
 
 /** Plays ten virtual minutes at full speed, counts long tasks, and then seeks to random moments. */
@@ -172,19 +210,24 @@ function seekTo(page, us) {
   );
 }
 
-/** Measures memory, in megabytes, after virtual minutes of the default scenario at full speed. */
+/** Measures memory, in megabytes, after ten and after more virtual minutes of the live chart at full speed. */
 async function memory(browser, base, minutes) {
   const { page, devtools } = await open(browser, base, link({}));
+  await page.keyboard.press('s');
   await page.waitForTimeout(1_000);
   await setSpeed(page, FULL_SPEED);
-  await button(page, 'Play').click();
-  while ((await seconds(page)) < minutes * 60) await page.waitForTimeout(250);
-  await button(page, 'Pause').click();
-  await devtools.send('HeapProfiler.collectGarbage');
-  const { usedSize } = await devtools.send('Runtime.getHeapUsage');
-  const program = await page.evaluate(() => window.programMemory.buffer.byteLength);
+  const after = async (played) => {
+    if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
+    while ((await seconds(page)) < played * 60) await page.waitForTimeout(50);
+    await button(page, 'Pause').click();
+    await devtools.send('HeapProfiler.collectGarbage');
+    const { usedSize } = await devtools.send('Runtime.getHeapUsage');
+    const program = await page.evaluate(() => window.programMemory.buffer.byteLength);
+    return { minutes: Math.floor((await seconds(page)) / 60), heap: usedSize / 1e6, program: program / 1e6 };
+  };
+  const measured = [await after(10), await after(minutes)];
   await page.context().close();
-  return { minutes, heap: usedSize / 1e6, program: program / 1e6 };
+  return measured;
 }
 
 /** Returns the milliseconds from the request to the first interactive paint, throttled four times. */
@@ -227,6 +270,7 @@ const MEASURES = {
     }
     return measured;
   },
+  views,
   ten: tenMinutes,
   memory: (browser, base) => memory(browser, base, Number(options.minutes)),
 };

@@ -78,7 +78,7 @@ test('a log that is dropped leads to the cheapest choice, whose run does what wa
   await best.click();
   await page.getByRole('button', { name: 'Compare', exact: true }).click();
   await expect(page.getByRole('region', { name: 'Twins' })).toBeVisible();
-  await expect(page.getByRole('region', { name: 'Both runs' })).not.toContainText('nothing to compare');
+  await expect(ringside.picture).toHaveAccessibleName(/reads were stale/);
 });
 
 test('the choices can be sorted and saved, and axe finds nothing', async ({ page }) => {

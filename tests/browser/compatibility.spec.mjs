@@ -47,7 +47,7 @@ test('a link opens its run, and shows what follows its question mark', async ({ 
   await page.goto(`./${links['built-in partition']}?lens=diagram&key=k1&speed=1-30`);
   await expect(title(page)).toContainText('A partition');
   await expect(page.getByRole('timer', { name: 'Virtual time' })).toContainText('20.000');
-  await expect(lens(page, 'Diagram')).toBeVisible();
+  await expect(lens(page, 'Messages')).toBeVisible();
   await show(page, 'Another value or key');
   await expect(key(page)).toHaveValue('k1');
 });

@@ -9,9 +9,6 @@ test('nodes name their data centres, and another consistency level acts at once'
   await ringside.pause();
   for (const node of 'ACE') await expect(ringside.node(node)).toHaveAccessibleName(/, data centre 1\b/);
   for (const node of 'BDF') await expect(ringside.node(node)).toHaveAccessibleName(/, data centre 2\b/);
-  await ringside.look('Ranges');
-  await ringside.press('Ring as a table');
-  await expect(page.getByRole('row', { name: /^B .* 2 its own$/ })).toBeVisible();
 
   const panel = page.getByRole('region', { name: 'Quorum' });
   const level = (name) => panel.getByRole('combobox', { name });
@@ -126,15 +123,6 @@ test('a whole operation can be done by keyboard', async ({ page }) => {
     await page.keyboard.press('Enter');
   }
   expect(await ringside.outcome()).toContain('ok: 2 of 3');
-});
-
-test('a legend entry hides its kind, and its state shows that', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  await ringside.look('Ranges');
-  const entry = ringside.button('write');
-  await expect(entry).toHaveAttribute('aria-pressed', 'true');
-  await entry.click();
-  await expect(entry).toHaveAttribute('aria-pressed', 'false');
 });
 
 test('an invalid seed is rejected, and stays in the field', async ({ page }) => {

@@ -1,4 +1,4 @@
-// The space-time diagram: its window, messages and events by pointer and by keys, highlights, and the file.
+// The zoomable diagram in the details of Messages: its window, messages and events by pointer and by keys, highlights, and the file.
 import { expect, test } from '@playwright/test';
 import { violations, violationsInBothThemes } from './axe.mjs';
 import { Ringside, show } from './ringside.mjs';
@@ -7,7 +7,7 @@ import { Ringside, show } from './ringside.mjs';
 class Diagram extends Ringside {
   constructor(page) {
     super(page);
-    this.view = page.getByRole('region', { name: 'Space-time diagram' });
+    this.view = page.getByRole('group', { name: 'Space-time diagram' });
     this.picture = page.getByRole('application', { name: /^Space and time from/ });
     this.said = page.getByRole('status', { name: 'Selected event' });
     this.table = page.getByRole('table', { name: 'Events in view' });
@@ -18,9 +18,14 @@ class Diagram extends Ringside {
   static async open(page, options) {
     await Ringside.open(page, options);
     const diagram = new Diagram(page);
-    await diagram.look('Diagram');
-    await expect(diagram.picture).toBeVisible();
+    await diagram.showDiagram();
     return diagram;
+  }
+
+  async showDiagram() {
+    await this.look('Messages');
+    await show(this.page, 'Details');
+    await expect(this.picture).toBeVisible();
   }
 
   /** Sends a request and steps until it has ended. */
@@ -58,7 +63,8 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
   await page.keyboard.press('ArrowLeft');
   await expect(diagram.said).toContainText('put cart, Ann');
   await expect(diagram.said).toContainText(/\d+ kept events? may have led to it/);
-  // The last event is the answer to the client, and the one before it on the same lane is its request.
+  // A late acknowledgement may be the last event of all. The last one on the top lane is the answer to the client.
+  for (const key of ['ArrowUp', 'ArrowUp', 'ArrowUp', 'ArrowRight']) await page.keyboard.press(key);
   await expect(diagram.said).toContainText(/^Ann, /);
   await page.keyboard.press('ArrowLeft');
   await expect(diagram.said).toContainText('reply from A to Ann');
@@ -72,6 +78,7 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
   await diagram.press('Select operation');
   await show(page, 'Votes');
   await expect(diagram.operation).toContainText('cart');
+  await diagram.showDiagram();
   await diagram.picture.focus();
   await page.keyboard.press('w');
   await expect(diagram.why).toContainText('this write was acknowledged');
@@ -121,7 +128,6 @@ test('the window follows now, moves, and holds the whole operation', async ({ pa
   expect(await diagram.messages()).toBeGreaterThan(shown);
   await expect(follow).toHaveAttribute('aria-pressed', 'false');
   await diagram.press('Earlier');
-  await page.keyboard.press('Escape');
   await diagram.press('Follow now');
   await expect(follow).toHaveAttribute('aria-pressed', 'true');
   await diagram.press('Earlier');
@@ -152,7 +158,6 @@ test('a pointer shows a message, a click selects it, and the legend hides a fami
   await expect(diagram.button('Other end of the message')).toBeEnabled();
 
   const all = await diagram.messages();
-  await page.getByText('Signs', { exact: true }).click();
   await diagram.button('write').click();
   await expect.poll(() => diagram.messages()).toBeLessThan(all);
   await diagram.button('write').click();
@@ -180,14 +185,15 @@ test('a crash and a cut are described, and a lost message has its reason', async
   await diagram.press('Crash');
   await diagram.choose('D');
   await diagram.press('Partition');
-  await diagram.look('Diagram');
+  await diagram.showDiagram();
   await expect(diagram.picture).toHaveAccessibleName(/C stopped/);
   await expect(diagram.picture).toHaveAccessibleName(/D cut off from/);
   for (const key of ['one', 'two', 'three']) {
     await diagram.ask('Write', { key, value: 'x', through: 'A' });
     await diagram.step(25);
   }
-  for (let widths = 0; widths < 4; widths += 1) await diagram.press('Wider window');
+  await diagram.press('Follow now');
+  while (!(await diagram.width.innerText()).endsWith('2 s')) await diagram.press('Wider window');
   await diagram.press('Table of events');
   const lost = diagram.table.getByRole('button', { name: /lost/ });
   await lost.first().click();

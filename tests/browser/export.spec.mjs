@@ -210,7 +210,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
   await test.step('a report compares both runs of the twins lens', async () => {
     await page.keyboard.press('Escape');
     await ringside.look('Twins');
-    await expect(page.getByRole('combobox', { name: 'Differs in', exact: true })).toBeVisible();
+    await expect(ringside.picture).toHaveAccessibleName(/reads were stale/);
     const both = (await save(page, 'Save as Markdown')).bytes.toString();
     expect(both.split('\n')[0]).toContain('two runs compared');
     expect(both).toContain(digest);

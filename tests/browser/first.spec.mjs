@@ -80,7 +80,7 @@ test('a lecturer shows a stale read, R and W, and a partition, and hands out the
 test('an engineer drops their latencies, runs their N, R and W, and measures another R', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
   await ringside.look('Compare');
-  await expect(page.locator('tr[aria-current]')).toContainText('ONE / QUORUM');
+  await expect(page.locator('tr[aria-current]')).toContainText('R 1, W 2');
   const rows = Array.from({ length: 400 }, (_, row) => `${1 + (row % 40)},${1 + (row % 7)}`);
   await dropFile(page, 'delays.csv', `w,ars\n${rows.join('\n')}\n`);
   const choices = page.getByRole('region', { name: 'Choices of N, R and W' });

@@ -24,7 +24,6 @@ async function state(ringside) {
     await page.getByText(/^cut: /).count(),
     await role('region', { name: 'Selected operation' }).allInnerTexts(),
     await role('status', { name: 'What happens' }).innerText(),
-    await role('group', { name: 'Zoom' }).allInnerTexts(),
   ]);
 }
 
@@ -59,18 +58,15 @@ test('the listed keys reach the page, and none does when switched off', async ({
   await ringside.ask('Write', { value: 'blue' });
   await ringside.step(6);
   const last = await ringside.us();
-  /** A part of the run lies ahead and a part behind, a node is chosen, and the ring is near. */
+  /** A part of the run lies ahead and a part behind, and a node is chosen. */
   const started = async () => {
     await page.keyboard.press('Escape');
     await expect(page.getByRole('dialog')).toHaveCount(0);
     await ringside.pause();
     await ringside.showMechanisms(false);
-    await ringside.look('Ranges');
+    await ringside.look('Ring');
     await ringside.scrubTo(Math.round(last / 2));
     await ringside.choose('E');
-    const whole = page.getByRole('button', { name: /show the whole ring/ });
-    if (await whole.isEnabled()) await whole.click();
-    await ringside.press('Zoom in');
     await page.getByRole('status', { name: 'What happens' }).click();
   };
   // Native tests check the message of every key, and what it does.

@@ -1,5 +1,6 @@
 // The layout: what is on one screen together, what stays in its place, and what is large enough to read.
 import { expect, test } from '@playwright/test';
+import { legibilityFaults } from './legibility.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
 
 /** Returns the box of an element on the screen. */
@@ -141,18 +142,13 @@ test('no letter is lower than 11 px on a small projector', async ({ page }) => {
 
 test('a key of 64 letters moves and covers nothing', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.look('Ranges');
-  const strip = ringside.ring;
-  const before = await box(strip);
+  await ringside.look('Hash ring');
+  const before = await box(ringside.picture);
   await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('k'.repeat(64));
-  await expect(page.locator('.key-tag')).toContainText('kkkk');
-  expect(await box(strip)).toEqual(before);
-  const tag = await box(page.locator('.key-tag'));
-  const nodes = await page.getByRole('button', { name: /^Node [A-E],/ }).all();
-  for (const node of await Promise.all(nodes.map(box))) {
-    expect(node.left >= tag.right || node.top >= tag.bottom).toBe(true);
-  }
+  await expect(ringside.picture).toContainText('kkkk');
+  expect(await box(ringside.picture)).toEqual(before);
+  expect(await legibilityFaults(page, 13)).toEqual([]);
   await expect(ringside.button('Write')).toBeInViewport();
 });
 

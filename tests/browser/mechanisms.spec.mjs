@@ -142,7 +142,8 @@ test('with gossip on, its messages are shown', async ({ page }) => {
     await ringside.press('Step');
   }
   await expect(flights).toContainText(/gossip\s*[A-E] → [A-E]/);
-  await ringside.look('Ranges');
+  await ringside.look('Messages');
+  await ringside.press('Details');
   const family = ringside.button('gossip');
   await expect(family).toHaveAttribute('aria-pressed', 'true');
   await family.click();

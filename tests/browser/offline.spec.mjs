@@ -55,8 +55,8 @@ test('the second visit works without a network, with all parts of the page', asy
     await page.getByRole('button', { name: 'Runs', exact: true }).click();
     await expect(page.getByRole('link', { name: /^A stale read with nothing broken/ })).toBeVisible();
     await page.keyboard.press('Escape');
-    await page.getByRole('tab', { name: 'Diagram' }).click();
-    await expect(page.getByRole('region', { name: 'Space-time diagram' })).toBeVisible();
+    await page.getByRole('tab', { name: 'Messages' }).click();
+    await expect(page.getByRole('region', { name: 'Messages' })).toBeVisible();
   } finally {
     site.close();
   }

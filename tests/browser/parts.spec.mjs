@@ -31,14 +31,14 @@ test.describe('on a first visit', () => {
 });
 
 test('a lens that does not arrive says so in its place, and can be asked for again', async ({ page }) => {
-  await page.route('**/split_lenses.wasm', (route) => route.abort());
+  await page.route('**/split_views.wasm', (route) => route.abort());
   const ringside = await Ringside.open(page);
-  await ringside.look('Merkle');
+  await ringside.look('Merkle trees');
   await expect(page.getByRole('alert')).toContainText('did not arrive');
   // The rest of the page goes on.
   await ringside.ask('Write', { value: 'blue' });
   await expect(ringside.operation).toContainText('put colour');
-  await page.unroute('**/split_lenses.wasm');
+  await page.unroute('**/split_views.wasm');
   await ringside.press('Try again');
-  await expect(page.getByRole('region', { name: 'Merkle trees of two replicas' })).toContainText('Anti-entropy');
+  await expect(ringside.picture).toHaveAccessibleName(/^The Merkle trees of/);
 });

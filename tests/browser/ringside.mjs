@@ -9,7 +9,7 @@ const SPEEDS = [
 ];
 
 /** All views. */
-export const VIEWS = ['Diagram', 'Versions', 'Staleness', 'Compare', 'Ranges', 'Merkle', 'Gossip', 'Twins', 'Ring'];
+export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Compare', 'Hash ring', 'Gossip', 'Twins', 'Ring'];
 
 /** The panels that have these buttons. */
 const PANELS = {
@@ -30,7 +30,7 @@ const IN_MENU = /^(Keys|(Dark|Light) colours|Deutsch|Second window|Keep for use 
 export async function show(page, name) {
   const before = await page.locator('.side').evaluate((side, name) => {
     const before = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
-    const buttons = [...document.querySelectorAll('#more-menu button, .picks button')];
+    const buttons = [...document.querySelectorAll('#more-menu button, .picks button, .view-details')];
     const opener = buttons.find((it) => (it.ariaLabel ?? it.textContent) === name);
     if (before !== name) (name ? opener : side.querySelector('.panel-close')).click();
     return before;
@@ -72,6 +72,8 @@ export class Ringside {
     this.replicas = page.getByRole('table', { name: 'What each replica holds' });
     this.sentence = page.getByRole('status', { name: 'What happens' });
     this.ring = page.getByRole('img', { name: /^A ring of/ });
+    this.picture = page.locator('.scene').getByRole('img').first();
+    this.details = page.getByRole('region', { name: 'Details', exact: true });
     this.title = page.getByTitle('This run', { exact: true });
     this.log = page.getByRole('log', { name: 'Event log' });
     this.digest = page.getByRole('status', { name: 'Digest' });

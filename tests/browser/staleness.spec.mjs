@@ -172,6 +172,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
 test('a row of Compare is applied, marked, and filled while it is in force', async ({ page }) => {
   const ringside = await openScenario(page, 'Stale reads without any failure');
   await ringside.look('Compare');
+  await ringside.press('Details');
   const row = (name) =>
     page.getByRole('row').filter({ has: page.getByRole('button', { name, exact: true }) });
   const [first, other] = [row('Apply 3, 1, 1 as N, R, W'), row('Apply 3, 2, 2 as N, R, W')];
@@ -186,6 +187,19 @@ test('a row of Compare is applied, marked, and filled while it is in force', asy
   await expect(other).not.toContainText('of all reads');
   await runTo(page, 5);
   await expect(other).toContainText(/of all reads: 0.*measured \d/);
+});
+
+test('Compare predicts the time that a client waits, and a click on a row applies it', async ({ page }) => {
+  const ringside = await Ringside.open(page, { quiet: false });
+  await ringside.look('Compare');
+  const row = page.getByRole('row', { name: /^Apply R 1, W 1/ });
+  // With R = 1 the coordinator may answer from its own disk, but the client is 3 ms away from it.
+  const readLatency = row.getByRole('cell').nth(3);
+  await expect(readLatency).toHaveText(/\d\sms$/, { timeout: 30_000 });
+  expect(Number.parseFloat(await readLatency.innerText())).toBeGreaterThanOrEqual(6);
+  await readLatency.click();
+  await expect(row).toHaveAttribute('aria-current', 'true');
+  await expect(page.getByRole('spinbutton', { name: 'R', exact: true })).toHaveValue('1');
 });
 
 test('a key opens the view, Escape closes it, and the focus follows', async ({ page }) => {

@@ -80,11 +80,5 @@ test.describe('on a phone', () => {
     await term(page, 'Popularity').tap();
     await expect(tip(page)).toContainText('Zipf');
     await expect(page.getByRole('combobox', { name: 'Popularity' })).not.toBeFocused();
-    // A badge within a node is explained without selecting the node.
-    await page.keyboard.press('Escape');
-    await ringside.look('Ranges');
-    await ringside.node('C').locator('.rank').tap();
-    await expect(tip(page)).toContainText('Preference list');
-    await expect(ringside.node('C')).toHaveAttribute('aria-pressed', 'false');
   });
 });

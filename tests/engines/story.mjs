@@ -5,16 +5,16 @@
 // whole accessible name, or `{ starts }`.
 import { expect } from '@playwright/test';
 
-/** The lenses, each with a word that only its own view has. */
+/** The lenses, each with words of its picture. */
 const LENSES = {
-  Diagram: /Space-time diagram/,
-  Versions: /Versions of “fruit”[^]*green pear/,
-  Merkle: /Merkle trees of two replicas/,
-  Gossip: /what each node believes[^]*incarnation/,
-  Twins: /Differs in[^]*compared up to/,
+  Messages: /writer|reader/,
+  Versions: /green pear/,
+  'Merkle trees': /[\da-f]{4}/,
+  Gossip: /A[^]*E/,
+  Twins: /reads were stale/,
   Staleness: /Replicas behind/,
-  Compare: /QUORUM[^]*were measured/,
-  Ranges: /As seen by/,
+  Compare: /Stale right after a write/,
+  'Hash ring': /fruit/,
   Ring: /green pear/,
 };
 

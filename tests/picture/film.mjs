@@ -2,9 +2,10 @@
 //
 //   node picture/film.mjs FILE
 //
-// A first visit up to the old value, the press that the sentence offers, and the read after it. The page is little wider than
-// the 830 pixels in which a repository shows the film, so that its letters can be read there.
+// A tour of the five animations: the ring with its votes, a conflict, a Merkle diff and the live chart. The page is little
+// wider than the 830 pixels in which a repository shows the film, so that its letters can be read there.
 import { writeFileSync } from 'node:fs';
+import { expect } from '@playwright/test';
 import gifenc from 'gifenc';
 import { PNG } from 'pngjs';
 import { headless } from '../browser/headless.mjs';
@@ -14,7 +15,11 @@ const [file] = process.argv.slice(2);
 if (!file) throw new Error('Name the file to write.');
 
 const [width, height] = [960, 660];
-const [FRAME_MS, STILL_MS, FRAMES_MAX] = [80, 4_000, 400];
+const FRAME_MS = 100;
+/** The time for which the result of a scene is shown. */
+const STILL_MS = 3_000;
+const MOST_FRAMES = 700;
+const MOST_BYTES = 2_000_000;
 /** The colour of a pixel that stays as it was. */
 const SAME = 255;
 
@@ -25,18 +30,45 @@ await headless(async (browser, baseURL) => {
   await page.clock.pauseAt(60_000);
   await page.goto('./');
   const ringside = new Ringside(page);
-  const filmUntil = async (words) => {
-    for (let isThere = false; !isThere; ) {
-      if (frames.length === FRAMES_MAX) throw new Error(`The page never said "${words}".`);
+  const shoot = async (delay) => {
+    const { data } = PNG.sync.read(await page.screenshot({ animations: 'disabled' }));
+    frames.push({ data, delay });
+  };
+  const filmFor = async (ms) => {
+    for (let filmed = 0; filmed < ms; filmed += FRAME_MS) {
       await page.clock.runFor(FRAME_MS);
-      isThere = (await ringside.sentence.innerText()).includes(words);
-      const { data } = PNG.sync.read(await page.screenshot({ animations: 'disabled' }));
-      frames.push({ data, delay: isThere ? STILL_MS : FRAME_MS });
+      await shoot(FRAME_MS);
     }
   };
+  const filmUntil = async (words) => {
+    while (!(await ringside.sentence.innerText()).includes(words)) {
+      if (frames.length >= MOST_FRAMES) throw new Error(`The page never said "${words}".`);
+      await filmFor(FRAME_MS);
+    }
+    await shoot(STILL_MS);
+  };
+  /** Clicks a button or a tab as soon as its part of the page has arrived. */
+  const click = async (role, name) => {
+    const control = page.getByRole(role, { name }).first();
+    await expect.poll(() => page.clock.runFor(20).then(() => control.isVisible())).toBe(true);
+    await control.dispatchEvent('click');
+  };
+
   await filmUntil('a stale value');
-  await ringside.button('R 1 → 2').dispatchEvent('click');
-  await filmUntil('The read gets green');
+  await click('tab', 'Versions');
+  await click('button', 'Make a conflict');
+  await filmUntil('are concurrent');
+  await click('button', 'Merge them');
+  await filmUntil('so one version is left');
+  await click('tab', 'Merkle trees');
+  await click('button', 'lose a write');
+  await filmUntil('the same root');
+  await click('tab', 'Staleness');
+  await click('button', 'Start traffic');
+  await filmFor(3_000);
+  await click('button', /^Partition$/);
+  await filmFor(6_000);
+  await shoot(STILL_MS);
 });
 
 const stills = frames.filter((frame) => frame.delay === STILL_MS).map((frame) => frame.data);
@@ -57,5 +89,6 @@ for (const { data, delay } of frames) {
   before = data;
 }
 film.finish();
+if (film.bytes().length > MOST_BYTES) throw new Error(`The film has ${film.bytes().length} bytes, which is too many.`);
 writeFileSync(file, film.bytes());
 console.log(`${file}: ${Math.round(film.bytes().length / 1000)} KB`);

@@ -18,9 +18,9 @@ const read = (path) => JSON.parse(readFileSync(new URL(`../../crates/${path}`, i
 /** The views with a picture that can be read on a card, and its name in the dialog. Any other card shows the ring. */
 const SUBJECTS = {
   versions: ['Versions', 'The picture alone'],
-  merkle: ['Merkle', 'The picture alone'],
+  merkle: ['Merkle trees', 'The picture alone'],
   staleness: ['Staleness', 'The picture alone'],
-  ranges: ['Ranges', 'Ranges'],
+  ranges: ['Hash ring', 'The picture alone'],
 };
 
 async function exportCard(page, card) {

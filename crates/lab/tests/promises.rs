@@ -228,6 +228,7 @@ fn writes_under_a_weaker_quorum_are_promised_only_once_they_are_repaired() {
     assert!((5..=20).contains(&keys), "{keys} of 20 keys");
     assert_eq!(promise.words(), "A read can miss the last write now, although R + W > N.");
     // New writes bring W copies each.
+    assert_eq!(promise.strength_for_new_writes(), Strength::Kept);
     run.run(8_000);
     assert!(!run.broken.is_empty(), "reads were stale until then");
     assert_eq!(run.lab.promise().strength(), Strength::Kept, "{:?}", run.lab.promise());

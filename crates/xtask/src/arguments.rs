@@ -77,6 +77,9 @@ pub(crate) struct BenchOptions {
     /// The virtual minutes after which the memory of the page is measured.
     #[arg(long, default_value_t = 60, requires = "browser", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) minutes: u32,
+    /// The folder of another built site, such as that of an earlier commit. Its views are measured in the same run.
+    #[arg(long, requires = "browser", value_name = "SITE")]
+    pub(crate) beside: Option<std::path::PathBuf>,
 }
 
 #[derive(Args, Debug)]

@@ -34,7 +34,10 @@ impl Feature for Explanations {
         session.select_operation(request);
         session.close_explanation();
         session.time.why = Some(Rc::new(Why { request, asked, explanation }));
-        session.show_panel(Some(SidePanel::Operation));
+        // The zoomable diagram highlights the evidence, so it stays open.
+        if !session.shows_diagram() {
+            session.show_panel(Some(SidePanel::Operation));
+        }
     }
 }
 

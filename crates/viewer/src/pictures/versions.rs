@@ -206,7 +206,11 @@ impl<'frame> Cards<'frame> {
         };
         let left = Point::new(6.0 - self.width() / 2.0, y);
         scene.try_text(Text::note(left, &place).aligned(Align::Start).bad_if(is_lost));
-        let state = if is_living && !is_lost { text!("current") } else { text!("replaced") };
+        let state = match is_living && !is_lost {
+            true if lineage.current.len() > 1 => text!("sibling"),
+            true => text!("current"),
+            false => text!("replaced"),
+        };
         let facts = [state, &clock, &place].into_iter().filter(|fact| !fact.is_empty());
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
     }

@@ -56,10 +56,11 @@ impl Session {
 
     /// Opens a view, and closes the details of the view before.
     pub(crate) fn set_lens(&mut self, lens: Lens) {
-        if lens != self.layout.lens {
-            self.layout
-                .panel
-                .take_if(|panel| matches!(panel, SidePanel::Details | SidePanel::Measurements));
+        let has_details =
+            matches!(self.layout.panel, Some(SidePanel::Details | SidePanel::Measurements));
+        if lens != self.layout.lens && has_details {
+            self.layout.panel = None;
+            self.close_explanation();
         }
         self.layout.lens = lens;
     }
@@ -67,6 +68,11 @@ impl Session {
     /// Whether the details of the open view are shown.
     pub(crate) fn shows_details(&self) -> bool {
         self.layout.panel == Some(SidePanel::Details)
+    }
+
+    /// Whether the zoomable diagram is shown, which comes with the details of Messages.
+    pub(crate) fn shows_diagram(&self) -> bool {
+        self.layout.lens == Lens::Messages && self.shows_details()
     }
 
     /// Opens a panel in place of the open one, or closes it.

@@ -25,7 +25,7 @@ use crate::harness::{Browser, Tab};
 const LINKS: &str = include_str!("../../../../tests/compatibility/links.txt");
 
 /// The lenses with their names in addresses and in storage.
-const LENSES: [(&str, &str, Lens); 7] = [
+const LENSES: [(&str, &str, Lens); 12] = [
     ("ring", "Ring", Lens::Ring),
     ("diagram", "Diagram", Lens::Messages),
     ("versions", "Versions", Lens::Versions),
@@ -33,6 +33,11 @@ const LENSES: [(&str, &str, Lens); 7] = [
     ("gossip", "Gossip", Lens::Gossip),
     ("twins", "Twins", Lens::Twins),
     ("staleness", "Staleness", Lens::Staleness),
+    ("compare", "Compare", Lens::Compare),
+    ("ranges", "Ranges", Lens::HashRing),
+    ("messages", "Diagram", Lens::Messages),
+    ("merkle-trees", "Merkle", Lens::Merkle),
+    ("hash-ring", "Ranges", Lens::HashRing),
 ];
 
 /// The knobs of a twin. Their names and values are English in every language.

@@ -202,7 +202,7 @@ fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
     );
     tab.send(DiagramMessage::ExplainOperation);
     assert_eq!(tab.view().time.why.as_ref().map(|why| why.request), Some(write.request));
-    tab.open_panel(SidePanel::Details);
+    assert!(tab.view().snapshot.diagram.is_some(), "the diagram stays, to show the evidence");
     tab.send(RunMessage::Reset);
     assert!(diagram(&tab).chosen.is_none() && !diagram(&tab).chosen_is_gone);
 }

@@ -20,7 +20,7 @@ pub(crate) use weight::check as check_weight;
 /// Runs the benchmarks and prints their tables.
 pub(crate) fn bench(context: &Context, options: &BenchOptions) -> Result<()> {
     if options.browser {
-        return page::measure(context, options.minutes);
+        return page::measure(context, options.minutes, options.beside.as_deref());
     }
     throughput::measure(context)?;
     commands::measure(context)?;

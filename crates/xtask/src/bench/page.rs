@@ -1,7 +1,9 @@
 //! Measurements of the page in a real browser, by `tests/bench/bench.mjs`, as a table in the
 //! documentation.
 
-use anyhow::{Context as _, Result, anyhow};
+use std::path::Path;
+
+use anyhow::{Context as _, Result, anyhow, ensure};
 use serde_json::Value;
 
 use super::weight;
@@ -19,9 +21,15 @@ const MARKS: [&str; 2] = ["<!-- page: begin -->", "<!-- page: end -->"];
 
 /// Builds the page, measures it, prints the table and writes it into the documentation.
 ///
-/// The memory is that after a number of virtual minutes.
-pub(crate) fn measure(context: &Context, minutes: u32) -> Result<()> {
+/// The memory is that after a number of virtual minutes. `beside` is another built site, whose views are measured too.
+pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) -> Result<()> {
     let project = &context.project;
+    let beside = beside.map(|site| {
+        let page = site.join("index.html");
+        ensure!(page.is_file(), "{} is missing. --beside needs a built site.", page.display());
+        Ok(std::path::absolute(site)?)
+    });
+    let beside = beside.transpose()?;
     node::ensure()?;
     let chromium = CHROMIUM.ensure(project)?;
     node::install_packages(project)?;
@@ -35,6 +43,7 @@ pub(crate) fn measure(context: &Context, minutes: u32) -> Result<()> {
         .arg("--ringside")
         .arg(ringside.with_extension(std::env::consts::EXE_EXTENSION))
         .args(["--minutes", &minutes.to_string()])
+        .args(beside.iter().map(|site| format!("--beside={}", site.display())))
         .in_folder(project, "tests")
         .env(CHROMIUM.variable, chromium)
         .read("The page could not be measured.")?;
@@ -51,7 +60,6 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
     let ms = |path: &str| format!("{:.1} ms", at(path));
     let mut rows = Vec::new();
     for frame in report["frames"].as_array().into_iter().flatten() {
-        let number = |name: &str| frame[name].as_f64().unwrap_or(f64::NAN);
         rows.push([
             format!(
                 "work a frame, {}, {} in flight, {}x throttle: p95 (median)",
@@ -59,15 +67,11 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
                 frame["flying"],
                 frame["throttle"]
             ),
-            format!(
-                "{:.1} ms ({:.1}), {:.0} frames a second",
-                number("p95"),
-                number("p50"),
-                number("rate")
-            ),
+            frame_work(frame),
             format!("{} ms", frame["limit"]),
         ]);
     }
+    rows.extend(report["views"].as_array().into_iter().flatten().map(view_row));
     rows.push([
         "tasks over 50 ms in ten virtual minutes at full speed".into(),
         format!(
@@ -83,15 +87,19 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         format!("{} ({:.1})", ms("/ten/seek_p90"), at("/ten/seek_p50")),
         "100 ms".into(),
     ]);
-    rows.push([
-        format!("memory after {} virtual minutes", at("/memory/minutes")),
-        format!(
-            "{:.1} MB of the program, {:.1} MB of scripts",
-            at("/memory/program"),
-            at("/memory/heap")
-        ),
-        "60 MB of the program".into(),
-    ]);
+    for (index, aim) in ["", "10 MB more at most, and 60 MB of the program"].into_iter().enumerate()
+    {
+        let memory = |name: &str| at(&format!("/memory/{index}/{name}"));
+        rows.push([
+            format!("memory after {} virtual minutes of the live chart", memory("minutes")),
+            format!(
+                "{:.1} MB of the program, {:.1} MB of scripts",
+                memory("program"),
+                memory("heap")
+            ),
+            aim.into(),
+        ]);
+    }
     rows.push([
         format!("first picture that answers, 4x throttle: median of {}", at("/first/visits")),
         format!("{:.2} s", at("/first/p50") / 1e3),
@@ -106,6 +114,22 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
     }
     let lines = rows.iter().map(|row| format!("| {} |\n", row.join(" | ")));
     "| what | measured | aim |\n|---|---:|---:|\n".to_owned() + &lines.collect::<String>()
+}
+
+fn view_row(view: &Value) -> [String; 3] {
+    let words = |name: &str| view[name].as_str().unwrap_or_default().to_owned();
+    let beside = view.get("beside").map(|other| format!("; the other site: {}", frame_work(other)));
+    [
+        format!("work a frame, {}, {}x throttle: p95 (median)", words("view"), view["throttle"]),
+        frame_work(view) + &beside.unwrap_or_default(),
+        words("aim"),
+    ]
+}
+
+fn frame_work(frames: &Value) -> String {
+    let [p95, p50, rate] =
+        ["p95", "p50", "rate"].map(|name| frames[name].as_f64().unwrap_or(f64::NAN));
+    format!("{p95:.1} ms ({p50:.1}), {rate:.0} frames a second")
 }
 
 /// Writes the table between its marks.
@@ -133,11 +157,17 @@ mod tests {
             "first": { "visits": 7, "p50": 1230.0 },
             "frames": [{ "scene": "10 nodes", "throttle": 4, "flying": 301, "rate": 58.2, "p50": 3.0, "p95": 5.25, "limit": 16 }],
             "ten": { "took_s": 61.0, "long_tasks": 0, "longest_ms": 0.0, "seeks": 60, "seek_p50": 20.0, "seek_p90": 44.4 },
-            "memory": { "minutes": 60, "program": 45.2, "heap": 2.6 },
+            "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "rate": 60.0, "p50": 2.0, "p95": 9.0,
+                "beside": { "rate": 30.0, "p50": 8.0, "p95": 40.0 } }],
+            "memory": [{ "minutes": 10, "program": 40.0, "heap": 2.5 }, { "minutes": 60, "program": 45.2, "heap": 2.6 }],
         });
         let table = table(&report, [299_600, 899_600]);
         let lines: Vec<_> = table.lines().collect();
-        assert_eq!(lines.len(), 9, "{table}");
+        assert_eq!(lines.len(), 11, "{table}");
+        assert!(
+            lines[3].contains("9.0 ms (2.0), 60 frames a second; the other site: 40.0 ms"),
+            "{table}"
+        );
         assert!(
             lines[2].contains("301 in flight, 4x throttle")
                 && lines[2].contains("5.2 ms (3.0), 58 frames a second | 16 ms"),

@@ -12,6 +12,7 @@ use super::legend::Legend;
 use super::plot::Plot;
 use super::signs::Signs;
 use crate::browser::styles;
+use crate::components::time::WhyPanel;
 use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../../static/styles/diagram.css");
@@ -35,13 +36,16 @@ pub(crate) fn diagram_picture(_: &Runtime, view: &View) -> Html {
     }
 }
 
-/// Renders the selected event, and the legend.
+/// Renders the open explanation, the selected event, and the legend.
 pub(crate) fn diagram_details(runtime: &Runtime, view: &View) -> Html {
     let Some((_, frame)) = &view.snapshot.diagram else { return Html::default() };
     let runtime = runtime.clone();
     let on_toggle = move |family| runtime.send(LayoutMessage::ToggleFamily(family));
     html! {
         <>
+            if let Some(why) = &view.time.why {
+                <WhyPanel why={why.clone()} />
+            }
             <EventCard event={frame.chosen.clone()} parts={frame.parts} clocks={frame.clocks.clone()}
                 gone={frame.chosen_is_gone} explains={view.time.why.is_some()} />
             <Signs />

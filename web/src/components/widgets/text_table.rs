@@ -2,6 +2,9 @@
 
 use yew::prelude::*;
 
+/// The most bytes of a cell that is kept on one line, such as a number with its unit.
+const SHORT: usize = 12;
+
 /// Renders a table under a title. The first cell of each row is its head. The table scrolls sideways if it has to.
 pub(crate) fn text_table(title: &str, heads: &[&str], rows: Vec<Vec<String>>) -> Html {
     let row = |cells: Vec<String>| {
@@ -9,7 +12,7 @@ pub(crate) fn text_table(title: &str, heads: &[&str], rows: Vec<Vec<String>>) ->
         html! {
             <tr>
                 <th scope="row">{ cells.next() }</th>
-                { for cells.map(|cell| html! { <td>{ cell }</td> }) }
+                { for cells.map(|cell| html! { <td class={(cell.len() <= SHORT).then_some("is-short")}>{ cell }</td> }) }
             </tr>
         }
     };

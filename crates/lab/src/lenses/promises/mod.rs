@@ -132,6 +132,15 @@ impl Promise {
         }
     }
 
+    /// Returns how far the promise goes for writes from now on. Earlier writes on too few replicas do not count.
+    pub fn strength_for_new_writes(&self) -> Strength {
+        let is_of_the_past = |exception| matches!(exception, &Exception::FewCopies(_));
+        match self.strength() {
+            Strength::Broken if self.exceptions.iter().all(is_of_the_past) => Strength::Kept,
+            strength => strength,
+        }
+    }
+
     /// Returns the main reason why the promise is broken, or why it is kept although ranges are moving, in a
     /// sentence. `None` if there is nothing to explain.
     pub fn reason(&self) -> Option<String> {

@@ -16,7 +16,6 @@ use crate::pictures::diagram::{
     Description, DiagramFrame, Evidence, Lanes, Picture, Room, Row, Scale, Subject, clocks,
     describe, draw, find, summary,
 };
-use crate::state::lens::Lens;
 use crate::state::time::Why;
 use crate::{Change, Deadline, Feature, Message, SelectionMessage, Session, Snapshot, Viewer};
 
@@ -296,7 +295,7 @@ impl Feature for Diagram {
     }
 
     fn update(&mut self, session: &mut Session) {
-        if session.layout.lens != Lens::Messages || !session.shows_details() {
+        if !session.shows_diagram() {
             self.events = None;
             return;
         }

@@ -1,0 +1,43 @@
+// Gossip: what the nodes believe about one of them.
+import { expect, test } from '@playwright/test';
+import { Ringside } from './ringside.mjs';
+
+test('a partition makes the others suspect a running node, and phi crosses the threshold', async ({ page }) => {
+  test.slow();
+  const ringside = await Ringside.open(page);
+  const playUntil = (words) =>
+    ringside.playUntil(() => expect(ringside.sentence).toContainText(words, { timeout: 60_000 }), { faster: 0 });
+  await ringside.setSpeed('3×');
+  await page.keyboard.press('g');
+  await expect(ringside.sentence).toContainText('Gossip is off');
+  await ringside.press('Switch on: Gossip');
+  await ringside.press('Play');
+  await expect.poll(async () => Number.parseFloat(await ringside.clock.innerText()), { timeout: 30_000 }).toBeGreaterThan(5);
+  await ringside.pause();
+
+  await ringside.look('Ring');
+  await ringside.choose('E');
+  await ringside.press('Partition');
+  await ringside.look('Gossip');
+  await playUntil('All running nodes suspect E.');
+  await expect(ringside.sentence).toContainText('E is running');
+
+  await ringside.press('Details');
+  const matrix = page.getByRole('table', { name: 'Beliefs by observer and subject' });
+  const beliefsOfA = matrix.getByRole('row', { name: /^A / }).getByRole('cell');
+  await expect(beliefsOfA.nth(1)).toHaveText('up');
+  await expect(beliefsOfA.nth(4)).toContainText('(wrong)');
+  const chart = page.getByRole('figure', { name: 'Phi of E at A', exact: true });
+  const caption = await chart.getByText(/^Silent for/).innerText();
+  expect(Number(caption.match(/phi is ([\d.]+)/)[1])).toBeGreaterThan(8);
+  await chart.getByRole('button', { name: 'Table of Phi of E at A' }).click();
+  await expect(chart.getByRole('cell').first()).toBeVisible();
+  const values = (await chart.getByRole('cell').allInnerTexts()).map(Number).filter(Number.isFinite);
+  expect(Math.max(...values)).toBeGreaterThan(8);
+
+  await page.getByRole('combobox', { name: 'Subject' }).selectOption({ label: 'D' });
+  await expect(page.getByRole('figure', { name: 'Phi of D at A', exact: true })).toBeVisible();
+  await page.keyboard.press('Escape');
+  await ringside.press('Heal');
+  await playUntil('Each node believes that all others are up.');
+});

@@ -1,0 +1,51 @@
+// The hash ring: the walk of a key to its replicas, what a join moves, and the state of the keys in its details.
+import { expect, test } from '@playwright/test';
+import { ringside as command } from './command.mjs';
+import { Ringside } from './ringside.mjs';
+
+/** The cells of the row of a node or a key in the details. */
+const cells = (page, name) =>
+  page.getByRole('row').filter({ has: page.getByRole('rowheader', { name, exact: true }) }).getByRole('cell');
+
+test('the walk ends at the replicas of the key, and a join is compared with hash mod N', async ({ page }) => {
+  const ringside = await Ringside.open(page);
+  const [first, second, third] = await ringside.replicasOfTheKey();
+  await ringside.look('Hash ring');
+  await expect(ringside.picture).toHaveAccessibleName(new RegExp(`Its replicas are ${first}, ${second}, ${third}`));
+  await page.getByRole('region', { name: 'Hash ring' }).getByRole('button', { name: 'Add a node' }).click();
+  await expect(ringside.sentence).toContainText(/F joins and takes over \d+ ranges/);
+  const [onRing, modN] = (await ringside.sentence.innerText()).match(/\d+(?=%)/g).map(Number);
+  expect(onRing).toBeLessThan(modN / 2);
+  await expect(ringside.picture).toContainText('with hash mod N');
+  await ringside.press('Key');
+  await expect(ringside.picture).not.toContainText('with hash mod N');
+});
+
+test('the details list a key that a replica missed, until it is repaired', async ({ page }) => {
+  const ringside = await Ringside.open(page);
+  const [first, , third] = await ringside.replicasOfTheKey();
+  await ringside.choose(third);
+  await ringside.press('Partition');
+  await ringside.ask('Write', { value: 'blue', through: first });
+  await ringside.look('Hash ring');
+  await ringside.press('Details');
+  await ringside.playUntil(() => expect(cells(page, third).last()).toHaveText('1'));
+  await expect(cells(page, 'colour').last()).toHaveText(`${third} lacks the newest`);
+  await expect(cells(page, first).last()).toHaveText('0');
+
+  await ringside.press('Heal');
+  await ringside.ask('Read', { through: first });
+  await ringside.playUntil(() => expect(cells(page, 'colour').last()).toHaveText('all replicas agree'));
+});
+
+test('a hundred nodes with 256 tokens each are drawn with no more detail than can be seen', async ({ page }) => {
+  test.slow();
+  const changes = ['cluster.nodes=100', 'cluster.tokens=256', 'load.rate=400', 'load.keys=2000'];
+  const link = await command('run', 'healthy', '--until', '300ms', '--link', ...changes.flatMap((change) => ['--set', change]));
+  const ringside = await Ringside.open(page, { quiet: false, fragment: link.trim() });
+  await ringside.look('Hash ring');
+  await expect(ringside.picture).toHaveAccessibleName(/^A hash ring of 100 nodes with 25.600 ranges/);
+  expect((await ringside.picture.innerHTML()).length).toBeLessThan(120_000);
+  await ringside.press('Details');
+  await expect(page.getByRole('table', { name: 'Nodes' }).getByRole('row')).toHaveCount(101);
+});
