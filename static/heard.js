@@ -47,7 +47,9 @@ const nameOf = (element, role) =>
 
 /** Adds the lines of an element and of what it contains. */
 function outline(element, depth, lines) {
-  if (element.matches('[aria-hidden=true], [hidden]') || !element.checkVisibility({ visibilityProperty: true })) return;
+  // An element with `display: contents` has no box of its own, but it is read.
+  const isShown = element.checkVisibility({ visibilityProperty: true }) || getComputedStyle(element).display === 'contents';
+  if (element.matches('[aria-hidden=true], [hidden]') || !isShown) return;
   const role = roleOf(element);
   const isPlain = !role || ['none', 'presentation', 'list'].includes(role);
   if (!isPlain) {

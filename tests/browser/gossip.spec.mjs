@@ -19,7 +19,7 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   await ringside.choose('E');
   await ringside.press('Partition');
   await ringside.look('Gossip');
-  await playUntil('All running nodes suspect E.');
+  await playUntil('All other running nodes suspect E.');
   await expect(ringside.sentence).toContainText('E is running');
 
   await ringside.press('Details');

@@ -7,7 +7,7 @@ import { expect } from '@playwright/test';
 
 /** The lenses, each with words of its picture. */
 const LENSES = {
-  Messages: /writer|reader/,
+  Messages: /read: green pear/,
   Versions: /green pear/,
   'Merkle trees': /[\da-f]{4}/,
   Gossip: /A[^]*E/,

@@ -109,8 +109,7 @@ impl View {
 
     /// Whether the keys of a presenter's remote step even inside a field or on a page that scrolls.
     pub fn has_remote(&self) -> bool {
-        matches!(self.guide, Some(Guide::Lesson | Guide::Opening | Guide::Tour(_)))
-            || self.presentation == Presentation::Stage
+        self.guide.is_some() || self.presentation == Presentation::Stage
     }
 
     /// Whether a part and the parts that it needs are installed.

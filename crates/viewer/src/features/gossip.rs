@@ -284,8 +284,12 @@ fn caption(frame: &GossipFrame) -> Sentence {
             text!("No node suspects {subject}."),
             text!("Suspicion grows until gossip brings its next heartbeat."),
         ),
-        (true, _) => Sentence::new(
-            suspect,
+        (true, number) => Sentence::new(
+            if number < frame.opinions.len() {
+                suspect
+            } else {
+                text!("All other running nodes suspect {subject}.")
+            },
             text!("{subject} is running, but its heartbeats have not arrived."),
         ),
         (false, 0) => Sentence::new(

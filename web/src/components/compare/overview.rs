@@ -20,7 +20,9 @@ pub(super) fn overview(runtime: &Runtime, view: &View) -> Html {
     let row = |(quorum, figures): &(Quorum, Figures<'_>)| {
         let [n, r, w] = [quorum.n(), quorum.r(), quorum.w()];
         let details = view.snapshot.readings.details.as_ref();
-        let strength = details.and_then(|details| details.promise(*quorum)).map(Promise::strength_for_new_writes);
+        let strength = details
+            .and_then(|details| details.promise(*quorum))
+            .map(Promise::strength_for_new_writes);
         let stale = match (strength, figures.old) {
             (Some(Strength::Kept), _) => text!("never").to_owned(),
             (Some(Strength::Broken), _) => text!("possible").to_owned(),

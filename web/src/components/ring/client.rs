@@ -16,6 +16,9 @@ const VOTES_MAX: usize = 5;
 /// The most letters of a value within a person.
 const ANSWER_LETTERS_MAX: usize = 12;
 
+/// The scale of a seat below which its letters shrink too, so that its lines do not touch.
+const LEAST_SCALE: f64 = 0.7;
+
 /// Returns the index of the seat that gets an answer.
 pub(super) fn seat_of(ring: &Arrangement, answer: &Answer) -> usize {
     let own = usize::from(answer.person == Some(Person::Other)).min(ring.seats.len() - 1);
@@ -32,6 +35,9 @@ pub(super) fn client(
 ) -> Html {
     let answer = answer.filter(|answer| seat_of(ring, answer) == seat);
     let Seat { centre, radius, note } = ring.seats[seat];
+    // The circle of a small seat is scaled down, but its letters keep their size, so fewer fit.
+    let scale = radius / CLIENT;
+    let letters = (ANSWER_LETTERS_MAX as f64 * scale) as usize;
     let who = match answer {
         Some(answer) => answer.person.map_or(text!("a client"), Person::name),
         None if ring.seats.len() == 1 => next.name(),
@@ -40,7 +46,7 @@ pub(super) fn client(
     let face = match answer {
         Some(Answer { votes: Some(counted), .. }) => votes(who, *counted),
         Some(Answer { verb: Some(verb), values: Some(found), .. }) => html! {
-            <>{ label("soft", 0.0, -27.0, verb.clone()) }{ values(found, 0.0, ANSWER_LETTERS_MAX) }</>
+            <>{ label("soft", 0.0, -27.0, verb.clone()) }{ values(found, 0.0, letters) }</>
         },
         Some(Answer { verb: Some(verb), .. }) => html! {
             <>{ label("soft", 0.0, -20.0, who.to_owned()) }{ label("name", 0.0, 8.0, verb.clone()) }</>
@@ -51,7 +57,7 @@ pub(super) fn client(
     html! {
         <g>
             <g class={classes!("client", is_warning.then_some("is-warning"))}
-                transform={format!("translate({}) scale({:.2})", pair(centre), radius / CLIENT)}>
+                transform={format!("translate({}) scale({scale:.2})", pair(centre))} style={format!("--scale:{:.2}", scale.max(LEAST_SCALE))}>
                 <circle class="disc is-large" r={CLIENT.to_string()} />
                 { face }
             </g>

@@ -55,14 +55,12 @@ pub(crate) fn time_line(runtime: &Runtime, view: &View) -> Html {
                 }
                 { legend(position) }
             </p>
-            <button type="button" class="line-clock" title={SidePanel::Time.title()}
-                onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
-                <span class="visually-hidden">{ format!("{}: ", SidePanel::Time.title()) }</span>
+            <p class="line-clock">
                 { format::seconds(snapshot.frame.now) }
                 if let Some(passed) = snapshot.passed {
                     <small>{ text!("{time} skipped", time = format::length(passed.length(snapshot.frame.now))) }</small>
                 }
-            </button>
+            </p>
             <span class="visually-hidden" role="timer" aria-label={text!("Virtual time")}>
                 { format!("{whole}{}{milli}{micro} s", number(".")) }
             </span>
