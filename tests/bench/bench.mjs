@@ -79,7 +79,7 @@ async function open(browser, base, fragment, { throttle = 1 } = {}) {
 }
 
 /** Notches of the speed control. */
-const [REAL_TIME, FULL_SPEED] = ['12', '24'];
+const [REAL_TIME, HUNDRED_TIMES, FULL_SPEED] = ['12', '20', '24'];
 
 const setSpeed = (page, notch) =>
   within(page, 'Speed and steps', () => page.getByRole('slider', { name: 'Speed', exact: true }).fill(notch));
@@ -210,12 +210,12 @@ function seekTo(page, us) {
   );
 }
 
-/** Measures memory, in megabytes, after ten and after more virtual minutes of the live chart at full speed. */
+/** Measures memory, in megabytes, after ten and after more virtual minutes of the live chart. */
 async function memory(browser, base, minutes) {
   const { page, devtools } = await open(browser, base, link({}));
   await page.keyboard.press('s');
   await page.waitForTimeout(1_000);
-  await setSpeed(page, FULL_SPEED);
+  await setSpeed(page, HUNDRED_TIMES);
   const after = async (played) => {
     if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
     while ((await seconds(page)) < played * 60) await page.waitForTimeout(50);

@@ -14,7 +14,7 @@ import { Ringside } from '../browser/ringside.mjs';
 const [file] = process.argv.slice(2);
 if (!file) throw new Error('Name the file to write.');
 
-const [width, height] = [960, 660];
+const [width, height] = [1024, 680];
 const FRAME_MS = 100;
 /** The time for which the result of a scene is shown. */
 const STILL_MS = 3_000;
@@ -42,7 +42,7 @@ await headless(async (browser, baseURL) => {
   };
   const filmUntil = async (words) => {
     while (!(await ringside.sentence.innerText()).includes(words)) {
-      if (frames.length >= MOST_FRAMES) throw new Error(`The page never said "${words}".`);
+      if (frames.length >= MOST_FRAMES) throw new Error(`The page never said "${words}", but "${await ringside.sentence.innerText()}".`);
       await filmFor(FRAME_MS);
     }
     await shoot(STILL_MS);
@@ -58,6 +58,8 @@ await headless(async (browser, baseURL) => {
   await click('tab', 'Versions');
   await click('button', 'Make a conflict');
   await filmUntil('are concurrent');
+  // With R = 1, a read right now would miss a sibling.
+  await filmFor(3_000);
   await click('button', 'Merge them');
   await filmUntil('so one version is left');
   await click('tab', 'Merkle trees');

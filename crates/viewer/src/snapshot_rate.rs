@@ -3,8 +3,8 @@
 /// The shortest time between two snapshots.
 const SHORTEST_MS: f64 = 100.0;
 
-/// The shortest time between two snapshots while the run is too fast for single messages.
-const HURRIED_MS: f64 = 250.0;
+/// The shortest time between two snapshots while the run is too fast for single messages: time to read a number.
+const HURRIED_MS: f64 = 400.0;
 
 /// The number of new journal entries from which snapshots come at the longest interval: more would be
 /// unreadable, and rendering them would take the time that the dots need.

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use crate::lab::Lab;
 
-/// The most checkpoints that are kept: an odd number, so that the last one is never halfway.
-const MOST: usize = 41;
+/// The most checkpoints that are kept: an odd number, so that the last one is never halfway. They take most of the
+/// memory of a long run, and with fewer of them a seek takes longer.
+const MOST: usize = 15;
 /// The first distance between two checkpoints, in journal entries. It doubles each time that there would be too
 /// many checkpoints.
 const FIRST_DISTANCE: u64 = 16_000;

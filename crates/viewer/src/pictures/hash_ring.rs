@@ -204,8 +204,12 @@ fn draw_nodes(
                 scene.text(Text::note(at.moved(0.0, 10.0), format::ordinal(rank + 1)));
             }
             None if spot.is_large => scene.text(Text::big(at, node.id.to_string())),
-            None if radius >= 9.0 => scene.text(Text::note(at, node.id.to_string()).strong()),
-            None => {}
+            None => {
+                let name = Text::note(at, node.id.to_string()).strong();
+                if name.area().width.max(18.0) <= 2.0 * radius {
+                    scene.text(name);
+                }
+            }
         }
     }
     let seats = ring.arrangement.seats.iter().zip(Person::ALL);

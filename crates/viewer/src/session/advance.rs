@@ -10,6 +10,7 @@ use super::playback::Measurement;
 use super::{Playback, Session};
 use crate::Deadline;
 use crate::state::lens::Lens;
+use crate::state::speed::Speed;
 use crate::state::view_params::Position;
 
 /// The factor by which a frame's budget grows while nothing is animated: in a seek, a replay or a measurement.
@@ -114,8 +115,7 @@ impl Session {
             self.follow_latest(now_ms);
         } else if self.layout.lens == Lens::Merkle {
             self.watch_exchanges(paced_ms, deadline);
-        } else if matches!(self.layout.lens, Lens::Staleness | Lens::Gossip) {
-            // A chart, and a suspicion that grows for seconds, are read best in real time.
+        } else if self.has_real_time_pace() {
             let due = Duration::from_us((paced_ms * 1e3) as u64);
             self.run_until(self.run.timeline.now() + due, deadline);
         } else if self.can_skip_idle_time() {
@@ -341,18 +341,29 @@ impl Session {
         }
     }
 
-    /// Whether messages are too fast for the eye. The ring then hides them.
-    pub(crate) const fn are_messages_too_fast(&self) -> bool {
+    /// Whether the run plays too fast for the eye to follow a message. Words and counters then change less often.
+    pub(crate) const fn is_hurried(&self) -> bool {
         self.pacing.is_too_fast
             && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
     }
 
-    /// Decides whether messages are too fast for the eye. At the automatic pace they never are.
+    /// Whether the open view would show messages, but hides them because they are too fast.
+    pub(crate) const fn are_messages_too_fast(&self) -> bool {
+        self.is_hurried() && matches!(self.layout.lens, Lens::Ring | Lens::HashRing)
+    }
+
+    /// Whether the automatic pace of the open view is real time. A chart, and a suspicion that grows for seconds, are
+    /// read best so.
+    const fn has_real_time_pace(&self) -> bool {
+        matches!(self.layout.lens, Lens::Staleness | Lens::Gossip)
+    }
+
+    /// Decides whether messages are too fast for the eye. In the slow motion of the automatic pace they never are.
     pub(super) fn check_message_speed(&mut self) {
-        let shows_messages = matches!(self.layout.lens, Lens::Ring | Lens::HashRing);
-        self.pacing.is_too_fast = match self.speed.ratio() {
-            Some(speed) if shows_messages && self.run.opening.is_none() => {
-                let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed.ratio());
+        let real_time = (self.has_real_time_pace() && !self.is_story_leading()).then_some(1.0);
+        self.pacing.is_too_fast = match self.speed.ratio().map(Speed::ratio).or(real_time) {
+            Some(speed) if self.run.opening.is_none() => {
+                let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed);
                 is_too_fast(self.pacing.is_too_fast, real_ms)
             }
             _ => false,

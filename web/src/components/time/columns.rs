@@ -45,7 +45,8 @@ pub(super) fn Columns(Props { line, behind, alerts }: &Props) -> Html {
                     <path d={strokes(line, HIGH, |it| (it.writes > 0 && it.reads == 0 && !has_value(it)).then_some(0.0))} />
                     <path class="is-stale" d={strokes(line, LOW, stale_height)} />
                 </svg>
-                { for line.iter().enumerate().filter_map(|(index, it)| signs(it, index, alerts.contains(&index), labels[index].clone())) }
+                // Yew matches keys only in a list in which every child has one.
+                <>{ for line.iter().enumerate().filter_map(|(index, it)| signs(it, index, alerts.contains(&index), labels[index].clone())) }</>
             </div>
             <input type="range" aria-label={text!("Operations")} min="0" max={line.len().to_string()}
                 value={behind.to_string()} {oninput}
