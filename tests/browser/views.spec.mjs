@@ -52,6 +52,11 @@ for (const { name, viewport, letters, isStage } of SCREENS) {
         await page.waitForTimeout(700);
         expect(await legibilityFaults(page, letters), view).toEqual([]);
       }
+      await openView(page, 'Staleness');
+      for (const chart of ['After a write', 'SLOs']) {
+        await ringside.press(chart);
+        await expect.poll(() => legibilityFaults(page, letters), chart).toEqual([]);
+      }
     });
   }
 }
