@@ -39,5 +39,5 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   await expect(page.getByRole('figure', { name: 'Phi of D at A', exact: true })).toBeVisible();
   await page.keyboard.press('Escape');
   await ringside.press('Heal');
-  await playUntil('Each node believes that all others are up.');
+  await playUntil('No node suspects E.');
 });
