@@ -218,7 +218,7 @@ fn details(lab: &Lab, timescale: Timescale) -> Details {
 fn compare_sentence(frame: &Frame) -> Sentence {
     Sentence::new(
         format!("R {}, W {}: {}", frame.quorum.r(), frame.quorum.w(), frame.promise.plain_words()),
-        text!("Click a row to put its R and W in force."),
+        text!("Shares and times are predicted. Click a row to apply it."),
     )
 }
 
