@@ -10,7 +10,7 @@ const LENSES = {
   Messages: /read: green pear/,
   Versions: /green pear/,
   'Merkle trees': /[\da-f]{4}/,
-  Gossip: /A[^]*E/,
+  Gossip: /“[A-E] is up”/,
   Twins: /reads were stale/,
   Staleness: /Replicas behind/,
   Compare: /Stale right after a write/,

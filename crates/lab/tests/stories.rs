@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ringside_lab::pace::Attention;
-use ringside_lab::story::{Moment, Story, Telling};
+use ringside_lab::story::{Moment, Story, Telling, View};
 use ringside_lab::{BuiltIn, Command, InFlight, Instant, Lab, MessageId, Scenario};
 
 /// A built-in scenario with its story.
@@ -65,6 +65,17 @@ fn a_moment_that_does_not_come_is_named() {
     assert_eq!(telling.steps.len(), 1);
     let untold = telling.untold.unwrap().to_string();
     assert_eq!(untold, "the moment of step 2 (conflict) did not come within the scenario");
+}
+
+#[test]
+fn a_story_may_name_a_renamed_view_by_either_name() {
+    for (names, view) in
+        [(["diagram", "messages"], View::Diagram), (["ranges", "hash_ring"], View::Ranges)]
+    {
+        for name in names {
+            assert_eq!(serde_json::from_value::<View>(name.into()).ok(), Some(view), "{name}");
+        }
+    }
 }
 
 #[test]
