@@ -50,7 +50,10 @@ impl Session {
 
     /// Sends the request of the form, through the form's coordinator or another one.
     pub(super) fn request(&mut self, verb: Verb, through: Option<NodeId>) {
-        self.complete_instant();
+        // A request without a key is refused, and leaves the run where it is.
+        if self.request_form().command(verb).is_some() {
+            self.complete_instant();
+        }
         let mut form = self.request_form();
         form.through = through.or(form.through);
         self.send_form(&form, verb);
