@@ -237,6 +237,15 @@ pub struct InFlight {
     pub held: Option<Instant>,
 }
 
+impl InFlight {
+    /// Returns the part of its way that lies behind the message, from 0 to 1. A held message stands still.
+    pub fn progress(&self, now: Instant) -> f64 {
+        let gone = self.held.unwrap_or(now).since(self.sent).as_us();
+        let whole = self.arrives.since(self.sent).as_us().max(1);
+        (gone as f64 / whole as f64).min(1.0)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,6 @@
 //! Formats of numbers, times and names: the lab's vocabulary, and what only the page writes.
 
-use ringside_lab::Instant;
+use ringside_lab::{Instant, Quorum};
 use ringside_language::{number, text};
 
 pub use ringside_lab::words::{
@@ -41,6 +41,12 @@ pub fn seconds(at: Instant) -> String {
 /// Formats a share in whole percent: `15%`.
 pub fn whole_percent(share: f64) -> String {
     percent((share * 100.0).round() / 100.0)
+}
+
+/// Names a quorum by its R and W, and by its N if that differs from the N of the `usual` quorum.
+pub fn quorum_label(usual: Quorum, quorum: Quorum) -> String {
+    let label = format!("R {}, W {}", quorum.r(), quorum.w());
+    if usual.n() == quorum.n() { label } else { format!("N {}, {label}", quorum.n()) }
 }
 
 /// Formats a position in a list: `1st`.

@@ -104,7 +104,8 @@ impl Viewer {
             return;
         }
         let written = self.session.lab().written();
-        let is_due = self.frames.snapshot_rate.is_due(now_ms, written, self.session.is_hurried());
+        let is_due =
+            self.frames.snapshot_rate.is_due(now_ms, written, self.session.is_too_fast_to_follow());
         let needs_own_frame = self.session.is_playing() && self.frames.work_ms > SHARED_FRAME_MS;
         // If the snapshot takes this frame, the run makes up for it in the next one.
         let advances = !(is_due && needs_own_frame);

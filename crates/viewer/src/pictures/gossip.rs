@@ -64,9 +64,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
         .in_flight()
         .filter(|flight| matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer));
     for flight in gossip.take(MOST_MESSAGES) {
-        let gone = flight.held.unwrap_or(lab.now()).since(flight.sent).as_ms();
-        let part = (gone / flight.arrives.since(flight.sent).as_ms()).min(1.0);
-        if let Some(at) = ring.between(flight.from, flight.to, part) {
+        if let Some(at) = ring.between(flight.from, flight.to, flight.progress(lab.now())) {
             scene.rect(Paint::Ink, Rect::square(at, 10.0), 5.0);
         }
     }

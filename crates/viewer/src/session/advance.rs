@@ -342,14 +342,14 @@ impl Session {
     }
 
     /// Whether the run plays too fast for the eye to follow a message. Words and counters then change less often.
-    pub(crate) const fn is_hurried(&self) -> bool {
+    pub(crate) const fn is_too_fast_to_follow(&self) -> bool {
         self.pacing.is_too_fast
             && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
     }
 
     /// Whether the open view would show messages, but hides them because they are too fast.
     pub(crate) const fn are_messages_too_fast(&self) -> bool {
-        self.is_hurried() && matches!(self.layout.lens, Lens::Ring | Lens::HashRing)
+        self.is_too_fast_to_follow() && matches!(self.layout.lens, Lens::Ring | Lens::HashRing)
     }
 
     /// Whether the automatic pace of the open view is real time. A chart, and a suspicion that grows for seconds, are

@@ -166,7 +166,7 @@ fn comparison(twins: &TwinsFrame) -> String {
     }
 }
 
-/// Describes what the knob's setting lacks in the twin to have an effect; empty if it lacks nothing.
+/// Describes what the changed setting lacks in the twin to have an effect; empty if it lacks nothing.
 fn lacks(twins: &TwinsFrame, knob: Knob) -> String {
     let of = match knob {
         Knob::Sloppy(true) => Dependent::Sloppy,

@@ -26,10 +26,7 @@ pub(super) fn curve(view: &View) -> Html {
     let quorum = view.snapshot.frame.quorum;
     let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
     let shown = predictions.curve_of().unwrap_or(quorum);
-    let name = |other: Quorum| {
-        let name = format!("R {}, W {}", other.r(), other.w());
-        if other.n() == shown.n() { name } else { format!("N {}, {name}", other.n()) }
-    };
+    let name = |other| format::quorum_label(shown, other);
     let previous =
         predictions.previous.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
     let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));

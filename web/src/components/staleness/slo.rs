@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
-use ringside_viewer::format::{percent, share_of};
+use ringside_viewer::format::{share_of, whole_percent};
 
 /// Returns the CSS class of a standing.
 pub(super) const fn class(standing: Standing) -> &'static str {
@@ -61,7 +61,7 @@ pub(super) fn budget(status: &ObjectiveStatus) -> String {
         Some(left) if left < 0.0 => {
             text!("budget spent {times:.1} times", times = 1.0 - left)
         }
-        Some(left) => text!("budget {share}", share = percent((left * 100.0).round() / 100.0)),
+        Some(left) => text!("budget {share}", share = whole_percent(left)),
     }
 }
 

@@ -37,9 +37,7 @@ impl Lab {
                 || matches!(contents, Contents::Keys(_))
                 || (about.is_some() && about == key.as_ref());
             if is_near || ClientId::of(flight.request).is_background() {
-                let gone = flight.held.unwrap_or(self.now()).since(flight.sent).as_us();
-                let whole = flight.arrives.since(flight.sent).as_us().max(1);
-                let part = (gone as f64 / whole as f64).min(1.0);
+                let part = flight.progress(self.now());
                 let list = if is_near { &mut near } else { &mut far };
                 list.push(ShownMessage { flight, contents: is_near.then_some(contents), part });
             }

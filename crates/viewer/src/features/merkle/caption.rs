@@ -29,22 +29,22 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Sentence {
         }
         Some(line @ ExchangeLine { ended: Some(_), differing: 0, .. }) => Sentence::new(
             text!("{a} and {b} have compared their trees, and found no key that differs."),
-            count!(
-                line.ranges,
-                "They share # range of the ring.",
-                "They share # ranges of the ring, with one tree each."
-            ),
+            shared_ranges(line),
         ),
         Some(line) if !frame.is_compared => Sentence::new(
             text!("Anti-entropy: {a} sends {b} the root of each Merkle tree."),
-            count!(
-                line.ranges,
-                "They share # range of the ring.",
-                "They share # ranges of the ring, with one tree each."
-            ),
+            shared_ranges(line),
         ),
         Some(line) => descending(frame, shown, line, trees),
     }
+}
+
+fn shared_ranges(line: &ExchangeLine) -> String {
+    count!(
+        line.ranges,
+        "They share # range of the ring.",
+        "They share # ranges of the ring, with one tree each."
+    )
 }
 
 fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) -> Sentence {

@@ -149,7 +149,10 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
     let first_quorum = first_quorum.unwrap_or(lab.cluster().quorum());
     let mut marks = Vec::new();
     if lab.cluster().levels() == Levels::default() {
-        marks.push(Mark { at_ms: ms(first), label: quorum_label(first_quorum, first_quorum) });
+        marks.push(Mark {
+            at_ms: ms(first),
+            label: format::quorum_label(first_quorum, first_quorum),
+        });
     }
     // The N, R and W before the latest mark, if that mark is a change of them.
     let mut merged_from: Option<Quorum> = None;
@@ -167,7 +170,7 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
                     _ => before,
                 };
                 merged_from = Some(before);
-                quorum_label(before, after)
+                format::quorum_label(before, after)
             }
             ClusterChange::Settings(before, after) => {
                 let mut mechanisms = Mechanism::MAIN.into_iter().rev().chain([Mechanism::Gossip]);
@@ -186,11 +189,6 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
         marks.push(Mark { at_ms: ms(at), label });
     }
     marks
-}
-
-fn quorum_label(before: Quorum, after: Quorum) -> String {
-    let label = format!("R {}, W {}", after.r(), after.w());
-    if before.n() == after.n() { label } else { format!("N {}, {label}", after.n()) }
 }
 
 /// Sums up the seconds since the last change in the chart "Over time". It has no figures, which change every second.

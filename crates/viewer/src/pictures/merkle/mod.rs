@@ -8,7 +8,7 @@ use ringside_lab::{Contents, Endpoint, Lab, MessageKind, words};
 use ringside_language::{count, text};
 
 use super::Point;
-use super::ring::pair;
+use super::ring::{Way, pair};
 use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
 use super::values::ValueMarks;
 use crate::features::merkle::MerkleFrame;
@@ -189,9 +189,8 @@ impl Trees<'_> {
         let id = self.exchange.exchange.as_ref().map(|line| line.exchange);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == id);
         let progress = flight.map(|flight| {
-            let gone = flight.held.unwrap_or(lab.now()).since(flight.sent).as_ms();
             let sender = usize::from(flight.from != Endpoint::Node(ends[0]));
-            (flight.kind, sender, (gone / flight.arrives.since(flight.sent).as_ms()).min(1.0))
+            (flight.kind, sender, flight.progress(lab.now()))
         });
         let mut carries_value = false;
         for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
@@ -200,25 +199,24 @@ impl Trees<'_> {
                 let [from, to] =
                     [sender, 1 - sender].map(|side| self.place(side, leaf.at).moved(0.0, TO_KEY));
                 let inset = 26.0_f64.copysign(to.x - from.x);
-                [
+                Way([
                     from.moved(inset, 6.0),
                     from.towards(to, 0.5).moved(0.0, 64.0),
                     to.moved(-inset, 6.0),
-                ]
+                ])
             };
             for (receiver, ..) in key.brought.iter().filter(|(.., changed)| *changed) {
-                let [from, bend, to] = way(usize::from(*receiver == ends[0]));
-                scene.path(Paint::Strong, format!("M{}Q{} {}", pair(from), pair(bend), pair(to)));
+                let way @ Way([_, bend, to]) = way(usize::from(*receiver == ends[0]));
+                scene.path(Paint::Strong, way.path());
                 scene.arrow_head(Paint::Strong, bend, to);
             }
             if let Some((MessageKind::TreeVersions, sender, part)) = progress
                 && !key.held_now[sender].is_empty()
                 && key.held_now[0] != key.held_now[1]
             {
-                let [from, bend, to] = way(sender);
-                scene.path(Paint::Line, format!("M{}Q{} {}", pair(from), pair(bend), pair(to)));
-                let at = from.towards(bend, part).towards(bend.towards(to, part), part);
-                scene.values(marks, &values(&key.held_now[sender]), at, 27.0);
+                let way = way(sender);
+                scene.path(Paint::Line, way.path());
+                scene.values(marks, &values(&key.held_now[sender]), way.at(part), 27.0);
                 carries_value = true;
             }
         }

@@ -207,9 +207,9 @@ impl Arrangement {
     }
 }
 
-/// The way of a message: a quadratic curve.
+/// The way of a message: a quadratic curve with its start, its bend and its end.
 #[derive(Clone, Copy, Debug)]
-pub struct Way([Point; 3]);
+pub struct Way(pub(super) [Point; 3]);
 
 impl Way {
     /// Returns the point after a part of the way, from 0 to 1.
