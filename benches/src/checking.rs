@@ -1,4 +1,4 @@
-//! The register checker, against a checker of the same family.
+//! Benchmarks the register checker against another checker that uses the same algorithm.
 
 use std::hint::black_box;
 

@@ -1,4 +1,4 @@
-//! Comparisons: one operation done by Ringside and by peers in turns, by the best round of each.
+//! Times one operation in Ringside and in other crates, taking turns, and compares the best round of each.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,4 @@
-//! Random histories of a register: operations that overlap, each of which takes effect at one moment.
+//! Random register histories, in which operations overlap and each takes effect at one instant.
 
 use ringside_lab::checker::{Call, History, register};
 use todc_utils::linearizability::history::{Action, History as PeerHistory};

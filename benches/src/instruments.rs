@@ -1,4 +1,4 @@
-//! The cost of the instruments: a run with all of them on, against the bare cluster.
+//! The cost of the observers: a run with all of them on, compared with the bare cluster.
 
 use ringside_lab::Lab;
 use ringside_store::Instant;

@@ -1,4 +1,4 @@
-//! The search through all orders of messages, on the store's own nodes, against stateright on a model of them.
+//! Model checking of the store's own nodes, compared with stateright on a model of those nodes.
 
 use std::hash::Hasher;
 use std::hint::black_box;

@@ -1,4 +1,5 @@
-//! A model of the store's plain path for stateright: three replicas, quorums, read repair, and one put beside two gets.
+//! A stateright model of the store's basic path: three replicas, quorums, read repair, and one put concurrent with two
+//! gets.
 
 use stateright::{Model, Property};
 

@@ -1,4 +1,4 @@
-//! A pseudorandom number generator with the same numbers in each run.
+//! A pseudorandom number generator that gives the same numbers in every run.
 
 /// A generator that is cheap for every side of a comparison: two multiplications per number.
 #[derive(Clone, Copy, Debug)]

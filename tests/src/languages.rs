@@ -1,4 +1,4 @@
-//! The texts that people read, compared with those that the languages of the page have.
+//! Compares the program's texts with their translations.
 //!
 //! A text that a language lacks is shown in English: only a release needs every text.
 

@@ -1,4 +1,5 @@
-//! The cost of the simulator: the same run measured as a whole, and as its bare pushes and pops. And a log to read.
+//! The cost of the simulator: a whole run compared with its bare queue operations. Also generates a log for the
+//! benchmark of the readers.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

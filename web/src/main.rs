@@ -1,4 +1,4 @@
-//! The app: a cluster in a browser tab, to be watched and interfered with.
+//! The app: a cluster in a browser tab, which the user can watch and change.
 //!
 //! All logic is in `ringside-viewer`. This package draws the viewer's view, sends it the user's input as messages, and
 //! carries out its effects.

@@ -1,4 +1,4 @@
-//! The translations of a language, which come as one file, for the page and for its workers.
+//! The translations of a language, which come as one file, for the app and for its workers.
 
 use std::cell::RefCell;
 

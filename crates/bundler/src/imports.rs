@@ -1,6 +1,6 @@
 //! Shortens the names of the functions that the program imports from its JavaScript.
 //!
-//! Each name ends in a hash, which does not compress, and stands in both files.
+//! Each name ends in a hash, which does not compress, and appears in both files.
 
 use anyhow::{Result, ensure};
 use walrus::ModuleConfig;

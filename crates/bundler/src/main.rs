@@ -1,12 +1,12 @@
-//! Splits the compiled page into parts, and makes the JavaScript that loads them.
+//! Splits the compiled app into parts, and generates the JavaScript that loads them.
 //!
 //! ```text
 //! ringside-bundler PAGE.wasm FOLDER [--whole]
 //! ```
 //!
-//! `cargo xtask build` runs it. The folder then has `main.js` and `main_bg.wasm`, with which the page starts, a file
-//! for each other part, and a few files with the code that parts share. `__wasm_split.js` loads them when a part is first
-//! needed. With `--whole`, the page was compiled without parts, and stays in one piece.
+//! `cargo xtask build` runs it. The output folder then has `main.js` and `main_bg.wasm`, which start the app, a file
+//! for each other part, and a few files with shared code. `__wasm_split.js` loads a part when it is first needed. With
+//! `--whole`, the app was compiled without parts, and stays in one file.
 
 mod imports;
 mod order;

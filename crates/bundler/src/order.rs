@@ -1,7 +1,7 @@
 //! Reorders the functions of a module so that it compresses better.
 //!
-//! A compressor refers to earlier bytes, and a near reference is shorter than a far one. So each function is followed by
-//! the one that is most like the last few.
+//! A compressor refers to earlier bytes, and a near reference is shorter than a far reference. So each function is
+//! followed by the function that is most similar to the last few.
 
 use std::convert::Infallible;
 

@@ -1,4 +1,4 @@
-//! Data of files: keys and values of histories.
+//! The keys and values in a history file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;

@@ -1,20 +1,18 @@
-//! Checkers of what clients observed of a store: linearizability and session guarantees of registers.
+//! Checks what the clients of a store observed: linearizability and the session guarantees of registers.
 //!
-//! A [`History`] is what the clients of a store know: the operations that they invoked on each key, the
-//! results, and the order of both. The checkers use that and nothing else. They know no nodes, no
-//! versions and no messages, and they share no code with the store that they judge, or they would inherit
-//! its mistakes.
+//! A [`History`] records the operations that clients invoked on each key, their results, and the order of both. The
+//! checkers use nothing else. They do not see nodes, versions or messages, and they share no code with the store that
+//! they check, so they cannot inherit its bugs.
 //!
 //! - [`register::check`] decides whether every key was a linearizable register (Herlihy and Wing,
 //!   "Linearizability", 1990).
 //! - [`ordering::check`] decides whether the history is sequentially consistent, or causally consistent.
 //! - [`sessions::check`] decides which of the four session guarantees every process had (Terry et al.,
 //!   "Session Guarantees for Weakly Consistent Replicated Data", 1994).
-//! - [`updates::check`] finds the read-modify-writes of which one has overwritten the other unseen.
-//! - [`read()`] reads histories as JSON and as the EDN that Jepsen and Knossos write;
-//!   [`to_json_lines`] writes what it reads.
+//! - [`updates::check`] finds lost updates: read-modify-writes that overwrote each other.
+//! - [`read()`] reads histories as JSON, and as the EDN that Jepsen and Knossos write. [`to_json_lines`] writes them.
 //!
-//! All checkers return the few operations that already contradict each other, with an explanation:
+//! Each checker returns a small set of operations that contradict each other, with an explanation:
 //!
 //! ```
 //! use ringside_checker::{Call, History, register};

@@ -1,4 +1,4 @@
-//! The write whose value a read has found, where several writes have left the same value.
+//! Decides which write a read returned, if several writes wrote the same value.
 
 use std::collections::BTreeMap;
 

@@ -1,12 +1,12 @@
 //! Lost updates: read-modify-writes that replaced the same version.
 //!
-//! A client reads a value, changes it and writes it back. If another client does the same at the same time, both
-//! replace the version that both have read, and neither knows of the other: the phenomenon P4 of Berenson et al., "A
-//! Critique of ANSI SQL Isolation Levels", 1995. A store that keeps siblings has both updates, for its clients to merge.
-//! Any other store has lost one, although it has acknowledged both.
+//! A client reads a value, changes it and writes it back. If another client does the same concurrently, both replace
+//! the version that both have read, and neither sees the other's write. This is the phenomenon P4 of Berenson et al.,
+//! "A Critique of ANSI SQL Isolation Levels", 1995. A store with siblings keeps both updates, for its clients to merge.
+//! Any other store loses one, although it has acknowledged both.
 //!
-//! This is no fault of a register: a linearizable one orders reads and writes, and does not keep others out between
-//! them. Only a cas does. So the updates are judged apart from [`crate::register`], in which they are a read and a write.
+//! A lost update does not violate linearizability, which allows other operations between a read and a write. Only a cas
+//! prevents it. So updates are checked separately from [`crate::register`], which sees them as a read and a write.
 //!
 //! ```
 //! use ringside_checker::{Call, History, updates};

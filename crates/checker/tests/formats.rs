@@ -1,4 +1,4 @@
-//! Forms of files: layouts of JSON, the letter of EDN, and histories of other objects.
+//! File formats: JSON layouts, the details of EDN, and histories of objects other than registers.
 
 use ringside_checker::sessions::{self, Judgement};
 use ringside_checker::{Call, Completion, Datum, OperationId};

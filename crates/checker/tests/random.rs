@@ -1,4 +1,4 @@
-//! Random histories: a real register that serves overlapping operations, and sometimes lies.
+//! Random histories from a real register that serves overlapping operations, and sometimes returns a wrong value.
 
 use proptest::prelude::*;
 use ringside_checker::{Call, History, OperationId, Phase};

@@ -1,4 +1,4 @@
-//! The identity of files: different spellings of a path, and links, lead to one file.
+//! Decides whether two paths name the same file, despite different spellings and symbolic links.
 
 use std::ffi::OsString;
 use std::fs;

@@ -1,4 +1,4 @@
-//! The texts that commands read: files, and the standard input, which is named `-`.
+//! Reads the input of commands: files, and stdin, which is named `-`.
 
 use std::fs;
 use std::io::{self, ErrorKind, Read};

@@ -1,4 +1,4 @@
-//! The search through all orders of messages, for `ringside quorum` and `ringside find --orders`.
+//! Model checking for `ringside quorum` and `ringside find --orders`.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,4 @@
-//! Scenarios, typed examples and links named on the command line: built-in scenarios, files, the standard input, and the changes of
-//! `--set`.
+//! Opens the scenario, typed example or link that the command line names, and applies `--set` to it.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! The workload of `--workload`, in place of a scenario's load.
+//! The workload of `--workload`, which replaces a scenario's own.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! The axes of charts on the page, in the gallery and in reports: their scales, units and ticks.
+//! The axes of charts in the app, in the gallery and in reports: their scales, units and ticks.
 
 use ringside_language::{number, text};
 

@@ -1,4 +1,4 @@
-//! A run with its judge and its observers: the interface of both front ends.
+//! A run with its checkers and observers. This is the interface that the app and the command line use.
 
 use std::ops::Range;
 

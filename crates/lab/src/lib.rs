@@ -1,16 +1,15 @@
-//! Experiments on a Dynamo-style cluster: scenarios, runs, and everything that can be known of a run.
+//! Experiments on a Dynamo-style cluster: scenarios, runs, and everything that can be observed about a run.
 //!
-//! A [`Scenario`] describes a cluster, its network and its load in a readable file. A [`Lab`] runs it in
-//! virtual time and takes [`Command`]s: requests to the store, faults, and changes of settings. A
-//! [`timeline::Timeline`] seeks to any moment of a run, and a link repeats the run elsewhere. Observers of the
-//! journal answer questions about the run: what each node holds ([`frame`]), what happened when ([`diagram`]),
-//! why an operation ended as it did ([`explain`]), how versions relate ([`versions`]), whether the histories
-//! are linearizable ([`verdict`]), and how stale the reads are ([`instruments`]).
+//! A [`Scenario`] describes a cluster, its network and its workload in a readable file. A [`Lab`] runs it in virtual
+//! time and takes [`Command`]s: requests to the store, faults, and changes of settings. A [`timeline::Timeline`] seeks
+//! to any time in a run, and a link reproduces the run elsewhere. Observers of the journal answer questions about the
+//! run: what each node holds ([`frame`]), what happened when ([`diagram`]), why an operation ended as it did
+//! ([`explain`]), how versions relate ([`versions`]), whether the histories are linearizable ([`verdict`]), and how
+//! stale the reads are ([`instruments`]).
 //!
-//! A run is a function of its scenario, its seed and its commands. The crate refuses everything else: it reads
-//! no clock, no entropy, no file and no network, it starts no thread, and it draws nothing. Results are plain data
-//! and plain words ([`words`]). A scenario, a link or a command with an impossible value is refused with the place
-//! and the reason, and nothing has changed then. No observer affects the run.
+//! A run depends only on its scenario, its seed and its commands. The crate reads no clock, entropy, file or network,
+//! starts no thread, and draws no pictures. Its results are plain data and sentences ([`words`]). An invalid scenario,
+//! link or command is refused with the place and the reason, and changes nothing. No observer affects the run.
 //!
 //! The caller drives the loop: it advances the virtual time, gives commands, and reads frames.
 //!

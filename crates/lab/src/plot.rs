@@ -1,6 +1,6 @@
 //! A chart as plain data: axes, lines, thresholds and points.
 //!
-//! The page paints a plot on a canvas and a report writes it as SVG. Its table and its summary are made from the same
+//! The app paints a plot on a canvas and a report writes it as SVG. Its table and its summary are made from the same
 //! values, so that all of them agree.
 
 use ringside_language::text;

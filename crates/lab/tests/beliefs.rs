@@ -1,4 +1,4 @@
-//! Beliefs and phi traces, compared with a naive look at every pair of nodes after every step.
+//! Membership views and phi traces, compared with a naive look at every pair of nodes after every step.
 
 use proptest::prelude::*;
 use ringside_lab::gossip::PhiTrace;

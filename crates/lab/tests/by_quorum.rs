@@ -1,4 +1,4 @@
-//! The measurements under each (N, R, W) begin again when something else changes on which they depend.
+//! The measurements for each (N, R, W) restart when another setting that they depend on changes.
 
 use ringside_lab::scenario::Load;
 use ringside_lab::{BuiltIn, Command, Duration, Focus, Lab};

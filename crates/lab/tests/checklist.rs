@@ -1,4 +1,4 @@
-//! The checklist: each task is done by the acts that lead to it, and by nothing else.
+//! The checklist: each task is completed by its own actions, and by nothing else.
 
 use ringside_lab::checklist::{Task, acts};
 use ringside_lab::{BuiltIn, ClientId, Command, Duration, Focus, Lab, Operation, UserRequest};

@@ -1,4 +1,4 @@
-//! The main view: the opening, W and R as places, and the line of operations.
+//! The main view: the opening, the replicas of the W and R quorums, and the operations on the timeline.
 
 use ringside_lab::copies::{CopiesFrame, CopyFrame, Narration};
 use ringside_lab::pace::Stride;

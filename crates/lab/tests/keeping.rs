@@ -1,4 +1,4 @@
-//! A run that is kept as a link: all of it comes back, and so does the position from which it was kept.
+//! A run that is saved as a link is restored completely, including its position.
 
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, LinkError, NodeId};

@@ -1,5 +1,5 @@
-//! The laws of the counters on whole runs: no violation is counted that the history of its key does not show, and
-//! what is counted in goes out somewhere. The swarm holds random clusters to the same laws.
+//! The laws of the counters on whole runs: every counted violation appears in the history of its key, and the totals
+//! balance. The swarm checks the same laws on random clusters.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Data centres, racks and consistency levels: in scenarios, links, commands, frames and promises.
+//! Data centres, racks and consistency levels in scenarios, links, commands, frames and guarantees.
 
 use ringside_lab::frame::{Frame, Vote};
 use ringside_lab::promises::Strength;

@@ -1,4 +1,4 @@
-//! Settings that need another one: without it they change nothing, and the remedy gives them their effect.
+//! Settings that need another setting: alone they change nothing, and the suggested fix gives them their effect.
 
 use ringside_lab::promises::{Dependent, Need, needs};
 use ringside_lab::{

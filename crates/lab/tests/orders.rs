@@ -1,4 +1,4 @@
-//! All orders: the answers, their runs, and the promises that they prove.
+//! Model checking: its answers, their runs, and the guarantees that they prove.
 
 use std::collections::BTreeSet;
 

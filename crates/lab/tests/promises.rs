@@ -1,4 +1,4 @@
-//! Promises to reads, compared with runs: while a promise is kept, no read is stale.
+//! Guarantees for reads, compared with runs: while a guarantee applies, no read is stale.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! Instruments on whole runs, compared with a naive observer that keeps everything and looks at every disk
-//! after every step.
+//! The metrics of whole runs, compared with a naive observer that keeps everything and looks at every disk after every
+//! step.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

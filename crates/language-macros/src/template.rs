@@ -1,4 +1,4 @@
-//! Texts with places for values, written as those of `format!`.
+//! Texts with placeholders, written as in `format!`.
 
 use syn::LitStr;
 

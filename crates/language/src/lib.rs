@@ -1,10 +1,10 @@
-//! Texts in the language of the reader.
+//! Translates texts into the reader's language.
 //!
-//! English is in the program. Another language is a file of `static/languages/`, which maps English texts to their
-//! translations; [`choose`] sets it once, before the first text is read. Programs that choose none write English, and so does
-//! every program where the language lacks a text.
+//! English is built into the program. Every other language is a file in `static/languages/` that maps English texts to
+//! their translations. [`choose`] sets the language once, before the first text is read. A text is English if no
+//! language was chosen, or if the language has no translation for it.
 //!
-//! Three macros have the texts of the program.
+//! Three macros mark the program's texts.
 //!
 //! ```
 //! use ringside_language::{count, label, text};
@@ -16,16 +16,16 @@
 //! assert_eq!(label!("Copy link").text(), "Copy link");
 //! ```
 //!
-//! - `text!` has the places of `format!`, with variables, arguments, and formats such as `{age:.1}`. It is a `&'static str`
-//!   if it has no place, and a `String` otherwise. `text!("Cut" in "link")` is a text of its own, `Cut [link]` in the
-//!   files, for a word that another language says in two ways.
+//! - `text!` takes the placeholders of `format!`, with variables, arguments, and formats such as `{age:.1}`. It returns
+//!   a `&'static str` if it has no placeholder, and a `String` otherwise. `text!("Cut" in "link")` is a separate text,
+//!   `Cut [link]` in the files, for a word that has several translations.
 //! - `count!` chooses between singular and plural; `#` is the number. The files have the singular as `# keys [one]`. A
-//!   context stands behind the plural.
+//!   context follows the plural.
 //! - `label!` is a constant.
 //!
-//! The functions behind the macros are not inlined: the page calls them thousands of times.
+//! The functions behind the macros are not inlined: the app calls them thousands of times.
 //!
-//! What comes from a file of data, such as the title of a scenario, is translated by [`translated`] when it is shown.
+//! Text from a data file, such as the title of a scenario, is translated by [`translated`] when it is shown.
 
 use std::cell::Cell;
 use std::fmt::{Display, Write as _};

@@ -1,4 +1,4 @@
-//! The parts of states: nodes and messages, each kept once and named by a number, and what a node does with an input.
+//! Interns the parts of states (nodes and messages), and caches what a node does with each input.
 //!
 //! Equal fingerprints are compared byte by byte, so no collision of hashes can merge two states.
 

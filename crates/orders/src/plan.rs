@@ -1,4 +1,4 @@
-//! Plans: the cluster, the operations and the faults whose orders are tried.
+//! Plans: the cluster, the operations and the faults whose interleavings are checked.
 
 use ringside_store::version::Context;
 use ringside_store::{Duration, Instant, Key, Node, NodeId, Operation, Request, RequestId, Value};

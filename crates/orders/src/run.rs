@@ -1,4 +1,4 @@
-//! Runs: the moves that lead to an outcome.
+//! Runs: the steps that lead to an outcome.
 
 use std::sync::Arc;
 

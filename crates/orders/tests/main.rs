@@ -1,4 +1,4 @@
-//! The explorer against a naive one, which runs every move on real nodes and leaves nothing out.
+//! Compares the explorer with a naive explorer, which runs every step on real nodes and prunes nothing.
 
 mod naive;
 

@@ -1,4 +1,4 @@
-//! An explorer without savings: every coordinator, every message, every order, and real nodes in every state.
+//! An explorer without pruning: it tries every coordinator, message and order, with real nodes in every state.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};

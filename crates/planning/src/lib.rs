@@ -1,9 +1,9 @@
-//! The choice of a configuration for a real cluster.
+//! Helps to choose a configuration for a real cluster.
 //!
-//! Measured latencies of any format ([`latencies`]) and the load of a benchmark ([`workload`]) become a scenario; the
-//! [`advisor`] ranks N, R and W for them; a [`sweep`] runs many scenarios and joins their measurements exactly; [`rules`]
-//! are the objectives for other monitoring systems; a [`report`] compares one run or two. [`file`](mod@file) decodes
-//! what people bring.
+//! Measured latencies in any supported format ([`latencies`]) and a benchmark's [`workload`] become a scenario. The
+//! [`advisor`] ranks N, R and W for them. A [`sweep`] runs many scenarios and merges their measurements exactly.
+//! [`rules`] exports the SLOs for other monitoring systems. A [`report`] describes one run or compares two.
+//! [`file`](mod@file) decodes users' files.
 //!
 //! The crate reads no file itself, and starts threads only to decode a long log. All numbers come from `ringside_lab`.
 

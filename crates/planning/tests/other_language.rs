@@ -1,4 +1,4 @@
-//! Runs in another language than English: the words differ, and the run does not.
+//! Runs in a language other than English: the texts differ, but the run does not.
 
 use std::collections::BTreeMap;
 

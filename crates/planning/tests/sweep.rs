@@ -1,4 +1,4 @@
-//! Sweeps: parts that are run separately and joined in any order equal the whole sweep.
+//! Sweeps: shards that are run separately and merged in any order equal the whole sweep.
 
 use std::sync::LazyLock;
 

@@ -5,10 +5,9 @@
 //! Two runs that differ in one setting then share all draws that they can share, and a difference
 //! on the screen is caused by the setting.
 //!
-//! This crate knows nothing of nodes, messages or time beyond "a number of microseconds", and it
-//! holds no global state. Its results are bit for bit the same natively and in WebAssembly: it uses
-//! integers, `+`, `*`, `sqrt`-class operations and the `libm` crate, never the standard library's
-//! transcendental functions.
+//! This crate does not depend on nodes or messages, treats time as a number of microseconds, and holds no global state.
+//! Its results are bit for bit the same natively and in WebAssembly: it uses integers, `+`, `*`, `sqrt`-class
+//! operations and the `libm` crate, never the standard library's transcendental functions.
 //!
 //! ```
 //! use ringside_random::{Latency, Seed};

@@ -1,4 +1,4 @@
-//! Open-loop load: operations arrive at a rate, whether or not earlier ones have ended.
+//! An open-loop workload: operations arrive at a rate, whether or not earlier operations have ended.
 
 use std::collections::BTreeMap;
 

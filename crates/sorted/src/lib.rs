@@ -1,9 +1,10 @@
 //! Small sorted maps and sets, and sorting, with little code for each type.
 //!
-//! The standard library compiles its `BTreeMap` and its sort again for each type: sixty maps and fifty sorts were a tenth of
-//! the page. [`SortedMap`] and [`SortedSet`] are vectors in order, with the methods of `BTreeMap` and `BTreeSet` that the
-//! project uses. They suit what stays small, such as the nodes, the links and the requests in progress: an insertion moves
-//! all greater entries. What grows with the keys or with the length of a run belongs in a `BTreeMap`.
+//! The standard library compiles its `BTreeMap` and its sort again for each type, and sixty maps and fifty sorts would
+//! be a tenth of the app's download. [`SortedMap`] and [`SortedSet`] are sorted vectors, with the methods of `BTreeMap`
+//! and `BTreeSet` that the project uses. An insertion moves all greater entries, so they suit small collections, such
+//! as the nodes, the links and the requests in progress. Use a `BTreeMap` for anything that grows with the keys or with
+//! the length of a run.
 //!
 //! ```
 //! use ringside_sorted::SortedMap;

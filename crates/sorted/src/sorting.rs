@@ -1,7 +1,8 @@
 //! Sorting with little code.
 //!
-//! The standard library's sort is compiled for each type of item, a few kilobytes of the page each time. Here only the
-//! comparison is: one sort of indices serves all types. It is for lists that are made to be shown.
+//! The standard library's sort is compiled for each item type, which adds a few kilobytes to the app each time. Here
+//! only the comparison is compiled for each type, and one sort of indices serves all of them. It is meant for lists
+//! that are displayed.
 
 use std::cmp::Ordering;
 

@@ -1,6 +1,6 @@
 //! A histogram that can be serialised and merged without loss.
 //!
-//! The crate has three histograms, because no one of them would do for all:
+//! The crate has three histograms, because none of them suits every purpose:
 //!
 //! | type | of what | why |
 //! |---|---|---|

@@ -1,13 +1,13 @@
-//! The staleness of reads: predicted for a cluster, and measured in one.
+//! Predicts the staleness of reads for a cluster, and measures it in a run.
 //!
 //! - [`pbs`] predicts staleness from the delays of the network and from N, R and W alone, as Bailis et
 //!   al. do ("Probabilistically Bounded Staleness for Practical Partial Quorums", VLDB 2012).
 //! - [`oracle`] observes a run and finds how stale each read is.
 //! - [`Monitor`] counts the findings, and watches the service level objectives of [`slo`].
 //!
-//! This crate knows no node, no message and no cluster: an instrument that shares code with what it
-//! measures inherits its bugs. It reads no clock, starts no thread and touches no file. Its results
-//! are bit for bit the same natively and in WebAssembly.
+//! This crate does not depend on nodes, messages or the cluster, so it cannot inherit the bugs of what it measures. It
+//! reads no clock, starts no thread and touches no file. Its results are bit for bit the same natively and in
+//! WebAssembly.
 //!
 //! ```
 //! use ringside_staleness::pbs::{Prediction, Preset, ReadsTo, Wars};

@@ -1,4 +1,4 @@
-//! Writes that a store replaces, judged by what the clients have read and not by the store's clocks.
+//! Writes that a store replaces, checked by what the clients have read and not by the store's clocks.
 
 use std::collections::BTreeSet;
 

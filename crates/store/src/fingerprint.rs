@@ -1,4 +1,4 @@
-//! Fingerprints: what of a node can still matter to the operations on one key.
+//! Fingerprints: the part of a node's state that can still affect the operations on one key.
 
 use std::hash::{Hash, Hasher};
 

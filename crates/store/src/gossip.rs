@@ -1,9 +1,8 @@
 //! Gossip: views of the cluster spread, and silence becomes suspicion (Dynamo, section 4.8).
 //!
-//! Once in a round a node sends all that it knows of the membership to one random peer, and the
-//! peer answers with what it knows better. A node that hears a newer heartbeat of a third node,
-//! from any peer, takes it as a sign of life. Suspicion is local to each node: it is sent to the
-//! suspect only, which refutes it by beginning a new incarnation.
+//! Once per round, a node sends its whole view of the membership to one random peer, and the peer answers with any
+//! newer entries. A newer heartbeat of a third node counts as a sign of life, whichever peer reports it. Suspicion is
+//! local to each node. It is sent only to the suspect, which refutes it by beginning a new incarnation.
 
 use twox_hash::XxHash3_64;
 

@@ -1,4 +1,4 @@
-//! Hints that a node keeps for other replicas, apart from its own keys (Dynamo, section 4.6).
+//! Hints that a node keeps for other replicas, separately from its own keys (Dynamo, section 4.6).
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,10 +4,9 @@
 //! replicas of each key, coordinators that ask all N and respond at R or W answers, dotted version
 //! vectors with siblings, and read repair.
 //!
-//! A [`Node`] does no I/O, reads no clock, draws all randomness from its seed and never sleeps.
-//! Time, messages and requests are passed in; outputs are polled from it. So the same node runs in a
-//! test, in a simulator and in a browser tab. It knows nothing of channels, of clients' patience or
-//! of observers.
+//! A [`Node`] does no I/O, reads no clock, draws all randomness from its seed and never sleeps. Time, messages and
+//! requests are passed in, and outputs are polled from it. So the same node runs in a test, in a simulator and in a
+//! browser tab. It does not depend on channels, client timeouts or observers.
 //!
 //! This is the loop that drives a node, here with a cluster of one:
 //!

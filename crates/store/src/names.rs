@@ -1,7 +1,7 @@
 //! Names of nodes and people in texts.
 //!
-//! Names are a matter of display, as the reader's language is, and they are set in the same way: for all texts that a
-//! thread writes. No node reads them, so they have no part in a run or its digest.
+//! Names affect only the display. Like the reader's language, they are set for all texts that a thread writes. No node
+//! reads them, so they do not affect a run or its digest.
 
 use std::cell::RefCell;
 

@@ -1,4 +1,4 @@
-//! Read repair: a read sends replicas the versions that it found them to lack.
+//! Read repair: a read sends replicas the versions that they lack.
 
 use smallvec::SmallVec;
 

@@ -1,17 +1,17 @@
 //! Ring transitions: nodes join and leave the ring, one after the other.
 //!
-//! A transition adds or removes one node. A node that gains a range by it fetches the range from
-//! the node that loses it, because the quorums on the old ring counted on that node's copy:
+//! A transition adds or removes one node. A node that gains a range fetches it from the node that loses it, because the
+//! quorums on the old ring relied on that node's data:
 //!
 //! ```text
 //!   X joins          before  A B C        X fetches the range from C; meanwhile writes go to
 //!                    after   X A B        A, B, C and X, and need one acknowledgement more
 //! ```
 //!
-//! Two transitions at once could make two nodes gain from one copy, so they take turns, as
-//! Cassandra asks of its operators. A joining or leaving node that has crashed keeps its turn until
-//! it is back or removed. Fetching starts once all nodes that are up have heard of the transition,
-//! because a node that has not would not send its writes to the new node.
+//! Two concurrent transitions could make two nodes fetch from the same replica, so transitions take turns, as Cassandra
+//! asks of its operators. A joining or leaving node that has crashed keeps its turn until it is back or removed.
+//! Fetching starts once all running nodes have heard of the transition, because until then some would not send their
+//! writes to the new node.
 
 use crate::membership::Status;
 use crate::node::Node;

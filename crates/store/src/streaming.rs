@@ -1,7 +1,7 @@
 //! Range streaming: a node fetches the keys of a range that it is about to own.
 //!
-//! The node that gains a range asks for it, part by part, and keeps its progress on disk. Which
-//! ranges these are, and from which nodes, is decided in [`crate::ring_transitions`].
+//! The node that gains a range asks for it in batches, and keeps its progress on disk. [`crate::ring_transitions`]
+//! decides which ranges it fetches, and from which nodes.
 
 use ringside_sorted::SortedMap;
 use std::collections::VecDeque;

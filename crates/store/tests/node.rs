@@ -1,5 +1,4 @@
-//! Single nodes under any delivery: messages are reordered, lost, repeated or delayed, and the
-//! nodes keep their promises.
+//! Single nodes keep their guarantees when messages are reordered, lost, duplicated or delayed.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! Material for lectures and for students: typed examples, lessons whose questions a run answers, challenges that are graded, the runs worth
-//! knowing, the search of seeds for a moment, and two clocks compared.
+//! Material for lectures and for students: typed examples, lessons, graded challenges, the gallery, the search for a
+//! seed, and the clock calculator.
 
 pub mod clocks;
 pub mod example;

@@ -1,6 +1,6 @@
-//! The cards of the gallery: each one promises what a step of its scenario's story shows.
+//! The cards of the gallery: each card describes what a step of its scenario's story shows.
 //!
-//! The stories are told by `stories.rs`, which fails if the moment of a step does not come.
+//! `stories.rs` tells the stories, and fails if a step does not happen.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

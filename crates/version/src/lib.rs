@@ -1,7 +1,7 @@
 //! The version of Ringside with the commit of its sources.
 //!
-//! It is asked for while something is built: by the build script of the command line, and by `cargo xtask build` for the page.
-//! No other crate depends on the commit, so that a new one compiles the command line again and nothing below it.
+//! Only builds use this crate: the build script of the command line, and `cargo xtask build` for the app. No other
+//! crate depends on the commit, so a new commit recompiles only the command line.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,4 +1,4 @@
-//! Formats of numbers, times and names: the lab's vocabulary, and what only the page writes.
+//! Formats of numbers, times and names: the lab's vocabulary, and the formats that only the app uses.
 
 use ringside_lab::{Instant, Quorum};
 use ringside_language::{number, text};

@@ -1,9 +1,9 @@
 //! The Ringside app as a state machine without I/O.
 //!
-//! A [`Viewer`] holds the run that the app shows and everything that the user has chosen. It has the shape of a node of
-//! the store. Input arrives through [`Viewer::handle`] and [`Viewer::tick`]. What the browser has to do leaves as an
-//! [`Effect`], and what it has to draw is the [`View`]. The crate knows neither Yew nor the browser, so a native test
-//! can do whatever a user can.
+//! A [`Viewer`] holds the run that the app shows and everything that the user has chosen. It works like a node of the
+//! store. Input arrives through [`Viewer::handle`] and [`Viewer::tick`]. Work for the browser leaves as an [`Effect`],
+//! and the [`View`] describes what to draw. The crate depends on neither Yew nor the browser, so a native test can do
+//! whatever a user can.
 //!
 //! ```
 //! use std::rc::Rc;
@@ -25,7 +25,7 @@
 //! assert!(write.outcome.as_ref().unwrap().ok);
 //! ```
 //!
-//! What the first screen does not need is a [`Feature`], which is installed when its code has arrived.
+//! Anything that the first screen does not need is a [`Feature`], which is installed when its code has loaded.
 
 mod effect;
 mod environment;

@@ -1,4 +1,4 @@
-//! The tests of the page in real browsers, by Playwright.
+//! The tests of the app in real browsers, by Playwright.
 
 use std::path::Path;
 

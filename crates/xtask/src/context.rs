@@ -1,4 +1,4 @@
-//! State that several tasks share; what has to be found out is found out once, and only on first use.
+//! State that several tasks share. Each value is computed once, on first use.
 
 use std::cell::{OnceCell, RefCell};
 

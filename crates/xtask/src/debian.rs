@@ -1,4 +1,4 @@
-//! Debian's packages, installed where xtask may.
+//! Installs Debian packages, if xtask has permission.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! A start of another program, echoed before it runs.
+//! Starts another program, and prints its command line first.
 //!
 //! `xshell` does less: its echo has neither the variables nor the folder, so that it cannot be pasted
 //! into a shell, and it either shows a program's output or returns it, where

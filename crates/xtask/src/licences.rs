@@ -1,7 +1,7 @@
-//! `cargo xtask licences`: the notices of the libraries that are a part of the page or of `ringside`.
+//! `cargo xtask licences`: the notices of the libraries that are a part of the app or of `ringside`.
 //!
-//! Licences such as MIT require their notice in every copy. The file is committed, so that `ringside` contains it however
-//! it is installed, and `cargo xtask tidy` fails if it is not the one of Cargo.lock.
+//! Licences such as MIT require their notice in every copy. The file is committed, so that `ringside` contains it
+//! however it is installed. `cargo xtask tidy` fails if it does not match Cargo.lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;

@@ -1,4 +1,4 @@
-//! `cargo xtask picture`: the film in the README, the pictures of the gallery and the preview of links.
+//! `cargo xtask picture`: the animation in the README, the pictures of the gallery, and the link preview.
 
 use anyhow::Result;
 

@@ -1,7 +1,6 @@
-//! Programs that some checks need beside cargo and node: browsers, and promtool.
+//! Programs that some checks need besides cargo and node: browsers, and promtool.
 //!
-//! On Debian, what is missing can be installed: all of it in one go, before the first check, and with a terminal only after a
-//! question.
+//! On Debian, missing programs are installed together before the first check. On a terminal, xtask asks first.
 
 use std::env;
 use std::io::{self, IsTerminal, Write};

@@ -1,4 +1,4 @@
-//! One progress bar for several builds of cargo at once, each of which would draw its own over the others'.
+//! One progress bar for several concurrent cargo builds, whose own bars would overwrite each other.
 
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal, Write};

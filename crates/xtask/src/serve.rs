@@ -1,4 +1,4 @@
-//! `cargo xtask serve`: the page, built and served on this machine.
+//! `cargo xtask serve`: the app, built and served on this machine.
 
 use std::env;
 use std::fs::File;

@@ -1,4 +1,4 @@
-//! Where the time of the checks goes: into compiling, and into which tests.
+//! Reports how long the checks spend on compiling, and on each test.
 
 #![expect(
     clippy::disallowed_types,

@@ -1,7 +1,7 @@
-//! Lists the texts that a language of the page lacks, and those that it has in vain.
+//! Lists the texts that a translation lacks, and the translations that are no longer used.
 //!
-//! It fails if a translation has no place for a value of its text. `--complete`, for a release, fails also if anything is
-//! listed.
+//! It fails if a translation's placeholders do not match its text. With `--complete`, for a release, it also fails if
+//! anything is listed.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {

@@ -1,5 +1,5 @@
-//! The library's own work of some commands of `ringside`, in process and without output; `cargo xtask bench`
-//! compares it with the commands.
+//! Does the work of some `ringside` commands in process and without output. `cargo xtask bench` compares it with the
+//! commands.
 //!
 //! `library list FOLDER` prints the commands as JSON; their files are in that folder. `library NAME FOLDER` does the work
 //! of one of them and prints the milliseconds that it took.

@@ -1,5 +1,4 @@
-//! The laws of the counters: what is counted in goes out somewhere, and what is counted as a violation can be found
-//! in the history of its key.
+//! The laws of the counters: the totals balance, and every counted violation appears in the history of its key.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! The laws of the judges: each judge of a guarantee says the same or does not know, what a run breaks was not
-//! promised, and the page says of an operation what the command says.
+//! The laws of the checkers: all checkers of a guarantee agree or are undecided, no run breaks a guarantee that
+//! applies, and the app and the command line say the same about an operation.
 
 use ringside_lab::checker::sessions::{self, Guarantee, Judgement};
 use ringside_lab::checker::{Datum, read, updates};

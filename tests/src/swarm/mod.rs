@@ -1,5 +1,5 @@
-//! The swarm: whole clusters with random settings, load and faults, each from one seed, run to the end
-//! and then healed.
+//! The swarm: whole clusters with random settings, workloads and faults, each from one seed, run to the end and then
+//! healed.
 //!
 //! It checks three kinds of property, like Stateright. *Always*: no entry may break a rule of
 //! [`rules`], and the counters and verdicts must obey the laws of [`accounts`] and [`judges`], and model checking that of

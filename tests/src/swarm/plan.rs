@@ -1,4 +1,4 @@
-//! The plan of a seed: a cluster, its settings, its load, and the faults.
+//! The plan of a seed: a cluster, its settings, its workload, and the faults.
 
 use ringside_lab::scenario::{
     Clock, Cluster, Distribution, FORMAT, LatencyModel, Load, Network, Service, Skew, Tokens,

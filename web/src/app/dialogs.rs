@@ -1,4 +1,4 @@
-//! The dialogs, and what else lies over the view.
+//! The dialogs, and other overlays.
 
 use ringside_viewer::View;
 use ringside_viewer::state::layout::Dialog;

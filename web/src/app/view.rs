@@ -1,6 +1,6 @@
-//! The one view: the caption, the picture, the requests, N, R and W, and the timeline.
+//! The main layout: the caption, the picture, the requests, N, R and W, and the timeline.
 //!
-//! Stage has the same view with larger letters. An embedded run and the second window show a part of it.
+//! Stage has the same layout with larger text. An embedded run and the second window show part of it.
 
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;

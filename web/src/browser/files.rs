@@ -1,4 +1,4 @@
-//! Files that the page saves and reads.
+//! Files that the app saves and reads.
 
 use js_sys::Uint8Array;
 use ringside_lab::Scenario;

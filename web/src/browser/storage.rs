@@ -1,4 +1,4 @@
-//! The browser's storage. If the browser stores nothing, a preference lasts as long as the page.
+//! The browser's storage. If the browser stores nothing, a preference lasts until the tab is closed or reloaded.
 
 use ringside_viewer::state::storage::StorageKey;
 use web_sys::Storage;

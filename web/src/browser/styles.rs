@@ -1,4 +1,4 @@
-//! Styles that come with a part of the page, and are no part of the first screen.
+//! Styles that are loaded with a part of the app, and not with the first screen.
 
 use std::cell::RefCell;
 

@@ -1,4 +1,4 @@
-//! A tip: a small text over the page, beside the element that it is about.
+//! A tooltip next to the element that it describes.
 
 use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;

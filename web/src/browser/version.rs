@@ -1,4 +1,4 @@
-//! The version of the page.
+//! The version of the app.
 
 /// Returns the version, with the commit if `cargo xtask build` has written it into the document.
 ///

@@ -1,4 +1,4 @@
-//! The components of the page: one folder per feature, one component per file, one stylesheet per folder.
+//! The components of the app: one folder per feature, one component per file, one stylesheet per folder.
 
 pub(crate) mod advisor;
 pub(crate) mod checklist;

@@ -1,11 +1,11 @@
-//! The programs of wasm-bindgen for what runs under node, built with the page's own dependencies.
+//! The wasm-bindgen tools for code that runs under node, built with the app's own dependency versions.
 //!
 //! ```text
 //! ringside-wasm bind PROGRAM.wasm ...     as `wasm-bindgen`
 //! ringside-wasm test TESTS.wasm ...       as `wasm-bindgen-test-runner`
 //! ```
 //!
-//! Under the name `wasm-bindgen`, which trunk looks for, it is that program.
+//! When it is called as `wasm-bindgen`, the name that trunk looks for, it acts as that program.
 
 use anyhow::{Result, bail};
 use wasm_bindgen_cli::{wasm_bindgen, wasm_bindgen_test_runner};

@@ -1,4 +1,4 @@
-//! Causal memory: one choice of the writes that reads return, and then an order for each process.
+//! Causal memory: chooses the write that each read returns, and then finds an order for each process.
 
 use ringside_sorted::{SortedSet, sort_by_key};
 

@@ -1,4 +1,4 @@
-//! The precedences that every explaining order must have.
+//! The ordering constraints that every valid order of a history must satisfy.
 //!
 //! They begin with each process's order, and with each write before its reads. Then two rules are applied to a read `r`
 //! of a write `w`, and another write `v` of its key, until nothing follows any more:

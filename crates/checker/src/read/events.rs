@@ -1,4 +1,4 @@
-//! The events of a file, matched into operations of a history.
+//! Matches the invocations and results in a file into the operations of a history.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! The value that registers seem to have begun with.
+//! Guesses the initial value of the registers.
 
 use std::collections::BTreeMap;
 

@@ -1,15 +1,14 @@
 //! Linearizability of registers with read, write and cas.
 //!
-//! Every operation that took effect must have done so at one moment between its invocation and its
-//! return, such that each read returns the value last written (Herlihy and Wing, "Linearizability: A
-//! Correctness Condition for Concurrent Objects", 1990). Failed operations are ignored. An update of
-//! unknown outcome took effect at some moment after its invocation, however late, or never; a read of
-//! unknown outcome is ignored.
+//! Every operation that took effect must have done so at one instant between its invocation and its return, such that
+//! each read returns the value last written (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent
+//! Objects", 1990). Failed operations are ignored. An update of unknown outcome took effect at any time after its
+//! invocation, or never. A read of unknown outcome is ignored.
 //!
-//! Keys are judged one by one, which is allowed because linearizability is local (section 3.1 there). If
-//! all written values of a key differ and there is no cas, the zone check judges it in the time of a sort.
-//! Otherwise the zone check is applied to the values that were written once, which may contradict each
-//! other already; if they don't, a search decides, which may reach its [`SearchLimits`] first.
+//! Keys are checked one by one, which is valid because linearizability is local (section 3.1 of that paper). If all
+//! written values of a key differ and there is no cas, the zone check decides in O(n log n) time. Otherwise the zone
+//! check is applied to the values that were written once, which may already contradict each other. If they do not, a
+//! search decides, unless it reaches its [`SearchLimits`] first.
 
 mod initial;
 pub(crate) mod limits;

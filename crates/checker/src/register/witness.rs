@@ -1,4 +1,4 @@
-//! Witnesses: the few operations that already contradict each other, with an explanation.
+//! Witnesses: a small set of operations that contradict each other, with an explanation.
 
 use std::fmt::Display;
 

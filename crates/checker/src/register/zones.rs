@@ -1,5 +1,5 @@
-//! The zone check of Gibbons and Korach ("Testing Shared Memories", 1997, section 4.1): whether a
-//! register whose written values are all different was linearizable, in the time of a sort.
+//! The zone check of Gibbons and Korach ("Testing Shared Memories", 1997, section 4.1). It decides in O(n log n) time
+//! whether a register is linearizable, if all its written values differ.
 //!
 //! A write and the reads that returned its value are a cluster; in a linearization they are consecutive.
 //! By the first end of one of them, the value had certainly been written; at the last beginning of one of

@@ -1,16 +1,16 @@
 //! Monotonic writes and writes follow reads over several keys.
 //!
-//! Both order a write after what its session had written or read before, on any key. Who sees the write must see
-//! that too:
+//! Both guarantees order a write after everything that its session had written or read before, on any key. A session
+//! that sees the write must see those earlier writes too:
 //!
 //! ```text
 //! 0  |-write x=1-| |-write y=2-|
 //! 1                               |-read y=2-| |-read x: nothing-|
 //! ```
 //!
-//! Process 1 has seen `y=2`, and by monotonic writes that came after `x=1`. So its read of `x` must find 1 or a newer
-//! value, if its reads are monotonic. A value is certainly older if its write ended before the other one began. Like
-//! any contradiction here, this is one of two guarantees that do not both hold.
+//! Process 1 has seen `y=2`, and by monotonic writes that came after `x=1`. So its read of `x` must return 1 or a newer
+//! value, if its reads are monotonic. A value is certainly older if its write ended before the other write began. As
+//! with every contradiction here, it shows that two guarantees cannot both hold.
 
 use ringside_sorted::{sort_by, sort_by_key};
 use std::collections::BTreeMap;

@@ -18,14 +18,14 @@
 //! The meaning of `x <= y` depends on what is known about the versions:
 //!
 //! - [`check_with_version_order`] takes the order of the versions (their vectors or timestamps) from its caller. Each
-//!   guarantee is then judged exactly, by its row in the table.
+//!   guarantee is then checked exactly, by its row in the table.
 //! - [`check`] has the history alone. The versions of a register are in some order that the clients do not see;
 //!   a guarantee is broken if no order is possible:
 //!   - The first version is the oldest, and a cas writes a version right after the one that it found.
-//!   - *Read your writes* and *monotonic reads* are judged against the order in which versions were
+//!   - *Read your writes* and *monotonic reads* are checked against the order in which versions were
 //!     written: of two writes that did not overlap, the later one wrote the newer version.
 //!   - *Monotonic writes* and *writes follow reads* define what that order must be, so they cannot be
-//!     judged against it. They are judged against the order in which the sessions' reads found versions,
+//!     checked against it. They are checked against the order in which the sessions' reads found versions,
 //!     which is evidence only if reads are monotonic. So the verdict is weaker,
 //!     [`Judgement::Contested`]: this guarantee and monotonic reads do not both hold.
 //!
@@ -33,19 +33,19 @@
 //!   or more. A history without a cycle does not prove that the store keeps the guarantee: it proves that
 //!   the clients could not notice.
 //!
-//! The table is applied key by key. For read your writes and monotonic reads that is all there is, because a read
-//! shows one key. Monotonic writes and writes follow reads also order writes on different keys, which [`check`] judges
-//! in addition: who has seen a write must see what came before it on the other keys.
+//! The table is applied key by key. That is enough for read your writes and monotonic reads, because a read shows one
+//! key. Monotonic writes and writes follow reads also order writes on different keys, which [`check`] checks as well: a
+//! session that has seen a write must see the earlier writes on the other keys.
 //!
 //! # Values that do not name one write
 //!
-//! Writes of nothing are deletes, and there may be many. If several writes of a value may have left what a read
-//! found, [`check`] uses only what is true of all of them to show that a guarantee is broken. If nothing shows that,
-//! the guarantee holds if it does for the last of these writes before the read, or if the key is linearizable;
-//! otherwise it is [`Judgement::Undecided`].
+//! A delete writes "no value", and there may be many deletes. If a read's value could come from several writes,
+//! [`check`] reports a broken guarantee only if it is broken for all of them. Otherwise the guarantee holds if it holds
+//! for the last of these writes before the read, or if the key is linearizable. If neither is true, the result is
+//! [`Judgement::Undecided`].
 //!
-//! A read that found siblings counts as one of a version that was written with one of them. A history does not record
-//! which writes a sibling includes, so a guarantee that nothing contradicts is undecided for such a key.
+//! A read that returned siblings counts as a read of a version that was written with one of them. A history does not
+//! record which writes a sibling includes, so for such a key a guarantee that nothing contradicts is undecided.
 
 mod across_keys;
 mod versions;

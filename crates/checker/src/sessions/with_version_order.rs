@@ -1,4 +1,4 @@
-//! The judgement of the guarantees when the order of the versions is known.
+//! Checks the guarantees when the order of the versions is known.
 
 use ringside_sorted::sort_by;
 use std::collections::BTreeMap;

@@ -1,5 +1,5 @@
-//! The judgement of a guarantee when the order of the versions is unknown: cycles of ordering constraints
-//! between versions, found without trying every order.
+//! Checks a guarantee when the order of the versions is unknown. It looks for cycles of ordering constraints between
+//! versions, without trying every order.
 //!
 //! The constraints are edges of a graph of versions. A row of the guarantees' table, and the order of
 //! writes in time, both order all pairs of operations of which one ended before the other began. Instead of
@@ -19,9 +19,9 @@
 //! Two versions that each lead to the other are in one strongly connected component (Tarjan,
 //! "Depth-First Search and Linear Graph Algorithms", 1972).
 //!
-//! A read of a value that several writes may have left has a version of its own, which stands for the right one. It
-//! was written between the beginning of the first of these writes and the end of the last, so every constraint on it
-//! is one on the right version too.
+//! If a read's value could come from several writes, the read gets a placeholder version. That version was written
+//! between the start of the first of these writes and the end of the last, so every constraint on it also applies to
+//! the real version.
 
 use ringside_sorted::{sort_by, sort_by_key};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! The question whether registers began with a value that was found before it was written.
+//! Suggests `--initial` if a read returned a value before anyone wrote it.
 
 use ringside_lab::checker::register::presumed_initial;
 use ringside_lab::checker::{Datum, RecordedHistory};

@@ -1,4 +1,4 @@
-//! The subject of a verdict: the number of operations, keys and processes.
+//! The size of a checked history: the number of operations, keys and processes.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! Class lists as teachers have them: a line or a row for each student, with a link somewhere in it.
+//! Class lists: one line or row for each student, with a link somewhere in it.
 
 use ringside_lab::{Lab, has_link};
 

@@ -1,4 +1,4 @@
-//! The teacher's guide to a lesson, as Markdown. All that it says of a run is read from the run.
+//! The teacher's guide to a lesson, as Markdown. Every statement about a run is computed from that run.
 
 use ringside_lab::words::{count, moment, setting_changes};
 use ringside_lab::{BuiltIn, Command, Instant, Scenario};

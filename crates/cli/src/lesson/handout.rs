@@ -1,4 +1,4 @@
-//! A handout for the class: the questions on paper, and the key on a page of its own.
+//! A handout for the class, with the questions, and the answer key on a separate page.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! A part file on the disk, which keeps each run as soon as it is finished.
+//! A shard file on disk, which saves each run as soon as it is finished.
 
 use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io::{Read, Seek, SeekFrom, Write};

@@ -1,4 +1,4 @@
-//! Command lines: each is accepted, means what it meant, and has its exit status.
+//! Command lines from a release: each is still accepted, has the same meaning, and has the same exit status.
 
 use std::fs;
 use std::path::Path;

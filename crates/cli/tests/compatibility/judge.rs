@@ -1,4 +1,4 @@
-//! The judgement of promises: each is tried, and all that are broken are reported together.
+//! Runs all compatibility checks, and reports the failed checks together.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};

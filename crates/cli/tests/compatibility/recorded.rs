@@ -1,4 +1,4 @@
-//! The files with what is expected: one row per promise.
+//! The files with the expected results, one row per check.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;

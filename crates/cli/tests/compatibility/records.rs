@@ -1,4 +1,4 @@
-//! Histories, journals, and the parts of sweeps.
+//! Histories, journals, and the shards of sweeps.
 
 use std::fs;
 

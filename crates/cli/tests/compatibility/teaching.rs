@@ -1,4 +1,4 @@
-//! What teachers and students have: stories, lessons, and links that solve a challenge.
+//! Stories, lessons, and links that solve a challenge, as teachers and students have saved them.
 
 use ringside_teaching::lesson::Lesson;
 use serde_json::{Value, json};

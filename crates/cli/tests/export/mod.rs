@@ -1,4 +1,4 @@
-//! Exported objectives: the alerts in Prometheus' own test tool, and the other formats as their tools read them.
+//! Exported SLOs: the alerts are tested with promtool, and the other formats are parsed as their tools parse them.
 
 use std::env;
 use std::fs;

@@ -1,4 +1,4 @@
-//! Files that are easily misread: each is read rightly, or refused with its cause. The files are in `cases/`.
+//! Files that are easily misread: each is read correctly, or refused with the reason. The files are in `cases/`.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! All orders of messages, in `ringside quorum` and `ringside find --orders`.
+//! Model checking in `ringside quorum` and `ringside find --orders`.
 
 use serde_json::Value;
 

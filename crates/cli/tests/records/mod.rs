@@ -1,5 +1,4 @@
-//! Files that `ringside run` writes beside its table (the log for ShiViz, the time series), and scenarios
-//! exported from a run.
+//! The extra files that `ringside run` writes (the ShiViz log, the time series), and scenarios exported from a run.
 
 use ringside_lab::export::{Record, RecordFormat, csv};
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId};

@@ -1,4 +1,5 @@
-//! The answers of a run: each request of a person or a schedule with its result, and a reason if the result surprises.
+//! The answers of a run: each request by a person or a schedule, with its result, and a reason if the result is
+//! surprising.
 //!
 //! ```
 //! use ringside_lab::answers::answers_of;

@@ -1,6 +1,6 @@
 //! The reasons why a read has returned what it did.
 //!
-//! Whether a read is stale is the oracle's finding. This file only finds the writes that explain the result.
+//! The oracle decides whether a read is stale. This file only finds the writes that explain the result.
 
 use ringside_language::text;
 use ringside_sim::{ClientId, EntryKind};

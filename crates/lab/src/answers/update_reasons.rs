@@ -1,4 +1,4 @@
-//! The reasons why a counter or a set surprises: a forwarded update, a retry, a remove that has no effect.
+//! Explains surprising results of a counter or a set: a forwarded update, a retry, or a remove that has no effect.
 
 use ringside_language::text;
 use ringside_sim::{Endpoint, EntryKind, Envelope, MessageKind};

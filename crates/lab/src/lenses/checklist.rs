@@ -1,4 +1,4 @@
-//! The acts that lead to a task, as commands to the run.
+//! The actions that complete a checklist task, as commands to the run.
 
 pub use crate::observers::checklist::Task;
 

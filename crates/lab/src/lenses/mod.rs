@@ -1,4 +1,4 @@
-//! Lenses: the observers' records, as plain data and plain words for display.
+//! The data behind the views: the observers' records, as plain data and sentences for display.
 
 pub mod checklist;
 pub mod copies;

@@ -1,7 +1,6 @@
-//! Anomalies: answers that clients of a single copy would never get, operation by operation.
+//! Anomalies: answers that a single server would never give, operation by operation.
 //!
-//! The facts are the findings of the oracle and the verdicts of the checkers. This module gives each one its
-//! operation and its words.
+//! The oracle and the checkers detect them. This module attaches each anomaly to its operation, and describes it.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::mem::discriminant;

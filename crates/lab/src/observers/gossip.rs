@@ -1,4 +1,4 @@
-//! The heartbeats by which one node judges another, for as long as the gossip lens asks for them.
+//! Records the heartbeats that one node receives from another, while the Gossip view needs them.
 
 use std::collections::VecDeque;
 

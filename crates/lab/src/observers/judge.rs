@@ -1,4 +1,4 @@
-//! The judge of a run: its measurements, anomalies and marks.
+//! Checks a run while it advances, and keeps its measurements, anomalies and marks.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The line of operations: a whole run in a bounded number of columns.
+//! The operations on the timeline: a whole run in a bounded number of columns.
 //!
 //! It counts operations and not seconds, because a write and the read that misses it are milliseconds apart.
 

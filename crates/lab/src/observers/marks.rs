@@ -1,4 +1,4 @@
-//! Marks: moments of a run that stand out.
+//! Marks: notable events in a run, which the timeline shows.
 
 use ringside_language::text;
 use ringside_sim::{Entry, EntryKind, Intervention};

@@ -1,7 +1,7 @@
-//! Observers of a run: records of its journal, and of omniscient observations, for the lenses.
+//! Observers of a run. They record its journal and the nodes' true state, for the views.
 //!
-//! An observer reads and never acts: the run is the same without it. The [`Judge`] is always there, and finds out which
-//! operations a single copy would not have answered so. The others are those of [`Observers`], one line each.
+//! An observer only reads, so the run is the same without it. The [`Judge`] is always present, and finds the operations
+//! that a single server would have answered differently. [`Observers`] lists the others.
 
 mod anomalies;
 pub(crate) mod checklist;

@@ -1,4 +1,4 @@
-//! Inquiries: one question, asked of every outcome until one shows it.
+//! An inquiry checks each outcome for one anomaly, until it finds an outcome that shows it.
 
 use std::sync::Arc;
 

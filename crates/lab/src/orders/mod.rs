@@ -1,9 +1,9 @@
-//! All orders: whether something can happen in any order of the messages of a few operations.
+//! Model checking: whether something can happen in any interleaving of the messages of a few operations.
 //!
-//! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] some operations on one key. `ringside_orders`
-//! finds a shortest way to each of their [`Outcomes`], and each is repeated as an ordinary run, in which messages are held and
-//! released by commands. So the judges are those of every other run. An [`Inquiry`] asks them one [`Question`].
-//! The search begins in each of several starting states, and "never" holds only within a [`Scope`].
+//! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] is a few operations on one key.
+//! `ringside_orders` finds a shortest path to each of their [`Outcomes`]. Each path is replayed as an ordinary run, in
+//! which commands hold and release the messages, so the usual checkers classify it. An [`Inquiry`] asks them one
+//! [`Question`]. The search begins in each of several starting states, and "never" holds only within a [`Scope`].
 //!
 //! ```
 //! use ringside_lab::orders::{Answer, Inquiry, Limits, Question, Setting};

@@ -1,4 +1,4 @@
-//! The questions that are asked of all orders.
+//! The questions that model checking answers.
 
 use ringside_language::text;
 use serde::{Deserialize, Serialize};

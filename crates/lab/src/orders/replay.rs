@@ -1,4 +1,4 @@
-//! Replays: an order of messages as an ordinary run, in which commands hold each message until its turn.
+//! Replays an interleaving as an ordinary run, in which commands hold each message until its turn.
 
 use ringside_language::text;
 use ringside_orders::{Answer, Move, Run, Sent};

@@ -1,4 +1,4 @@
-//! Scripts: the operations whose orders are tried.
+//! Scripts: the operations whose interleavings are checked.
 
 use ringside_orders::Through;
 use ringside_sim::ClientId;

@@ -1,8 +1,8 @@
 //! Starting states: the situations in which a search begins.
 //!
-//! No time passes during a search. So whatever depends on time must be a part of its starting state: which clock has
-//! stamped the old value, whether writes are further apart than the clocks differ, whether entries of a vector clock are
-//! old enough to be truncated, and which nodes suspect each other.
+//! No time passes during a search. So everything that depends on time must be part of the starting state: which clock
+//! gave the old value its timestamp, whether writes are further apart than the clocks differ, whether entries of a
+//! vector clock are old enough to be truncated, and which nodes suspect each other.
 
 use ringside_language::text;
 use ringside_orders::Through;

@@ -1,4 +1,4 @@
-//! The moves of a run in words.
+//! Describes the steps of an interleaving in sentences.
 
 use ringside_language::text;
 use ringside_orders::{Move, Sent};

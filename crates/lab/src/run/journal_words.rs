@@ -1,4 +1,4 @@
-//! The words of a journal about commands, in the language of the reader.
+//! Describes commands for the journal, in the reader's language.
 
 use ringside_language::in_english;
 use ringside_sim::Intervention;

@@ -4,7 +4,7 @@
 //!   base64url( format: 1 byte | checksum: 4 bytes | deflate( postcard( Packed ) ) ) [?anything]
 //! ```
 //!
-//! The part after a question mark is the page's view of the run. It does not affect the run.
+//! The part after a question mark says how the app shows the run. It does not affect the run.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

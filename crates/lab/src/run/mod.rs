@@ -1,7 +1,7 @@
 //! A run: a scenario with its seed, its cluster in virtual time, and the commands given to it.
 //!
-//! A run knows nothing of what watches it: the same scenario, seed and commands give the same journal, for any
-//! observers and any division of the time into steps.
+//! A run does not depend on its observers. The same scenario, seed and commands give the same journal, however the time
+//! is divided into steps.
 
 mod error;
 mod execute;

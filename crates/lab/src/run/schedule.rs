@@ -1,4 +1,4 @@
-//! The schedule of a run: the commands that are still due, of the scenario and of plans.
+//! The schedule of a run: the scenario's events and the planned commands that are still due.
 
 use ringside_store::{Duration, Instant};
 

@@ -1,4 +1,4 @@
-//! The commands that a user or a schedule gives to a run: their form in files, their checks, and their words.
+//! The commands that a user or a schedule gives to a run: their file format, their validation, and their descriptions.
 
 use ringside_language::{number, text};
 use ringside_sim::{ClientId, CoordinatorChoice, MAX_NODES, MessageId, Regions};

@@ -1,4 +1,4 @@
-//! JSON as people type it: with comments and trailing commas, and with mistakes that need a name.
+//! Reads hand-written JSON: it accepts comments and trailing commas, and explains common mistakes.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

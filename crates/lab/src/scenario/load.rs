@@ -1,4 +1,4 @@
-//! The load of a scenario, its checks, and its form in links.
+//! The workload of a scenario, its validation, and its encoding in links.
 
 use std::fmt;
 

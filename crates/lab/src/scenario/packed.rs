@@ -1,7 +1,7 @@
 //! The binary forms of a scenario and of its cluster, which links contain.
 //!
-//! The binary form has no names of fields. So fields that were added later stand behind a number that no earlier link
-//! could have in that place, and a scenario that does not use them has the same bytes as before.
+//! The binary form has no field names. So newer fields follow a marker number that no older link could have in that
+//! place, and a scenario that does not use them keeps its old bytes.
 
 use std::fmt;
 

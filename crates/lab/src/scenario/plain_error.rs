@@ -1,4 +1,4 @@
-//! Errors of reading JSON, in words that do not need the types of this program.
+//! Rewords JSON errors so that they do not mention this program's types.
 
 use ringside_language::text;
 

@@ -1,4 +1,4 @@
-//! Comparison of scenarios by their runs.
+//! Decides whether two scenarios give the same run.
 
 use super::Scenario;
 

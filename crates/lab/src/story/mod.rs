@@ -1,9 +1,9 @@
 //! Stories: how a scenario is told, step by step.
 //!
-//! A scenario describes what happens, and its story how that is shown: captions, each with the moment at which it
-//! appears, and what to look at. A moment is a condition on the run, such as the first stale read of a key, so that
-//! a caption appears only when the run has shown what it says. A story has no part in the run: digests do not
-//! depend on it, and a link does not contain it.
+//! A scenario describes what happens, and its story describes how that is shown. Each step has a caption, a view and a
+//! trigger (a `Moment`). A trigger is a condition on the run, such as the first stale read of a key, so a caption
+//! appears only when it is true. A story does not affect the run: digests do not depend on it, and a link does not
+//! contain it.
 
 mod check;
 mod moment;

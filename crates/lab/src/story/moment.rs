@@ -1,4 +1,4 @@
-//! Moments of a story: a time, or a condition on the journal.
+//! The trigger of a story's step: a time, or a condition on the journal.
 
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention, Loss, Outcome};
 use ringside_store::version::Siblings;

@@ -1,4 +1,4 @@
-//! The run that a first visit opens with: a write, a read at once, and the old value.
+//! The run that a first visit opens with: a write, and an immediate read that returns the old value.
 //!
 //! Two clients take turns by ordinary commands, so that a link repeats the run. Only the seed is chosen; what each read
 //! returns is up to the store.

@@ -1,4 +1,4 @@
-//! Remarks on how a scenario is told: none of them is an error.
+//! Style advice for a scenario and its story. None of it is an error.
 
 use ringside_language::text;
 

@@ -1,4 +1,4 @@
-//! Tellings: the moments that a run gives to the steps of a story.
+//! Finds the times at which the steps of a story happen in a run.
 
 use std::fmt;
 use std::sync::Arc;

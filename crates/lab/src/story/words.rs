@@ -1,4 +1,4 @@
-//! Moments in words, and on one key.
+//! Describes triggers in sentences, and restricts them to one key.
 
 use ringside_language::text;
 use ringside_store::Operation;

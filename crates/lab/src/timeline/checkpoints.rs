@@ -1,4 +1,4 @@
-//! Checkpoints: complete copies of a run at some moments, from which it can continue.
+//! Checkpoints: complete snapshots of a run, from which it can continue.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The differences between two moments of a run, in words.
+//! Describes what changed between two times in a run.
 
 use ringside_language::{count, number, text};
 use ringside_sorted::SortedSet;

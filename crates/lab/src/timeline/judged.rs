@@ -1,4 +1,4 @@
-//! Verdicts on keys, and the marks that they leave on the run.
+//! Verdicts on keys, and the marks that they add to the timeline.
 
 use ringside_sorted::SortedSet;
 

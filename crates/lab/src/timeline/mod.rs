@@ -1,7 +1,7 @@
-//! Time travel: a run that can be shown at any moment.
+//! Time travel: a run that can be shown at any time.
 //!
-//! A run is a function of its scenario, its seed and its commands. So its past is not recorded but executed
-//! again: from the nearest checkpoint, with the same commands at the same instants.
+//! A run depends only on its scenario, its seed and its commands. So its past is not recorded. It is executed again
+//! from the nearest checkpoint, with the same commands at the same instants.
 
 mod checkpoints;
 mod diff;

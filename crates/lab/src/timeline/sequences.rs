@@ -1,4 +1,4 @@
-//! Sequence diagrams that reach into the future of a run.
+//! Sequence diagrams that include messages which are still to come.
 
 use ringside_sim::Entry;
 use ringside_store::{Duration, RequestId};

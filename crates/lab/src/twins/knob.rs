@@ -1,4 +1,4 @@
-//! Knobs: the settings in which a twin may differ from its run.
+//! The settings in which a twin may differ from its run.
 
 use std::ops::RangeInclusive;
 

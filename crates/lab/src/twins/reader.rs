@@ -1,4 +1,4 @@
-//! A reader of a run's journal from its beginning, though the run keeps only the latest entries.
+//! Reads a run's journal from its beginning, although the run keeps only the latest entries.
 
 use ringside_sim::Entry;
 

@@ -1,7 +1,7 @@
-//! The vocabulary of the log, the explanations and the page: one name for each thing, one format for
-//! each kind of number.
+//! The vocabulary of the log, the explanations and the app: one name for each thing, and one format for each kind of
+//! number.
 //!
-//! Names, all for the middle of a sentence ([`capital`] makes one that begins it):
+//! Names are written for the middle of a sentence, and [`capital`] capitalises them:
 //!
 //! - [`kind_name`]: a kind of message, `acknowledgement`
 //! - [`loss_reason`]: why a message was lost, `the link is cut`

@@ -1,4 +1,4 @@
-//! The reasons of refusals, in sentences: the store, the cluster and what measures them give codes.
+//! Turns the error codes of the store, the cluster and the metrics into sentences.
 
 use ringside_checker::register::Exhausted;
 use ringside_language::text;

@@ -1,4 +1,4 @@
-//! The words of an SLO: its indicators, states, alerts and runbook.
+//! The texts for SLOs: their indicators, states, alerts and runbook.
 
 use ringside_language::{number, text};
 use ringside_staleness::slo::{AlertEnd, Indicator, Lasting, RunbookEntry, Severity, Standing};

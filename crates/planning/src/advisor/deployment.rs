@@ -1,4 +1,4 @@
-//! A deployment that looks for its N, R and W, and runs of its choices.
+//! A deployment for which N, R and W are being chosen, and a run for each choice.
 
 use ringside_language::label;
 use ringside_sim::{CoordinatorChoice, MAX_NODES, Regions};

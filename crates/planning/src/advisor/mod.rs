@@ -1,9 +1,8 @@
-//! The advisor: which N, R and W meet an objective with the latencies that were measured.
+//! The advisor finds the N, R and W that meet an SLO with measured latencies.
 //!
-//! PBS predicts for every choice how stale reads are and how long operations take, and arithmetic says which failures it
-//! survives. The choices are sorted, those that meet the objective first and the cheapest of them at the top. The cost of
-//! a choice is the number of messages of a read and a write together, then the number of copies, then the 99th percentile
-//! of the latencies of both.
+//! For every choice, PBS predicts how stale reads are and how long operations take, and arithmetic says which failures
+//! it survives. Choices that meet the SLO come first, the cheapest at the top. Cost is compared by the number of
+//! messages of a read and a write, then by the number of replicas, and then by the 99th percentile of both latencies.
 //!
 //! ```
 //! use ringside_planning::advisor::{Advisor, Deployment};

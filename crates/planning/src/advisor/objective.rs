@@ -1,4 +1,4 @@
-//! Objectives, in a form that people write: `95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms`.
+//! SLOs for the advisor, in a form that people write: `95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms`.
 
 use std::fmt;
 

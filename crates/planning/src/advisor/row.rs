@@ -1,4 +1,4 @@
-//! A choice of N, R and W, with all that is known of it.
+//! A choice of N, R and W, with all its predictions.
 
 use serde::{Deserialize, Serialize};
 

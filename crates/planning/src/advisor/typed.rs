@@ -1,4 +1,4 @@
-//! Objectives as people type them: `99,9 % of reads fresh within 10 ms; p99 read latency < 5ms and at least 2 copies`.
+//! Parses SLOs in free wording: `99,9 % of reads fresh within 10 ms; p99 read latency < 5ms and at least 2 replicas`.
 
 use std::str::FromStr;
 

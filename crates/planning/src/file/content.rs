@@ -1,4 +1,4 @@
-//! The kind of a file's content, where nobody says what a file is for.
+//! Detects what kind of content a file has.
 
 use ringside_lab::scenario::{is_json_object, read_json};
 

@@ -1,4 +1,4 @@
-//! Files as people have them: their text without what surrounds it, and the kind of their content.
+//! Decodes users' files, strips what surrounds their content, and detects their kind.
 //!
 //! ```
 //! use ringside_planning::file::{Content, decode};

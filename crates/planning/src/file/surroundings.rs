@@ -1,4 +1,4 @@
-//! The removal of what terminals, mails and documents put around the content of a file.
+//! Strips what terminals, emails and documents add around the content of a file.
 
 /// The beginnings of the lines around code in Markdown and in Jira.
 const FENCES: [&str; 4] = ["```", "~~~", "{code", "{noformat}"];

@@ -1,7 +1,8 @@
 //! Latencies of running clusters, read from the files that their operators have.
 //!
-//! [`read`] finds the [`Format`] of a file by its content. [`Latencies::models`] makes of its times the four legs of WARS,
-//! which a prediction needs, under each assumption that the file allows, and [`predict`] says what the results can claim.
+//! [`read`] detects the [`Format`] of a file from its content. [`Latencies::models`] derives the four one-way delays
+//! (legs) of the WARS model from its times, once for each assumption that the file allows. [`predict`] gives the range
+//! of the results.
 //!
 //! ```
 //! use ringside_planning::latencies::{self, Options, Setup};

@@ -1,4 +1,4 @@
-//! The latencies of a file as predictions take them, given where and how they were measured.
+//! Converts a file's latencies into the input of a prediction, given where and how they were measured.
 
 use ringside_lab::words::percent;
 use ringside_language::text;

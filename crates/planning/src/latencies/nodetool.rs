@@ -10,8 +10,8 @@
 //! Max                    943.13            7007.51            4866.32
 //! ```
 //!
-//! Columns are found by their names, because their order differs between versions. Those of a table are the work of
-//! one node, without the network. A table is read word by word, because a mail breaks its long lines.
+//! Columns are found by name, because their order differs between versions. The latencies of `tablehistograms` are
+//! local to one node, and exclude the network. A table is read word by word, because email wraps its long lines.
 
 use ringside_language::{count, text};
 use ringside_sorted::sort_by;

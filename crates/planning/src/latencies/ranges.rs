@@ -1,12 +1,13 @@
-//! The ranges of predicted figures, given what a file leaves open: the place of each time in its bucket, and the times above
-//! its last percentile.
+//! The ranges of predicted figures. A file leaves two things open: where each time lies in its bucket, and the times
+//! above its last percentile.
 //!
-//! An operation takes as long as one of its round trips, so its time lies between those of two predictions: with all round
-//! trips at the lower end of their buckets, and at the upper end. If the second one meets a time that was not measured, the
-//! figure is not measured either.
+//! An operation takes as long as one of its round trips. So its latency lies between two predictions: one with all
+//! round trips at the lower end of their buckets, and one with them at the upper end. If the second prediction depends
+//! on a time that was not measured, the figure is reported as not measured.
 //!
-//! Freshness has no such order, because a slow read is a fresh one. It is predicted with the unmeasured writes as quick and
-//! as slow as they can be, and with all delays shorter and longer by the width of a bucket.
+//! Freshness is not monotonic in this way, because a slower read is more likely to be fresh. It is predicted with the
+//! unmeasured writes as fast and as slow as they can be, and with all delays shorter and longer by the width of a
+//! bucket.
 
 use ringside_staleness::pbs::{Delay, Legs, Quantile};
 

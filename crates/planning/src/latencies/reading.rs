@@ -1,4 +1,4 @@
-//! What a reader has taken from a file and what it has left out, and the one line that says so.
+//! What a reader has used from a file and what it has left out, with a one-line summary.
 
 use ringside_lab::words::{first_few, list};
 use ringside_language::{count, text};

@@ -1,4 +1,4 @@
-//! Notes on a file and reasons to refuse it, each with the setting that would settle it.
+//! Notes on a file and reasons to refuse it, each with the setting that resolves it.
 
 use ringside_language::text;
 use serde::{Deserialize, Serialize};

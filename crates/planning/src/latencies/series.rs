@@ -1,4 +1,4 @@
-//! Measured times with their names, and what they are times of.
+//! Named series of measured times, and the kind of operation that each describes.
 
 use ringside_sorted::SortedSet;
 

@@ -1,4 +1,4 @@
-//! Files that operators have, but that say too little for a prediction.
+//! Recognises summaries that have too little detail for a prediction, and says what to use instead.
 
 use ringside_language::{Label, label};
 

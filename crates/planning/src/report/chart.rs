@@ -1,7 +1,7 @@
 //! The charts of reports, as SVG.
 //!
-//! The colours for a light ground are attributes, which any program reads that draws SVG. Those for a dark one are in a
-//! stylesheet, for screens that ask for it; paper stays light.
+//! The colours for a light background are attributes, which every SVG renderer reads. The colours for a dark background
+//! are in a stylesheet for screens, so print stays light.
 
 use std::fmt::Write as _;
 

@@ -1,6 +1,6 @@
 //! The content of a report before it is written in a format.
 //!
-//! All texts are plain: it is the writers that escape them.
+//! All texts are plain. The writers escape them.
 
 use super::chart::Chart;
 

@@ -1,4 +1,4 @@
-//! Texts of people in documents: whatever a key, a value or a title contains, it stays text.
+//! Escapes users' text in documents, so that a key, a value or a title is never interpreted as markup.
 
 /// Returns a text in which no character has a meaning in HTML, XML or SVG, for elements and for quoted attributes.
 pub(super) fn markup(text: &str) -> String {

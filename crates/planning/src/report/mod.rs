@@ -1,8 +1,8 @@
-//! Reports: one document about one or two runs, complete in itself.
+//! Reports: one self-contained document about one or two runs.
 //!
-//! A report has the settings, what PBS predicts beside what was measured, the charts, the standing against the
-//! service level objectives, the verdicts, the first operation that differs between two runs, and the links that
-//! repeat them. It is English in every language, and a function of the runs: the same runs give the same text.
+//! A report has the settings, PBS's predictions next to the measurements, the charts, the SLO status, the verdicts, the
+//! first operation that differs between two runs, and the links that reproduce them. It is always in English, and the
+//! same runs give the same text.
 //!
 //! ```
 //! use ringside_planning::report::{ReportFormat, Subject, report};

@@ -1,4 +1,4 @@
-//! The section about the service level objectives: their standing and their alerts.
+//! The section about the SLOs: their status and their alerts.
 
 use ringside_staleness::slo::{Alert, Board, Timescale};
 use ringside_store::Instant;

@@ -1,7 +1,7 @@
 //! The section with the charts over virtual time.
 //!
-//! A run has up to 600 windows. They are joined into parts of one length, so that the lines are calm and two runs can be
-//! compared. What is joined is exact: counts are added, and of ages and levels the highest is taken.
+//! A run has up to 600 windows. They are merged into intervals of equal length, so that the lines are smooth and two
+//! runs can be compared. Merging is exact: counts are added, and ages and levels keep their maximum.
 
 use ringside_staleness::Window;
 

@@ -1,4 +1,4 @@
-//! One of the runs of a report, with everything that several sections show of it.
+//! One run in a report, with the data that several sections share.
 
 use ringside_staleness::Measured;
 use ringside_staleness::pbs::{Quantile, Share};

@@ -1,8 +1,8 @@
-//! Service level objectives for the monitoring of a store that people run: rules, definitions and dashboards.
+//! Exports SLOs for monitoring a production store: rules, definitions and dashboards.
 //!
-//! Each format has every objective of a scenario in two forms: over `ringside_*` metrics, a template to instrument a store
-//! with, because no store measures staleness today; and over the nearest metrics that a [`Store`] has, if it has any, with
-//! a comment on what they miss. The texts are English in any language.
+//! Each format has every SLO of a scenario in two forms. The first uses `ringside_*` metrics, as a template for
+//! instrumenting a store, because no store measures staleness today. The second uses the closest metrics that a
+//! [`Store`] has, if any, with a comment on what they miss. The texts are always in English.
 
 mod grafana;
 mod names;

@@ -1,4 +1,4 @@
-//! Objectives, indicators and alert policies in the `OpenSLO` format.
+//! SLOs, indicators and alert policies in the `OpenSLO` format.
 
 use ringside_staleness::slo::Lasting;
 

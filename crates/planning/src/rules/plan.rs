@@ -1,4 +1,4 @@
-//! The content of every format: the objectives of a scenario as shares of bad events, with the conditions of their alerts.
+//! The content that all formats share: a scenario's SLOs as shares of bad events, with their alert conditions.
 
 use ringside_staleness::slo::{AlertRule, Indicator, Lasting, Objective, Severity, WindowParts};
 

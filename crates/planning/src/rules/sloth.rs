@@ -1,4 +1,4 @@
-//! Objectives in the format of Sloth, which generates rules for Prometheus from them.
+//! SLOs in the format of Sloth, which generates Prometheus rules from them.
 
 use super::names::{alert_name, decimal};
 use super::plan::{Goal, Plan};

@@ -1,4 +1,4 @@
-//! The stores that people run, and the metrics of theirs that come nearest to the indicators.
+//! Production stores, and their metrics that come closest to the indicators.
 
 use ringside_language::text;
 use ringside_staleness::slo::Indicator;

@@ -4,15 +4,15 @@
 //! independent run, on any thread or machine. A *row* of the table is all cells of one combination.
 //!
 //! ```text
-//!   cluster.r=1..2, two seeds            part files                 table
+//!   cluster.r=1..2, two seeds            shard files                table
 //!     r=1 seed 1   r=1 seed 2    ->    one line of counts and  ->   r=1  all its seeds
 //!     r=2 seed 1   r=2 seed 2          histograms per cell          r=2  all its seeds
 //! ```
 //!
-//! A part file contains only whole numbers, texts and the scenario, so that cells are read back exactly as
-//! they were written. A table made from several parts is therefore byte for byte the table of the whole
-//! sweep. A stopped sweep may be continued by another version of the program: a header in the part file says which cells are
-//! whose. This module does not deal with files, threads or terminals.
+//! A shard file contains only whole numbers, texts and the scenario, so cells are read back exactly as they were
+//! written. A table that is merged from several shards is therefore byte for byte the table of the whole sweep. Another
+//! version of the program may continue a stopped sweep, and a header in the shard file records which version ran which
+//! cells. This module does not deal with files, threads or terminals.
 
 mod axis;
 mod cell;

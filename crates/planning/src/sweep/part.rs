@@ -1,4 +1,4 @@
-//! Part files: the finished cells of one part of a sweep, line by line.
+//! Shard files: the finished cells of one shard of a sweep, line by line.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

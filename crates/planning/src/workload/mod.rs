@@ -1,4 +1,4 @@
-//! Workloads that people know: those of YCSB, and the mix of a cassandra-stress profile, as loads of scenarios.
+//! Converts YCSB workloads and cassandra-stress profiles into the workload of a scenario.
 //!
 //! ```
 //! use ringside_planning::workload;

@@ -1,8 +1,8 @@
 //! The mix of operations of cassandra-stress, from a command and the profile with its queries.
 //!
-//! A profile defines queries; the command that uses it says how often each of them runs, and profiles have that command
-//! in a comment, as Cassandra's own example does. The commands `read`, `write` and `mixed` need no profile. Of the YAML
-//! this reads the names of the queries and the first word of their CQL, and nothing else.
+//! A profile defines queries, and the command that uses it says how often each query runs. Profiles give that command
+//! in a comment, as Cassandra's own example does. The commands `read`, `write` and `mixed` need no profile. From the
+//! YAML, this module reads only the names of the queries and the first word of their CQL.
 
 use ringside_language::text;
 use ringside_random::Popularity;

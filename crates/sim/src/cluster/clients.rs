@@ -1,4 +1,4 @@
-//! Operations of clients, from the request over retries to the response or timeout, and the load.
+//! Client operations, from the request through retries to the response or timeout, and the workload.
 
 use ringside_random::PopularityError;
 use ringside_store::crdt::Update;

@@ -1,4 +1,4 @@
-//! Requests that are handled in a way of their own, as in a worked example: "this write is lost on its way to A".
+//! Requests with scripted message handling, as in a worked example: "this write is lost on its way to A".
 
 use ringside_store::{Duration, MessageKind, NodeId, RequestId, RequestOptions};
 

@@ -1,7 +1,7 @@
-//! Omniscient observations: every change to a node's copy of a key, as it happens.
+//! Observations of the true state: every change to a key on any node, as it happens.
 //!
-//! The journal has the events that nodes emit. An oracle must not rely on them, and observes the
-//! copies themselves. Watching changes nothing: no node reads the observations.
+//! The journal has the events that nodes emit. An oracle must not rely on them, so it observes the stored data itself.
+//! Observing changes nothing, because no node reads the observations.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Settings, wall clocks and loads.
+//! Settings, wall clocks and workloads.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

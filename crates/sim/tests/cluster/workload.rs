@@ -1,4 +1,4 @@
-//! Read-modify-writes and inserts of the load.
+//! The workload's read-modify-writes and inserts.
 
 use std::collections::BTreeMap;
 

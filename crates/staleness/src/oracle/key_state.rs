@@ -1,4 +1,4 @@
-//! The state of one key: its copies, and the fate of its acknowledged writes.
+//! The state of one key: what each node holds, and what happened to its acknowledged writes.
 
 use smallvec::SmallVec;
 

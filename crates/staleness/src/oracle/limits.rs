@@ -1,4 +1,4 @@
-//! The oracle's limits of memory.
+//! The oracle's memory limits.
 
 /// The limits of what the oracle remembers. Whatever exceeds one is counted as its field describes, never
 /// guessed.

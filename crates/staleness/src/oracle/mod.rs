@@ -1,5 +1,4 @@
-//! The oracle: an observer of every node's copies and every client's operations, which knows how stale
-//! reads are.
+//! The oracle observes every node's data and every client's operations, and measures how stale reads are.
 //!
 //! Its methods are called for each event of the run, in order, and it answers with [`Finding`]s. Times
 //! are in microseconds of virtual time.

@@ -1,4 +1,4 @@
-//! Lost writes that the store does not admit: a writer who had not seen them has replaced them.
+//! Lost writes that the store's clocks hide: they were replaced by a writer who had not seen them.
 
 use smallvec::SmallVec;
 

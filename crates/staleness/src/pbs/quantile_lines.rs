@@ -1,4 +1,4 @@
-//! Quantile functions as tables of lines: the arithmetic that a prediction spends its time in.
+//! Quantile functions as piecewise linear tables. A prediction spends most of its time here.
 //!
 //! A million trials at N = 3 take twelve million delays. A logarithm or a power for each would take longer
 //! than everything else. So each quantile function is replaced by short lines between exact points:

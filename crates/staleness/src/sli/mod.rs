@@ -1,4 +1,4 @@
-//! Service level indicators: findings counted into totals, a time series, two boards and a curve.
+//! Service level indicators: findings are counted into totals, a time series, two SLO monitors and a curve.
 //!
 //! Virtual time is divided into whole seconds. The findings of a second are counted once, and the counts
 //! are passed on when the second is over:

@@ -1,4 +1,4 @@
-//! Alerts: the rules that are broken, and those that were.
+//! Alerts: the rules that are violated now, and those that were violated earlier.
 
 use std::collections::VecDeque;
 

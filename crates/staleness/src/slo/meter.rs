@@ -1,4 +1,4 @@
-//! Counting and measuring for one objective.
+//! Counting and measuring for one SLO.
 
 use std::collections::BTreeMap;
 

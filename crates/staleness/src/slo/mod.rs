@@ -1,4 +1,4 @@
-//! Service level objectives for staleness as data, and a run's status against them.
+//! Service level objectives (SLOs) for staleness as data, and a run's status against them.
 
 mod alerts;
 mod check;

@@ -1,4 +1,4 @@
-//! The parts by which a sliding window moves.
+//! The steps by which a sliding window moves.
 
 use super::{Lasting, Slo};
 

@@ -1,4 +1,4 @@
-//! The standing of an objective: its state, and what the state alone would hide.
+//! The status of an SLO: its state, and the details that the state alone would hide.
 
 use super::{Indicator, ObjectiveStatus, Severity};
 

@@ -10,8 +10,8 @@
 //!
 //! `update` applies a change to a counter or a set, and replicates the new state as a put.
 //!
-//! An answer takes its operation out of the table of those in progress, and hands it on; what is left of it afterwards goes
-//! back into the table.
+//! An answer removes its operation from the table of operations in progress, and passes it on. If the operation is not
+//! finished afterwards, it goes back into the table.
 
 mod get;
 mod get_core;

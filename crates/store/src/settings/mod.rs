@@ -1,7 +1,7 @@
 //! Settings of every mechanism of the store, as plain data.
 //!
-//! They can change while a node runs. By default each mechanism that sends messages of its own is
-//! off, so that only the plain path of a get and a put is left.
+//! They can change while a node runs. By default, every mechanism that sends its own messages is off, which leaves only
+//! the basic get and put.
 
 mod check;
 mod streaming;

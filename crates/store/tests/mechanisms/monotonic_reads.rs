@@ -1,4 +1,4 @@
-//! Monotonic reads and linearizable registers, where a mechanism promises them.
+//! Monotonic reads and linearizable registers, where a mechanism guarantees them.
 
 use std::collections::BTreeMap;
 

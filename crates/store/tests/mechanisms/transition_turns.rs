@@ -1,4 +1,4 @@
-//! Turns of ring transitions: their order, their sources, and when keys are forgotten.
+//! Concurrent ring transitions: their order, their sources, and when keys are dropped.
 
 use ringside_store::{Detection, Duration, Event, Key, Message, Node, NodeId, Range, Status};
 

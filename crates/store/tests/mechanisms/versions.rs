@@ -1,4 +1,4 @@
-//! Orders of versions: what each keeps and loses.
+//! Ways to order versions: what each keeps and loses.
 
 use ringside_store::settings::Order;
 use ringside_store::version::{Context, Siblings};

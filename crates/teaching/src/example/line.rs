@@ -1,4 +1,4 @@
-//! Lines and their words, without what a slide, a mail or a word processor has added.
+//! Splits lines into words, and strips what a slide, an email or a word processor has added.
 
 use ringside_lab::scenario::LONGEST_EXAMPLE;
 use ringside_language::text;

@@ -1,7 +1,7 @@
-//! Find: the first seed with which a scenario meets a condition, such as a read that goes back in time.
+//! Finds the first seed with which a scenario meets a condition, such as a read that goes back in time.
 //!
-//! Seeds are tried in ascending order, or on several threads at once; the lowest one that meets the condition is the
-//! answer either way. The run of a seed can be searched in slices, so that a page or a worker stays responsive.
+//! Seeds are tried in ascending order, or on several threads at once. Either way, the answer is the lowest seed that
+//! meets the condition. A seed's run can be searched in slices, so that the app or a worker stays responsive.
 
 mod condition;
 

@@ -1,4 +1,4 @@
-//! Findings: whether a condition holds, and since when that is known.
+//! Whether a condition holds, and the time at which that was decided.
 
 use ringside_store::Instant;
 

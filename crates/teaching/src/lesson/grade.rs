@@ -1,4 +1,4 @@
-//! Grades: the run of a link, judged by the criteria of a lesson's challenge.
+//! Grades the run in a link by the criteria of a lesson's challenge.
 
 use std::sync::Arc;
 

@@ -1,11 +1,11 @@
 //! Lessons: stories with questions, and perhaps a challenge at the end.
 //!
-//! A lesson runs scenarios and tells their stories. At a question the run stands still: the viewer predicts how it goes
-//! on, and then sees it. No answer is written down anywhere. Each choice has a condition on the run, and a trial runs on
-//! and finds out which condition holds ([`Trial`]). The challenge works in the same way: the run of a link is repeated,
-//! and the criteria are judged on it ([`grade`]).
+//! A lesson runs scenarios and tells their stories. At a question the run pauses, and the student predicts what happens
+//! next. No answer is stored anywhere. Each choice has a condition on the run, and a [`Trial`] simulates ahead to find
+//! out which condition holds. A challenge works in the same way: the run in a link is replayed and checked against the
+//! criteria ([`grade`]).
 //!
-//! Texts are apart from the structure, so that they can be translated.
+//! Texts are separate from the structure, so that they can be translated.
 
 mod built_in;
 mod check;

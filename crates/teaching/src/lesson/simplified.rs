@@ -1,4 +1,4 @@
-//! The differences between this store and one in production.
+//! The differences between this store and a production store.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Scenarios of a lesson: a built-in one with changes, or one of its own.
+//! The scenarios of a lesson: a built-in scenario with changes, or the lesson's own.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Trials: a run of its own that goes on from a moment, and finds out which conditions hold.
+//! A trial is a separate run that simulates ahead, to find out which conditions hold.
 
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};

@@ -1,4 +1,4 @@
-//! The Gossip view: one node, and what each of the others believes of it.
+//! The Gossip view: one node, and whether each of the others suspects it.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Model checking: which anomalies the settings in force allow. A worker finds the answers.
+//! Model checking: which anomalies the current settings allow. A worker finds the answers.
 
 use std::collections::VecDeque;
 use std::rc::Rc;

@@ -1,7 +1,7 @@
 //! A second window for the projector, which shows the run of the first window without any controls.
 //!
-//! The run crosses the channel between the windows as a link, whenever a command has changed it. After that only the
-//! position crosses, because the same commands make the same run there. The view and the caption are sent as well.
+//! Whenever a command changes the run, it is sent to the second window as a link. After that only the position is sent,
+//! because the same commands give the same run there. The view and the caption are sent as well.
 
 use ringside_lab::{Command, Instant, Lab};
 use ringside_language::text;

@@ -1,4 +1,4 @@
-//! The picture of Gossip: one node, and what each of the others believes of it.
+//! The picture of Gossip: one node, and whether each of the others suspects it.
 
 use ringside_lab::{Lab, MessageKind, NodeId};
 use ringside_language::text;

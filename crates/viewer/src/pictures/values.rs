@@ -1,7 +1,8 @@
-//! Marks of values: a colour and a shape for each text, the same in every part of the page.
+//! Marks of values: a colour and a shape for each text, the same in every part of the app.
 //!
-//! Each text has a usual mark, so that a value looks the same in every view and in every run. [`ValueMarks`] departs from
-//! it where two values of one key would have the same shape. Shapes carry the difference where colours can't.
+//! Each text has a default mark, so that a value looks the same in every view and in every run. [`ValueMarks`] picks
+//! another mark if two values of one key would have the same shape. Shapes distinguish values for people who cannot
+//! tell the colours apart.
 
 use ringside_lab::story::opening::VALUES;
 

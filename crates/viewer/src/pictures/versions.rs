@@ -1,4 +1,4 @@
-//! The picture of Versions: a card for each version with its vector clock, from ancestors to the living versions.
+//! The picture of Versions: a card for each version with its vector clock, from the ancestors to the current versions.
 
 use ringside_lab::settings::Order;
 use ringside_lab::versions::{Cell, Lineage};

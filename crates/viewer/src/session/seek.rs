@@ -1,4 +1,4 @@
-//! Seeks: the way to another moment of the run, a few milliseconds of work at a time.
+//! Seeks to another time in the run, a few milliseconds of work at a time.
 
 use std::rc::Rc;
 

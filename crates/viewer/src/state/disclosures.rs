@@ -1,4 +1,4 @@
-//! Disclosures: parts of the page that can be opened to see more.
+//! Disclosures: sections of the app that can be opened to see more.
 
 /// A part of the page that can be opened to see more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! The page as a part of another page, or as the second window of one.
+//! The app embedded in another web page, or shown as a second window.
 
 /// The way in which the page belongs to another one: `?embed=1`, with `&readonly=1`, or `?screen=1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! The languages of the page.
+//! The languages of the app.
 
 /// A language of the page. Each but English has a file of its texts in `static/languages/`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! What is open in the app: the lens, the panel and the dialog, and the preferences for their looks.
+//! What is open in the app (the view, the panel and the dialog), and the display preferences.
 
 use ringside_lab::instruments::Timescale;
 use ringside_language::text;

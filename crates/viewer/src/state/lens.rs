@@ -1,4 +1,4 @@
-//! Lenses: ways to look at the run in the middle of the app.
+//! The views of the run that the middle of the app can show.
 
 use ringside_language::text;
 

@@ -1,4 +1,4 @@
-//! The pace: whether the simulation keeps up with a fixed speed, and what the automatic pace passes over.
+//! The pace: whether the simulation keeps up with a fixed speed, and what the automatic pace skips.
 
 use ringside_lab::{Duration, Instant};
 

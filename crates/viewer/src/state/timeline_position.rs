@@ -1,4 +1,4 @@
-//! The timeline of a run: its furthest moment, its forks and its marks.
+//! The timeline of a run: its latest time, its branches and its marks.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! View parameters: how a run is looked at, written after the run in the page's address.
+//! View parameters, which say how a run is shown. They follow the run in the app's address.
 //!
 //! ```text
 //!   #<run>?lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711
@@ -8,8 +8,8 @@
 //!   #?example=0
 //! ```
 //!
-//! The run is a link's text, which the lab writes and reads. In its place, a parameter can name a built-in scenario.
-//! The parameters are the page's own: an address without them is valid, and a parameter without a meaning is ignored.
+//! The run is a link's text, which the lab writes and reads. Instead of a link, a parameter can name a built-in
+//! scenario. An address without parameters is valid, and an unknown parameter is ignored.
 
 use ringside_lab::twins::Knob;
 use ringside_lab::{Instant, RequestId};

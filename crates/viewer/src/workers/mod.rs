@@ -1,6 +1,6 @@
 //! Work that takes too long for a frame, as state machines that the browser runs in web workers.
 //!
-//! Orders and answers cross between the viewer and a worker as bytes. So the code that encodes them is loaded with the
+//! Jobs and results pass between the viewer and a worker as bytes. So the code that encodes them is loaded with the
 //! feature that needs the worker, and the runtime has one kind of channel for all workers.
 
 pub mod advisor;

@@ -1,7 +1,7 @@
-//! Addresses and preferences that people have from a release: they open what they opened there.
+//! Addresses and preferences from a release must still open the same things.
 //!
-//! The tables have the texts as that release wrote them. A row that fails is a broken promise: read the old text as well as
-//! the new one, and leave the row as it is.
+//! The tables have the texts as that release wrote them. If a row fails, compatibility is broken: make the program read
+//! the old text too, and leave the row as it is.
 
 use ringside_lab::checklist::Task;
 use ringside_lab::pbs::Preset;

@@ -1,4 +1,4 @@
-//! Undo and Reset, and the words that must not outlive their moment.
+//! Undo and Reset, and the notices that must disappear when they are no longer true.
 
 use ringside_lab::{Command, Person};
 use ringside_viewer::features::navigation::RunMessage;

@@ -1,4 +1,4 @@
-//! The commands of `ringside` as whole processes, against the library's own work of the same runs.
+//! Times `ringside` commands as whole processes, compared with the library doing the same runs.
 //!
 //! The program `tests/src/bin/library.rs` has the commands, and does the library's part of each in process and
 //! without output. So a ratio above 1 is what a command adds: its start, its output, and any work that nobody

@@ -1,5 +1,5 @@
-//! `cargo xtask bench`: the speed of the cluster, natively and in wasm, that of the commands, the size of the
-//! page, and Ringside's parts against other crates and numpy.
+//! `cargo xtask bench`: the speed of the cluster, natively and in wasm, that of the commands, the size of the app, and
+//! Ringside's parts against other crates and numpy.
 //!
 //! A ratio is measured within one run on one machine; figures of two machines are never compared.
 

@@ -1,5 +1,4 @@
-//! Measurements of the page in a real browser, by `tests/bench/bench.mjs`, as a table in the
-//! documentation.
+//! Measurements of the app in a real browser, by `tests/bench/bench.mjs`, as a table in the documentation.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! The weight of the page: each file of dist/, raw and compressed, and the budget that it has to keep.
+//! The download size of the app: each file of dist/, raw and compressed, and the size limits.
 
 use anyhow::{Context as _, Result, bail};
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! The static site: the page, compiled, split into parts and written into dist/.
+//! The static site: the app, compiled, split into parts and written into dist/.
 
 mod ahead;
 mod document;

@@ -1,4 +1,4 @@
-//! The whole site as one HTML file, for a disk or a stick: it opens by a double click, without a server.
+//! The whole site as one HTML file, which opens with a double click and needs no server.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The objective, and the choices that are considered.
+//! The SLO, and the choices that are considered.
 
 use ringside_language::text;
 use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, Field};

@@ -1,4 +1,4 @@
-//! The advisor: the choice of latencies and of an objective, and every N, R and W with what they predict.
+//! The advisor: the choice of latencies and of an SLO, and the predictions for every N, R and W.
 
 mod details;
 mod field;

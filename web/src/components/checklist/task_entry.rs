@@ -1,4 +1,4 @@
-//! A task of the checklist, with the acts that lead to it.
+//! A task of the checklist, with the actions that complete it.
 
 use std::rc::Rc;
 

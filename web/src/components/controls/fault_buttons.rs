@@ -1,4 +1,4 @@
-//! The changes of the cluster that are always in reach: a partition, a crash and a new node.
+//! The buttons that are always visible: partition, crash a node, and add a node.
 
 use ringside_lab::Command;
 use ringside_lab::frame::Frame;

@@ -1,4 +1,4 @@
-//! The panel of the load that clients generate.
+//! The panel of the clients' workload.
 
 use ringside_lab::Command;
 use ringside_lab::scenario::{Distribution, Load};

@@ -1,4 +1,4 @@
-//! Controls of the cluster: the request form, N/R/W, load, network, faults and mechanisms.
+//! Controls of the cluster: the request form, N/R/W, workload, network, faults and mechanisms.
 
 mod fault_buttons;
 mod faults;

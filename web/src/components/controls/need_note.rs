@@ -1,4 +1,4 @@
-//! A note that a setting lacks another one.
+//! A note that a setting needs another setting.
 
 use ringside_lab::promises::{CentresPromise, Dependent, needs};
 use ringside_lab::{Quorum, Settings};

@@ -1,4 +1,4 @@
-//! The strip under N, R and W: the copies that have the write, and those that answer the read.
+//! The strip under N, R and W: the replicas that have the write, and those that answer the read.
 
 use ringside_lab::copies::{CopiesFrame, CopyFrame};
 use ringside_language::text;

@@ -1,4 +1,4 @@
-//! The details of Gossip: one node's suspicion over time, and what every node believes of every other.
+//! The details of Gossip: one node's suspicion over time, and each node's view of every other node.
 
 use std::rc::Rc;
 

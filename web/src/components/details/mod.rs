@@ -1,4 +1,4 @@
-//! The panel "Details": what the open view knows beyond its picture.
+//! The panel "Details": the open view's data that its picture does not show.
 
 mod gossip;
 mod hash_ring;

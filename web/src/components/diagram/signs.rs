@@ -1,4 +1,4 @@
-//! The legend of the signs in the picture.
+//! The legend of the symbols in the picture.
 
 use ringside_language::text;
 use yew::prelude::*;

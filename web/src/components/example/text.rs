@@ -1,7 +1,7 @@
 //! The text of an example, with each answer beside its line.
 //!
-//! A text area cannot hold anything beside its lines. So a list with the same lines, in the same font, lies under it, and
-//! carries the answers. During a presentation the list stands alone.
+//! A text area cannot show anything next to its lines. So a list with the same lines, in the same font, lies under it
+//! and shows the answers. During a presentation, only the list is shown.
 
 use std::rc::Rc;
 

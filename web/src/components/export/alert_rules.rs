@@ -1,4 +1,4 @@
-//! The objectives of the scenario as rules for the monitoring of a store that people run.
+//! Exports the scenario's SLOs as monitoring rules for a production store.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Pictures of the open lens and of its charts.
+//! Pictures of the open view and of its charts.
 
 use std::rc::Rc;
 

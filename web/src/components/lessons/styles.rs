@@ -1,4 +1,4 @@
-//! The styles of the lessons. They come with this part of the page, and are no part of the first screen.
+//! The styles of the lessons. They are loaded with the lessons, and not with the first screen.
 
 use crate::browser::styles;
 

@@ -1,4 +1,4 @@
-//! The lamps of a quorum.
+//! The vote indicators of a quorum.
 
 use ringside_lab::Instant;
 use ringside_lab::frame::Lamp;

@@ -1,4 +1,4 @@
-//! The part of the main picture that stands still: ring, nodes, values and marks.
+//! The static part of the main picture: ring, nodes, values and marks.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! All that is known of a node, in words.
+//! The description of a node for screen readers and tooltips.
 
 use ringside_lab::frame::{Frame, NodeFrame, VersionFrame};
 use ringside_lab::{Duration, NodeId, Status};

@@ -1,4 +1,4 @@
-//! The one door to lessons and runs.
+//! The dialog that lists all lessons and runs.
 
 mod card;
 mod dialog;

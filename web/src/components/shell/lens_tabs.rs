@@ -1,4 +1,4 @@
-//! The tabs of the lenses.
+//! The tabs of the views.
 
 use std::cell::Cell;
 use std::rc::Rc;

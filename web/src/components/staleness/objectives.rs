@@ -1,4 +1,4 @@
-//! The panel of the objectives, and the switch of the window that their rules use.
+//! The panel of the SLOs, and the switch for the window that their rules use.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The standing and the numbers of an objective, as the chart and the panel show them.
+//! The status and the numbers of an SLO, as the chart and the panel show them.
 
 use ringside_lab::slo::{Indicator, ObjectiveStatus, Severity, Standing};
 use ringside_lab::words::{indicator_value, standing_name};

@@ -1,4 +1,4 @@
-//! The way through a story: arrows at both ends of the sentence, and the link that leads back to it.
+//! Story navigation: arrows on both sides of the caption, and the link back to the story.
 
 use ringside_language::text;
 use ringside_viewer::features::navigation::StoryMessage;

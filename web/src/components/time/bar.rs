@@ -1,4 +1,4 @@
-//! The time bar: the whole run, from its start to its furthest moment.
+//! The time bar: the whole run, from its start to its latest time.
 
 use std::rc::Rc;
 

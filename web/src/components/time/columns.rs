@@ -1,4 +1,4 @@
-//! The marks on the line of time: a value's shape for a write, a dot for a read, a red stroke for an old one.
+//! The marks on the timeline: shapes are writes, dots are reads, and red bars are stale reads.
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! Time travel: transport, scrubber and marks, the summary of a jump, the dialog about a change of the past,
-//! and the explanation of an outcome.
+//! Time travel: the time controls, the scrubber and its marks, the summary of a jump, and the explanation of an
+//! outcome.
 
 mod bar;
 mod clock;

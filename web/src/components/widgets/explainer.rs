@@ -1,8 +1,7 @@
-//! Explanations of the page's terms, on hover, focus and tap.
+//! Explanations of the app's terms, on hover, focus and tap.
 //!
-//! Terms are no stops of the Tab key: there are far too many. What belongs to a control is explained when the control
-//! gets the focus. All others are reached by one button, from which the arrow keys lead from term to term in reading
-//! order.
+//! The Tab key skips terms, because there are too many. A control's term is explained when the control gets the focus.
+//! One button reaches all other terms, and the arrow keys then move between them in reading order.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;

@@ -1,7 +1,7 @@
-//! The glossary: an explanation of each term, badge and abbreviation on the page.
+//! The glossary: an explanation of each term, badge and abbreviation in the app.
 //!
-//! Elements name their term in the attribute [`ATTRIBUTE`]; one component explains them all on hover, focus and tap.
-//! Explanations are true of the run that is shown: what depends on its settings is said about those in force.
+//! Elements name their term in the attribute [`ATTRIBUTE`], and one component explains them all on hover, focus and
+//! tap. An explanation that depends on settings describes the current settings of the run.
 
 use ringside_lab::frame::Frame;
 use ringside_lab::promises::Strength;

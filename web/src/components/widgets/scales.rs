@@ -1,4 +1,4 @@
-//! The scales of the page's sliders.
+//! The scales of the app's sliders.
 
 use ringside_language::label;
 use ringside_viewer::features::staleness::READ_OUT_MS;

@@ -1,7 +1,7 @@
-//! The page's charts, and their painter.
+//! The app's charts, and their painter.
 //!
-//! A [`Plot`] is built from the readings of the instruments by pure functions. The same plot is painted on a
-//! canvas, written into a table, and described for screen readers, so that all three agree.
+//! Pure functions build a [`Plot`] from the measurements. The same plot is painted on a canvas, written into a table,
+//! and described for screen readers, so that all three agree.
 
 mod freshness;
 mod labels;

@@ -1,4 +1,4 @@
-//! A standalone copy of an SVG of the page, with its computed styles inlined.
+//! A standalone copy of an SVG of the app, with its computed styles inlined.
 
 use wasm_bindgen::JsCast;
 use web_sys::{CssStyleDeclaration, Element, XmlSerializer};

@@ -1,7 +1,7 @@
-//! Export of a part of the page as a standalone picture: SVG with all styles inlined, or PNG.
+//! Export of a part of the app as a standalone picture: SVG with all styles inlined, or PNG.
 //!
-//! The page draws with buttons, text, SVG and canvases. Each is converted to SVG at its place: a box to a
-//! rectangle, a text node to text, an SVG to a copy with its styles inlined, and a canvas to an image.
+//! The app draws with buttons, text, SVG and canvases. Each is converted to SVG at its place: a box to a rectangle, a
+//! text node to text, an SVG to a copy with its styles inlined, and a canvas to an image.
 
 mod inline;
 

@@ -1,4 +1,4 @@
-//! The caption of the ring, and the one rule that decides what it is about.
+//! The caption of the ring, and the rule that chooses its subject.
 
 use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};

@@ -1,7 +1,7 @@
 //! The space-time diagram as plain data: lanes, messages, operations, faults, and causality between events.
 //!
-//! It is built from the journal entries that are kept, and from all interventions. It knows nothing of the time
-//! before [`Diagram::begins`].
+//! It is built from the journal entries that are still kept, and from all interventions. It has no data from before
+//! [`Diagram::begins`].
 
 mod bars;
 mod build;

@@ -1,4 +1,4 @@
-//! Causes of anomalies that the answer alone does not show: what the client knew before, and what was dropped.
+//! Causes of anomalies that the answer alone does not show: what the client had seen before, and what was dropped.
 
 use ringside_language::text;
 use ringside_sim::ClientId;

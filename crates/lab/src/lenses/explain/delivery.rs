@@ -1,4 +1,4 @@
-//! Deliveries: the fate of the message that should have brought a write or an answer.
+//! Explains what happened to the message that should have delivered a write or an answer.
 
 use ringside_language::text;
 use ringside_sim::{Endpoint, Entry, EntryKind, Envelope, Intervention, Loss, MessageKind};

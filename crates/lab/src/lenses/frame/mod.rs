@@ -1,4 +1,4 @@
-//! Frames: the state of a run at one moment, as plain data.
+//! Frames: the state of a run at one time, as plain data.
 
 mod build;
 pub(crate) mod log;

@@ -1,4 +1,4 @@
-//! Membership beliefs of nodes about each other, compared with their true states.
+//! Each node's view of the other nodes, compared with their true states.
 
 use ringside_sim::NodeView;
 use ringside_store::{Detection, Duration, Instant, Member, Node, NodeId, Status};

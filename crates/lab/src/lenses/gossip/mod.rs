@@ -1,4 +1,4 @@
-//! Data of the gossip lens: membership beliefs, and one node's suspicion of another over time.
+//! Data for the Gossip view: each node's view of the membership, and one node's suspicion of another over time.
 
 mod beliefs;
 mod phi_trace;

@@ -1,4 +1,4 @@
-//! What was done to the cluster lately, for the marks and bands of a chart over time.
+//! Recent changes to the cluster, for the marks and bands of a chart over time.
 
 use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_sorted::SortedSet;

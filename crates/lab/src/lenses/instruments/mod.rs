@@ -1,4 +1,4 @@
-//! Measurements of a run, parameters of its prediction, and the figures that a runbook names.
+//! The measurements of a run, the parameters of its prediction, and the figures for the runbook.
 
 mod changes;
 mod model;

@@ -1,4 +1,4 @@
-//! Promises between data centres: which writes a read finds, and whether writes survive the loss of one.
+//! Guarantees across data centres: which writes a read sees, and whether writes survive the loss of a data centre.
 
 use ringside_language::text;
 use ringside_store::{Needed, NodeId, Operation, Placement};

@@ -1,10 +1,10 @@
-//! Promises to reads: whether every read meets the last write, now and under other N, R and W.
+//! Guarantees for reads: whether every read sees the last write, now and with other N, R and W.
 //!
-//! R + W > N is a promise about one set of N replicas. It says nothing if other nodes stand in for them, if the
-//! nodes disagree about which they are, or if a write was acknowledged under other rules. A [`Promise`] is
-//! the arithmetic together with all that contradicts it at the present moment of a run.
+//! R + W > N is a guarantee about one set of N replicas. It does not apply if fallback nodes vote, if the nodes
+//! disagree about who the replicas are, or if a write was acknowledged under other rules. A [`Promise`] holds the
+//! arithmetic, and everything that currently invalidates it.
 //!
-//! The list of [`Invariant`]s goes further: what else the configuration promises, and what has held in the run.
+//! The list of [`Invariant`]s goes further: what else the configuration guarantees, and what has held in the run.
 
 mod centres;
 mod effect;

@@ -1,4 +1,4 @@
-//! Settings that have no effect, or not the one that they are chosen for, without another setting.
+//! Settings that need another setting to have their intended effect.
 
 use ringside_language::text;
 use ringside_store::Quorum;

@@ -1,4 +1,4 @@
-//! The ring as plain data for display: agreement of replicas, repair debt, range transfers.
+//! The ring as plain data for display: replica agreement, the repair backlog, and range transfers.
 
 use std::cmp::Reverse;
 

@@ -1,4 +1,4 @@
-//! The answer with which a key's history stops being linearizable.
+//! Finds the first answer that makes a key's history non-linearizable.
 
 use ringside_store::{Instant, RequestId};
 use serde::Serialize;

@@ -16,8 +16,8 @@
 //! Two puts of one text are two values: a value is identified by the dot that the store assigned to its
 //! write.
 //!
-//! Reads are held to the session guarantees by the oracle (`ringside_staleness::oracle`), as everywhere; the order of
-//! writes is judged by the versions themselves (`versions.rs`). Under plain vectors, a version includes all that its
+//! The oracle (`ringside_staleness::oracle`) checks reads against the session guarantees. The order of writes is
+//! checked with the versions themselves (`versions.rs`). With plain vectors, a version includes everything that its
 //! clock claims, which may be more than its writer had seen. An expired value is the same version as before.
 
 mod breach;

@@ -1,4 +1,4 @@
-//! The descent of versions: happened-before among at most 64 versions, as sets of bits.
+//! The ancestry of versions: happened-before among at most 64 versions, as bit sets.
 
 use ringside_sorted::sort_by_key;
 use ringside_store::version::{Context, Dot};

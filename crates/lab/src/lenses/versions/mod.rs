@@ -1,4 +1,4 @@
-//! The versions of a key: their descent, their holders, and the writes that last write wins would drop.
+//! The versions of a key: their ancestry, the nodes that hold them, and the writes that last write wins would drop.
 
 mod collect;
 mod graph;

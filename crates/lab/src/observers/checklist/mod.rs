@@ -1,7 +1,7 @@
-//! The checklist: what a newcomer can bring about by hand, ticked once the run has shown it.
+//! The checklist: things for a newcomer to try, which are ticked off once they have happened in the run.
 //!
-//! A task is done when the journal holds the event that it names, as the effect of commands that the user gave by
-//! hand. Operations of the load, of the scenario's schedule and of plans do not count.
+//! A task is done when the journal has its event, and the user's own commands caused that event. Operations of the
+//! workload, of the scenario's schedule and of plans do not count.
 
 mod progress;
 

@@ -1,4 +1,4 @@
-//! The feed of the instruments, from the journal and from observations.
+//! Passes journal entries and observations to the oracle and the meters.
 
 use ringside_sim::{Entry, EntryKind, Intervention, Observation, ObservationKind};
 use ringside_store::{Event, Instant};

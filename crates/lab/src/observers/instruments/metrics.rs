@@ -1,4 +1,4 @@
-//! The metrics that a store with these instruments would export.
+//! The metrics that a store would export if it measured staleness.
 
 use ringside_staleness::Finding;
 use ringside_store::Instant;

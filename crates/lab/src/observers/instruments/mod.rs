@@ -1,7 +1,7 @@
-//! Measurements of a run: the oracle, the SLO boards, the staleness curve.
+//! Measurements of a run: the oracle, the SLO monitors, and the staleness curve.
 //!
-//! The oracle and the meters depend neither on the store nor on the simulator. This module feeds them from
-//! the journal of a run and from observations of every copy.
+//! The oracle and the meters depend neither on the store nor on the simulator. This module feeds them from the journal
+//! of a run, and from observations of every replica.
 
 mod feed;
 mod metrics;

@@ -1,4 +1,4 @@
-//! The operations of clients, as the oracle judges them.
+//! Passes the clients' operations to the oracle.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The oracle's view of the store: the contents of copies, and the replicas of keys.
+//! The oracle's view of the store: what each node holds, and which nodes are a key's replicas.
 
 use std::sync::Arc;
 

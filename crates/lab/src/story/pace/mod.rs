@@ -1,8 +1,8 @@
 //! The automatic pace: how fast virtual time runs, as a function of the run.
 //!
-//! Messages take milliseconds, and the steps of a story lie seconds apart. No fixed speed shows both. The
-//! automatic pace lets the messages of the followed operation travel slowly enough to be watched, shows other
-//! messages a few at a time, and passes quickly over times at which nothing moves. It has no part in the run.
+//! Messages take milliseconds, but the steps of a story are seconds apart, so no fixed speed can show both. The
+//! automatic pace shows the messages of the followed operation slowly, shows other messages a few at a time, and skips
+//! quickly over idle time. It does not affect the run.
 
 mod exchanges;
 mod follower;

@@ -1,4 +1,4 @@
-//! Previews: a copy of the run that goes ahead and finds what is worth following next.
+//! A preview is a copy of the run that simulates ahead, to find the next operation worth following.
 
 use ringside_sorted::SortedMap;
 

@@ -1,4 +1,4 @@
-//! The watcher: plays a run in which only the user acts, and shows what becomes of one key.
+//! The watcher plays a run in which only the user acts, and shows what happens to one key.
 
 use ringside_sim::Contents;
 use ringside_store::{Duration, Instant, RequestId, Status};

@@ -1,4 +1,4 @@
-//! The mark between the cells of a table.
+//! Detects the separator between the cells of a table.
 
 use crate::latencies::Unit;
 

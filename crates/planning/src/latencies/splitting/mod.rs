@@ -1,8 +1,8 @@
-//! The four legs of WARS from measured times, of which nobody measured single legs.
+//! Splits measured latencies into the four one-way delays (legs) of the WARS model.
 //!
-//! An operator knows how long operations take, or how long the replicas' own work takes. How a round trip is divided
-//! into its legs is an assumption, and it matters: staleness depends on the writes' way to the replicas alone. So there
-//! are several assumptions, and the results over all of them are the answer.
+//! An operator knows how long operations take, or how long the replicas' local work takes. How a round trip is divided
+//! into its legs is an assumption. It matters, because staleness depends only on how long writes take to reach the
+//! replicas. So there are several assumptions, and the answer is the range of results over all of them.
 
 use ringside_language::text;
 use ringside_staleness::pbs::{Delay, Legs};

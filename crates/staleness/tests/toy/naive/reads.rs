@@ -1,4 +1,4 @@
-//! The naive model's judgement of a read: its staleness, and the session guarantees that it breaks.
+//! The naive model's check of a read: its staleness, and the session guarantees that it breaks.
 
 use ringside_staleness::Read;
 use ringside_staleness::oracle::StoreModel;

@@ -1,4 +1,4 @@
-//! The detailed measurements of staleness and their predictions, for the Staleness and Compare lenses.
+//! The detailed measurements of staleness and their predictions, for the Staleness and Compare views.
 
 mod live;
 mod predictions;

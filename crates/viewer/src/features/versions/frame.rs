@@ -1,4 +1,4 @@
-//! The versions that the picture shows: the living ones, their parents, and the parents' common ancestor.
+//! The versions that the picture shows: the current versions, their parents, and the parents' common ancestor.
 
 use ringside_lab::versions::Lineage;
 use ringside_language::text;

@@ -1,4 +1,4 @@
-//! The scale: the position of moments and lanes in the picture.
+//! The scale: the position of times and lanes in the picture.
 
 use ringside_lab::Instant;
 

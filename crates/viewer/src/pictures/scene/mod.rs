@@ -1,7 +1,7 @@
 //! Scenes: the pictures of the views, as shapes and texts with their places.
 //!
-//! A scene is laid out for the size of its pane. Its unit is a fifteenth of the smallest letter, so text keeps a
-//! readable size on any screen, and a small pane gets a simpler picture. The origin is at the top left.
+//! A scene is laid out for the size of its pane. Its unit is a fifteenth of the smallest font size, so text stays
+//! readable on any screen, and a small pane gets a simpler picture. The origin is at the top left.
 
 mod shape;
 mod text;

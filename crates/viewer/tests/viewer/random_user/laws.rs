@@ -1,4 +1,4 @@
-//! The laws that hold after each step of a visit. They judge the view by the run, and not by the viewer's own state.
+//! The laws that hold after each step of a visit. They compare the view with the run, not with the viewer's own state.
 
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
 use ringside_viewer::state::notice::Tone;

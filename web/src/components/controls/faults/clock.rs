@@ -1,4 +1,4 @@
-//! Controls that set wall clocks wrong.
+//! Controls that skew wall clocks.
 
 use ringside_lab::Command;
 use ringside_lab::scenario::{Clock, Skew};

@@ -1,4 +1,4 @@
-//! The settings in force, and the handle through which a group changes them.
+//! The current settings, and the handle through which a group changes them.
 
 use std::rc::Rc;
 

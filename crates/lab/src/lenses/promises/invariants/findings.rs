@@ -1,4 +1,4 @@
-//! Findings: whether a run has kept its invariants so far.
+//! Checks whether a run has kept its invariants so far.
 
 use ringside_checker::sessions::Guarantee;
 use ringside_language::text;

@@ -1,8 +1,8 @@
-//! Invariants: what a configuration promises, and what has held in the run so far.
+//! Invariants: what a configuration guarantees, and what has held in the run so far.
 //!
-//! Whether an invariant is promised depends on the present settings and the present state of the cluster; whether it
-//! has held depends on the whole run up to the present moment. What is promised now may have been broken earlier, when
-//! it was not, and what is not promised can hold all the same.
+//! The current settings and the current state of the cluster decide whether an invariant is guaranteed. The whole run
+//! so far decides whether it has held. So a guaranteed invariant may have been broken under earlier settings, and an
+//! invariant can hold without being guaranteed.
 
 mod findings;
 mod reasons;

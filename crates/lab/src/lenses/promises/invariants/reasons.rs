@@ -1,4 +1,4 @@
-//! The reasons why an invariant is not promised.
+//! The reasons why an invariant is not guaranteed.
 
 use ringside_language::{count, text};
 use ringside_sim::{EntryKind, Intervention};
