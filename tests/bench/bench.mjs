@@ -192,7 +192,7 @@ async function tenMinutes(browser, base) {
 
 /** Moves the scrubber to a moment, and returns the milliseconds until the page shows it. */
 function seekTo(page, us) {
-  return page.getByRole('slider', { name: 'Moment', exact: true }).evaluate(
+  return page.getByRole('slider', { name: 'Time', exact: true }).evaluate(
     (slider, to) =>
       new Promise((resolve) => {
         const clock = document.querySelector('[role=timer]');

@@ -27,7 +27,7 @@ async function* screens(ringside) {
     await page.waitForTimeout(400);
     yield name;
   }
-  const panels = ['Another value or key', 'Promises', 'Objectives and alerts', 'Load', 'Network', 'Speed and steps', 'To try', 'Log'];
+  const panels = ['Another value or key', 'Guarantees', 'SLOs and alerts', 'Workload', 'Network', 'Speed and steps', 'Things to try', 'Log'];
   for (const name of panels) {
     await show(page, name);
     yield name;
@@ -214,7 +214,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   const ringside = await Ringside.open(page);
   const announced = page.getByRole('status', { name: 'Last step' });
   await ringside.ask('Write', { value: 'blue' });
-  await expect(announced).toContainText('Ann: put colour = blue');
+  await expect(announced).toContainText('Ann: write colour = blue');
   await ringside.stepToTheEnd();
   await expect(announced).toContainText(/Ann: ok, stored/);
   await ringside.press('Back');
@@ -232,7 +232,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
     });
   });
   const announcements = () => page.evaluate(() => globalThis.announcements.length);
-  await show(page, 'Load');
+  await show(page, 'Workload');
   await ringside.load.click();
   await ringside.press('Play');
   await page.waitForTimeout(1_500);
@@ -281,16 +281,16 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   expect(await style(tab('Event log'), 'borderBottomColor')).not.toBe(await style(tab(/In flight/), 'borderBottomColor'));
 
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
-  await show(page, 'Load');
+  await show(page, 'Workload');
   await ringside.load.click();
-  await show(page, 'Objectives and alerts');
+  await show(page, 'SLOs and alerts');
   await ringside.playUntil(() => expect(page.locator('.budget').first()).toBeVisible({ timeout: 20_000 }));
   for (const [what, panel, locator] of [
-    ['the moment', 'Speed and steps', page.getByRole('slider', { name: 'Moment' })],
+    ['the moment', 'Speed and steps', page.getByRole('slider', { name: 'Time' })],
     ['the speed', 'Speed and steps', ringside.speed],
     ['the time of a vote', 'Votes', page.locator('.vote-bar').first()],
-    ['a budget', 'Objectives and alerts', page.locator('.budget').first()],
-    ['a switch', 'Load', page.locator('.switch-track').first()],
+    ['a budget', 'SLOs and alerts', page.locator('.budget').first()],
+    ['a switch', 'Workload', page.locator('.switch-track').first()],
   ]) {
     await show(page, panel);
     const colours = await colourCount(page, await locator.screenshot());
@@ -318,8 +318,8 @@ const colourCount = (page, png) =>
 test('all keys are in sight at once on a laptop', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   const ringside = await Ringside.open(page);
-  await ringside.press('Keys');
-  const dialog = page.getByRole('dialog', { name: 'Keys' });
+  await ringside.press('Shortcuts');
+  const dialog = page.getByRole('dialog', { name: 'Shortcuts' });
   await expect(dialog).toBeVisible();
   expect(await dialog.evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);
 });

@@ -17,16 +17,16 @@ async function openLog(page) {
   await dropFile(page, 'latencies.hlog', LOG);
   const view = advisor(page);
   await expect(view.getByRole('alert')).toContainText('does not name the unit of its times');
-  await view.getByRole('combobox', { name: 'Unit of the times' }).selectOption('microseconds');
+  await view.getByRole('combobox', { name: 'Time unit' }).selectOption('microseconds');
   await expect(view).toContainText('HdrHistogram log, 2 tags, 3 intervals, microseconds');
-  await view.getByText(/^My cluster and objective/).click();
-  const objective = view.getByRole('textbox', { name: 'Objective' });
+  await view.getByText(/^My cluster and SLO/).click();
+  const objective = view.getByRole('textbox', { name: 'SLO' });
   await objective.fill('99% fresh after 50ms, read p99 <= 8ms');
   await objective.press('Enter');
   await expect(choices(page)).toContainText('after 50 ms');
   // The last of several answers, each with more trials.
   await expect(view).toContainText(/from 100\s000 trials each/);
-  await expect(view).toContainText(/\d+ choices meet the objective/);
+  await expect(view).toContainText(/\d+ choices meet the SLO/);
   return ringside;
 }
 
@@ -107,18 +107,18 @@ test('a table from a mail is read, and what it has not measured decides nothing'
   const view = advisor(page);
   await expect(view.getByRole('alert')).toContainText('it has proxy 1 and proxy 2');
   await view.getByRole('combobox', { name: 'Series' }).selectOption('proxy 2');
-  await view.getByText(/^My cluster and objective/).click();
-  const objective = view.getByRole('textbox', { name: 'Objective' });
+  await view.getByText(/^My cluster and SLO/).click();
+  const objective = view.getByRole('textbox', { name: 'SLO' });
   await objective.fill('100% fresh at once; p99 < 9,5 ms');
   await objective.press('Enter');
   await view.getByRole('combobox', { name: 'N to' }).selectOption('3');
-  await expect(view).toContainText('No choice is sure to meet the objective');
+  await expect(view).toContainText('No choice is sure to meet the SLO');
   await expect(choices(page).locator('tbody tr').first()).toContainText('not measured');
 
   const level = view.getByRole('textbox', { name: 'Measured level' });
   await level.fill('quorum');
   await level.press('Enter');
   await view.getByRole('combobox', { name: 'Replicas down' }).selectOption('0');
-  await expect(view).toContainText(/choices? meets? the objective/);
+  await expect(view).toContainText(/choices? meets? the SLO/);
   await expect(choices(page).getByRole('row', { name: /3, 2, 2|N = 3, R = 2, W = 2/ })).toContainText('yes');
 });

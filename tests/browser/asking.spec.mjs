@@ -10,13 +10,13 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
   await time.press('Play');
   await time.press('Write');
   await show(page, 'Log');
-  await expect(time.log).toContainText('put colour');
+  await expect(time.log).toContainText('write colour');
   await page.keyboard.press('Space');
   await expect(time.button('Play')).toBeVisible();
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
-  await expect(time.log.getByRole('listitem').filter({ hasText: 'Ann: put colour' })).toHaveCount(1);
+  await expect(time.log.getByRole('listitem').filter({ hasText: 'Ann: write colour' })).toHaveCount(1);
   // A node that was clicked, and a list that the mouse has used.
   await show(page, 'Nodes and links');
   await time.node('B').click();
@@ -31,11 +31,11 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
   await expect(time.button('Read')).toBeFocused();
   await page.keyboard.press('Enter');
   await show(page, 'Votes');
-  await expect(time.operation).toContainText('get colour');
+  await expect(time.operation).toContainText('read colour');
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
-  await show(page, 'Load');
+  await show(page, 'Workload');
   await time.load.focus();
   await page.keyboard.press('Shift+Tab');
   await page.keyboard.press('Tab');
@@ -49,10 +49,10 @@ test('keys put, get, partition and heal', async ({ page }) => {
   const time = await Time.open(page);
   await page.getByRole('status', { name: 'What happens' }).click();
   await page.keyboard.press('p');
-  await expect(time.operation).toContainText('put colour = blue');
+  await expect(time.operation).toContainText('write colour = blue');
   await time.stepToTheEnd();
   await page.keyboard.press('e');
-  await expect(time.operation).toContainText('get colour');
+  await expect(time.operation).toContainText('read colour');
   // Without a selection, the partition splits the replicas of the key.
   await page.keyboard.press('x');
   await expect(time.ring).toHaveAccessibleName(/partitioned: A, B, E \| C, D/);
@@ -78,14 +78,14 @@ test('a text that is too long is shortened with a word', async ({ page }) => {
   await field(page, 'Value').fill('v'.repeat(230));
   await show(page, 'Another value or key');
   await expect(field(page, 'Value')).toHaveValue('v'.repeat(200));
-  await expect(page.getByText('Value: 200 characters is the most, so the last 30 of yours were left out.')).toBeVisible();
+  await expect(page.getByText('Value: the maximum is 200 characters, so the last 30 were left out.')).toBeVisible();
   await field(page, 'Key').fill('k'.repeat(64));
   await show(page, 'Another value or key');
   await field(page, 'Key').press('Home');
   await page.keyboard.type('x');
   await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue('k'.repeat(64));
-  await expect(page.getByText('Key: 64 characters is the most, so the last 1 of yours were left out.')).toBeVisible();
+  await expect(page.getByText('Key: the maximum is 64 characters, so the last 1 were left out.')).toBeVisible();
   await time.press('Write');
   await expect(time.sentence).toContainText('Ann writes vvv');
 });
@@ -94,9 +94,9 @@ test('an empty value is visible, and one from right to left keeps its place', as
   const time = await Time.open(page);
   await time.ask('Write', { value: '' });
   await time.stepToTheEnd();
-  await expect(time.operation).toContainText('put colour = empty');
+  await expect(time.operation).toContainText('write colour = empty');
   await show(page, 'Log');
-  await expect(time.log).toContainText('put colour = ""');
+  await expect(time.log).toContainText('write colour = ""');
   await show(page, 'Votes');
   await expect(time.replicas).toContainText('empty');
 
@@ -108,5 +108,5 @@ test('an empty value is visible, and one from right to left keeps its place', as
   const places = await Promise.all(texts.map(async (text) => (await text.boundingBox()).x));
   expect(places[0]).toBeLessThan(places[1]);
   await show(page, 'Log');
-  await expect(time.log).toContainText(`put \u{2068}${key}\u{2069} = \u{2068}${value}\u{2069}`);
+  await expect(time.log).toContainText(`write \u{2068}${key}\u{2069} = \u{2068}${value}\u{2069}`);
 });

@@ -14,11 +14,11 @@ test('nodes name their data centres, and another consistency level acts at once'
   const level = (name) => panel.getByRole('combobox', { name });
   await expect(size(page, 'N')).toBeDisabled();
   await expect(level('Writes')).toHaveValue('LOCAL_QUORUM');
-  await expect(panel).toContainText('can miss that of another one');
+  await expect(panel).toContainText('can miss a write from another data centre until that write arrives');
   await level('Writes').selectOption('EACH_QUORUM');
   await expect(size(page, 'W')).toHaveValue('4');
   await expect(level('Reads')).toHaveValue('LOCAL_QUORUM');
-  await expect(panel).toContainText('A read finds the last write of every data centre.');
+  await expect(panel).toContainText('A read sees the last write from any data centre.');
   await ringside.ask('Write', { value: 'blue', through: 'A' });
   expect((await ringside.stepToTheEnd()).words).toContain('enough replicas acknowledged for EACH_QUORUM');
   await show(page, 'Votes');
@@ -55,8 +55,8 @@ test('crash, restart and wipe act on the selected node', async ({ page }) => {
 
 test('a workload sets the mix of the load, and another mix is no longer that workload', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await show(page, 'Load');
-  const panel = page.getByRole('region', { name: 'Load', exact: true });
+  await show(page, 'Workload');
+  const panel = page.getByRole('region', { name: 'Workload', exact: true });
   const workload = panel.getByRole('combobox', { name: 'Workload' });
   const slider = (name) => panel.getByRole('slider', { name });
   await expect(workload).toHaveValue('own');
@@ -66,7 +66,7 @@ test('a workload sets the mix of the load, and another mix is no longer that wor
   await expect(slider('Reads')).toHaveAttribute('aria-valuetext', /^95\s?%$/);
   await expect(slider('Rate')).toHaveAttribute('aria-valuetext', rate);
   await expect(panel.getByRole('combobox', { name: 'Popularity' })).toHaveValue('zipf');
-  await show(page, 'Load');
+  await show(page, 'Workload');
   await expect(ringside.load).toHaveAttribute('aria-checked', 'true');
 
   await slider('Working set').press('ArrowLeft');
@@ -117,7 +117,7 @@ test('a whole operation can be done by keyboard', async ({ page }) => {
   await page.keyboard.type('plum');
   await page.keyboard.press('Enter');
   await show(page, 'Votes');
-  await expect(ringside.operation).toContainText('put fruit = plum');
+  await expect(ringside.operation).toContainText('write fruit = plum');
   await ringside.button('Step').focus();
   for (let step = 0; step < 60 && !(await ringside.outcome()); step += 1) {
     await page.keyboard.press('Enter');
@@ -131,7 +131,7 @@ test('an invalid seed is rejected, and stays in the field', async ({ page }) => 
   const seed = page.getByRole('textbox', { name: 'Seed' });
   await seed.fill('lucky');
   await seed.press('Enter');
-  await expect(page.getByText('Seed: “lucky” is no whole number')).toBeVisible();
+  await expect(page.getByText('Seed: “lucky” is not a whole number')).toBeVisible();
   await expect(seed).toHaveValue('lucky');
   const before = await ringside.digestText();
   await seed.fill('99');

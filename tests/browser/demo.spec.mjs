@@ -74,7 +74,7 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
 
   await reset();
   await control('Add a node');
-  await expect(page.getByRole('button', { name: /to F: stream part$/ }).first()).toContainText(/\d keys?/, SLOWLY);
+  await expect(page.getByRole('button', { name: /to F: stream batch$/ }).first()).toContainText(/\d keys?/, SLOWLY);
   await says(/F takes over \d+ of 40 keys\. Streaming is complete\./);
 });
 

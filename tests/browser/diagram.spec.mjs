@@ -8,7 +8,7 @@ class Diagram extends Ringside {
   constructor(page) {
     super(page);
     this.view = page.getByRole('group', { name: 'Space-time diagram' });
-    this.picture = page.getByRole('application', { name: /^Space and time from/ });
+    this.picture = page.getByRole('application', { name: /^Space-time diagram from/ });
     this.said = page.getByRole('status', { name: 'Selected event' });
     this.table = page.getByRole('table', { name: 'Events in view' });
     this.width = page.getByRole('status', { name: 'Width of the window' });
@@ -63,7 +63,7 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
 
   await diagram.picture.focus();
   await page.keyboard.press('ArrowLeft');
-  await expect(diagram.said).toContainText('put cart, Ann');
+  await expect(diagram.said).toContainText('write cart, Ann');
   await expect(diagram.said).toContainText(/\d+ kept events? may have led to it/);
   // A late acknowledgement may be the last event of all. The last one on the top lane is the answer to the client.
   for (const key of ['ArrowUp', 'ArrowUp', 'ArrowUp', 'ArrowRight']) await page.keyboard.press(key);
@@ -154,7 +154,7 @@ test('a pointer shows a message, a click selects it, and the legend hides a fami
   }
   expect(found).toBeDefined();
   await expect(tip).toContainText(/sent at 0\.\d+ s/);
-  await expect(tip).toContainText('put cart');
+  await expect(tip).toContainText('write cart');
   await page.mouse.click(box.x + found, box.y + box.height * 0.42);
   await expect(diagram.said).toContainText(/ from .* to /);
   await expect(diagram.button('Other end of the message')).toBeEnabled();
@@ -221,7 +221,7 @@ test('the picture is saved as an SVG file that stands alone', async ({ page }) =
     return { name: root.nodeName, title: root.querySelector('title').textContent, words };
   }, text);
   expect(parsed.name).toBe('svg');
-  expect(parsed.title).toMatch(/^Space and time from .* nodes, \d+ messages/);
+  expect(parsed.title).toMatch(/^Space-time diagram from .* nodes, \d+ messages/);
   expect(parsed.words).toEqual(expect.arrayContaining(['A', 'B', 'Ann', 'now']));
   expect(text).not.toMatch(/var\(|NaN|url\(/);
 });

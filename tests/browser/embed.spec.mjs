@@ -52,7 +52,7 @@ test.describe('the code', () => {
     await time.ask('Write', { key: 'note', value: 'blue' });
     await time.stepToTheEnd();
     await time.press('Export');
-    await time.press('Copy it for watching only');
+    await time.press('Copy read-only code');
     await expect(page.getByText('The code is copied.')).toBeVisible();
     const code = await page.evaluate(() => navigator.clipboard.readText());
     expect(code).toMatch(/^<iframe src="[^"]+\?embed=1&amp;readonly=1#[^"]+" width="640" height="480" title="Ringside: /);

@@ -95,7 +95,7 @@ test('files are refused with the place of the error, and opened by a drop and by
     await dropFile(page, 'join.json', `\ufeff${JSON.stringify(join)}`);
     await expect(ringside.node('B')).toHaveAccessibleName(/up/);
     await ringside.pause();
-    const notice = page.getByRole('status').filter({ hasText: 'The schedule was to let F join at 0.010 s' });
+    const notice = page.getByRole('status').filter({ hasText: 'The scheduled command “let F join” at 0.010 s' });
     for (let step = 0; step < 20 && !(await notice.isVisible()); step += 1) await ringside.step(10);
     await expect(notice).toContainText('gossip, which is off');
   });
@@ -174,7 +174,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     const dialog = page.getByRole('dialog', { name: 'Export' });
     await dialog.getByRole('combobox', { name: 'Format' }).selectOption('Grafana');
     await dialog.getByRole('combobox', { name: 'Store' }).selectOption('Riak');
-    await expect(dialog.getByText('A dashboard with each objective')).toContainText('Riak counts');
+    await expect(dialog.getByText('A dashboard with each SLO')).toContainText('Riak counts');
     const dashboard = await save(page, 'Save rules');
     expect(dashboard.name).toMatch(/-grafana-riak\.json$/);
     expect(JSON.parse(dashboard.bytes).panels.length).toBeGreaterThan(0);

@@ -34,7 +34,7 @@ test('a student sees an old value untouched, cures it, and goes through a lesson
   await expect(ringside.ring).toContainText(/it readblue.*missedyellow/);
   await expect(seats(page)).toHaveAccessibleName('R: E. W: A, C. In both: none.');
   await expect(ringside.button('Play')).toBeVisible();
-  await expect(page).toHaveTitle('A write, and a read at once · Ringside');
+  await expect(page).toHaveTitle('A write, then an immediate read · Ringside');
 
   await ringside.press('R 1 → 2');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Every read sees the last write.');

@@ -38,5 +38,5 @@ test('the gallery opens by keyboard, and a card tells the story of its run', asy
   await gallery.getByRole('link', { name: 'A partition', exact: true }).press('Enter');
   await expect(gallery).toBeHidden();
   const story = page.getByRole('status', { name: 'What happens' });
-  await expect(story).toContainText('Each key has three copies.');
+  await expect(story).toContainText('Each key has three replicas.');
 });

@@ -23,13 +23,13 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   await expect(ringside.sentence).toContainText('E is running');
 
   await ringside.press('Details');
-  const matrix = page.getByRole('table', { name: 'Beliefs by observer and subject' });
+  const matrix = page.getByRole('table', { name: 'Each observer’s view of each subject' });
   const beliefsOfA = matrix.getByRole('row', { name: /^A / }).getByRole('cell');
   await expect(beliefsOfA.nth(1)).toHaveText('up');
   await expect(beliefsOfA.nth(4)).toContainText('(wrong)');
   const chart = page.getByRole('figure', { name: 'Phi of E at A', exact: true });
   const caption = await chart.getByText(/^Silent for/).innerText();
-  expect(Number(caption.match(/phi is ([\d.]+)/)[1])).toBeGreaterThan(8);
+  expect(Number(caption.match(/Phi is ([\d.]+)/)[1])).toBeGreaterThan(8);
   await chart.getByRole('button', { name: 'Table of Phi of E at A' }).click();
   await expect(chart.getByRole('cell').first()).toBeVisible();
   const values = (await chart.getByRole('cell').allInnerTexts()).map(Number).filter(Number.isFinite);

@@ -32,7 +32,7 @@ test.describe('on a first visit', () => {
     await heard(page, '#?lesson=stale');
     await page.locator('#lesson-next').click();
     const said = page.locator('#heard pre').last();
-    await expect(said).toContainText('Step 1 of 5: Five nodes');
+    await expect(said).toContainText('Step 1 of 5: Three of five nodes');
     await page.locator('#lesson-next').click();
     await expect(said).toContainText('Step 2 of 5: A client writes blue.');
   });
@@ -49,6 +49,6 @@ test('letters work with Alt, also when single keys are switched off', async ({ p
   await expect(page.getByRole('tab', { name: 'Gossip', selected: true })).toBeVisible();
   await page.keyboard.press('Alt+p');
   await show(page, 'Votes');
-  await expect(time.operation).toContainText('put colour');
+  await expect(time.operation).toContainText('write colour');
   await expect(time.button('Write')).toHaveAttribute('aria-keyshortcuts', 'Alt+P P');
 });

@@ -28,7 +28,7 @@ async function moreFaults(ringside) {
   await show(ringside.page, 'Nodes and links');
   const more = ringside.button('More faults');
   if ((await more.getAttribute('aria-expanded')) === 'false') await more.click();
-  return ringside.page.getByRole('region', { name: 'A link, one way' });
+  return ringside.page.getByRole('region', { name: 'One direction of a link' });
 }
 
 /** Sets a slider to one of its stops. */
@@ -72,7 +72,7 @@ test('the schedule of a scenario is listed and can be cancelled', async ({ page 
   await expect(planned).toContainText('Cut A, B off from the others');
   await planned.getByRole('button', { name: /^Cancel: cut A, B off/ }).click();
   await expect(planned).not.toContainText('Cut A, B');
-  await expect(planned).toContainText('Make every link whole');
+  await expect(planned).toContainText('Heal the network');
 });
 
 test.describe('the scenario editor', () => {

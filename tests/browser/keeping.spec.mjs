@@ -57,7 +57,7 @@ test('the address holds the run without "Copy link", and a reload brings it back
   await fresh.page.goto('./#?scenario=healthy');
   await expect(fresh.node('B')).toHaveAccessibleName(/up/);
   await show(fresh.page, 'Log');
-  await expect(fresh.log).not.toContainText('put note');
+  await expect(fresh.log).not.toContainText('write note');
 });
 
 test('Back and Forward lead between the scenarios that were chosen, each as it was left', async ({ page, context }) => {

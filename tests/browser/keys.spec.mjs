@@ -3,7 +3,7 @@ import { expect, test } from '@playwright/test';
 import { Ringside, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
-const map = (page) => page.getByRole('dialog', { name: 'Keys', exact: true });
+const map = (page) => page.getByRole('dialog', { name: 'Shortcuts', exact: true });
 
 /** Returns everything on the page that a key can change. */
 async function state(ringside) {
@@ -17,7 +17,7 @@ async function state(ringside) {
     await role('button', { name: /^(Play|Pause)$/ }).getAttribute('aria-label'),
     await role('region', { name: 'Mechanisms', exact: true }).count(),
     await role('button', { name: /^Node /, pressed: true }).count(),
-    await page.getByText('There is no mark').allInnerTexts(),
+    await page.getByText('No (earlier|later) marks').allInnerTexts(),
     await page.getByText('No link is cut').allInnerTexts(),
     await page.getByRole('dialog').allInnerTexts(),
     await page.locator('.line-runs').innerText(),
@@ -45,7 +45,7 @@ test('the listed keys reach the page, and none does when switched off', async ({
   const groups = map(page).getByRole('region');
   await expect(groups).toHaveCount(5);
   const byGroup = [];
-  for (const name of ['Time', 'What is shown', 'Acting']) {
+  for (const name of ['Time', 'Views', 'Actions']) {
     byGroup.push(await groups.and(page.getByLabel(name)).locator('kbd').allInnerTexts());
   }
   // A key with Ctrl is not a single key, so it always works.
@@ -78,13 +78,13 @@ test('the listed keys reach the page, and none does when switched off', async ({
   }
   await started();
 
-  await ringside.press('Keys');
+  await ringside.press('Shortcuts');
   await map(page).getByRole('checkbox', { name: 'Use single keys as shortcuts' }).uncheck();
   await expect(map(page)).toContainText('(switched off)');
   await page.keyboard.press('Escape');
   await started();
   // What an earlier key was told goes by itself.
-  await expect(page.getByText(/^(There is no mark|No link is cut)/)).toHaveCount(0, { timeout: 20_000 });
+  await expect(page.getByText(/^(No (earlier|later) marks|No link is cut)/)).toHaveCount(0, { timeout: 20_000 });
   const before = await state(ringside);
   for (const printed of keys) await page.keyboard.press(named(printed));
   expect(await state(ringside)).toBe(before);
@@ -92,7 +92,7 @@ test('the listed keys reach the page, and none does when switched off', async ({
   // The setting is remembered, and can be switched on again.
   await page.reload();
   await ringside.pause();
-  await ringside.press('Keys');
+  await ringside.press('Shortcuts');
   const single = map(page).getByRole('checkbox', { name: 'Use single keys as shortcuts' });
   await expect(single).not.toBeChecked();
   await single.check();
@@ -118,8 +118,8 @@ test('a presenter’s remote steps, on request also where the page can scroll', 
   await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(0);
   await expect(ringside.digest).toHaveText(first);
   await page.evaluate(() => scrollTo(0, 0));
-  await ringside.press('Keys');
-  await map(page).getByRole('checkbox', { name: /PgUp and PgDn step even/ }).check();
+  await ringside.press('Shortcuts');
+  await map(page).getByRole('checkbox', { name: /PgUp and PgDn step instead of scrolling/ }).check();
   await page.keyboard.press('Escape');
   // The focus leaves a closed dialog with the next frame, and until then the keys are the dialog's.
   await expect(page.locator(':is(dialog, [popover]):focus-within')).toHaveCount(0);

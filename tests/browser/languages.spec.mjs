@@ -81,7 +81,7 @@ test('a link opens in its language, and its reader keeps their own', async ({ pa
 test('a language that does not arrive leaves the page in English, and says so', async ({ page }) => {
   await page.route('**/languages/de.json', (route) => route.abort());
   await page.goto('./#?scenario=partition&lang=de');
-  await expect(page.getByText('The texts in Deutsch did not arrive.')).toBeVisible();
+  await expect(page.getByText('The translations in Deutsch could not be loaded.')).toBeVisible();
   await expect(page.getByRole('button', { name: 'Share' })).toBeVisible();
 });
 

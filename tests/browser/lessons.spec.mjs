@@ -84,7 +84,7 @@ test('a lesson is found in the list, and axe finds nothing on any of its screens
   await page.getByRole('spinbutton', { name: 'Blue' }).fill('12');
   await check();
   await lesson.next.click();
-  await expect(lesson.next).toHaveText('Go on', { timeout: 30_000 });
+  await expect(lesson.next).toHaveText('Continue', { timeout: 30_000 });
   await check();
   await page.getByRole('button', { name: 'Why?', exact: true }).first().click();
   await expect(page.getByRole('region', { name: 'Why', exact: true })).toBeVisible();

@@ -27,18 +27,18 @@ const MECHANISMS = {
   'Anti-entropy': [['switch', 'Anti-entropy']],
   Gossip: [
     ['switch', 'Gossip'],
-    ['radiogroup', 'Suspect by'],
+    ['radiogroup', 'Failure detector'],
   ],
   Streaming: [['switch', 'Streaming']],
   'Deletes and expiry': [
     ['slider', 'Tombstones'],
-    ['slider', 'Values live'],
+    ['slider', 'Time to live'],
   ],
   'Load on nodes': [
     ['slider', 'Per message'],
     ['slider', 'Mailbox'],
   ],
-  'Network extras': [
+  'Duplication and reordering': [
     ['slider', 'Duplication'],
     ['slider', 'Reordering'],
   ],
@@ -46,10 +46,10 @@ const MECHANISMS = {
 
 /** The sliders without a sentence of their own, by group. */
 const SLIDERS = {
-  'Hinted handoff': ['Window', 'For one replica', 'Tries every', 'Delivers'],
+  'Hinted handoff': ['Window', 'Limit per replica', 'Retry every', 'Delivery rate'],
   'Anti-entropy': ['Every', 'Peers at once', 'Sends', 'Tree depth'],
-  Gossip: ['Every', 'Phi from'],
-  Streaming: ['Sends', 'In a message'],
+  Gossip: ['Every', 'Phi threshold'],
+  Streaming: ['Sends', 'Batch size'],
 };
 
 /** Moves a slider by keys. */
@@ -121,14 +121,14 @@ test('each change is one command, and in force at once', async ({ page }) => {
   await says('streaming.keys_per_second = 1');
   await ringside.switch('Streaming').click();
   await says('streaming.on = false');
-  await slide(page.getByRole('slider', { name: 'Values live' }), 'Home');
+  await slide(page.getByRole('slider', { name: 'Time to live' }), 'Home');
   await says('deletes.default_ttl');
   await slide(page.getByRole('slider', { name: 'Per message' }), 'End');
-  await says('a node takes 100.0 ms for a message');
+  await says('a node takes 100.0 ms per message');
   await slide(page.getByRole('slider', { name: 'Duplication' }), 'End');
   await says('100.0% of messages between nodes arrive twice');
   await slide(page.getByRole('slider', { name: 'Reordering' }), 'End');
-  await says('100.0% of messages between nodes take a second delay');
+  await says('100.0% of messages between nodes are delayed a second time');
 });
 
 test('with gossip on, its messages are shown', async ({ page }) => {

@@ -20,12 +20,12 @@ test('a lost write is found level by level, and the details have the key and the
   }
   await ringside.press('Previous');
   await expect(ringside.sentence).toContainText('to level 1');
-  await expect(ringside.picture).toHaveAccessibleName(/Level 0: \w{4} against \w{4}/);
+  await expect(ringside.picture).toHaveAccessibleName(/Level 0: \w{4} and \w{4}/);
 
   await page.keyboard.press('End');
   await ringside.press('Details');
   const keys = page.getByRole('table', { name: 'Keys that differ' });
-  await expect(keys.getByRole('row').nth(1)).toContainText(/brought to [A-E] at/);
+  await expect(keys.getByRole('row').nth(1)).toContainText(/delivered to [A-E] at/);
   const messages = page.getByRole('table', { name: 'Messages of the exchange' });
   await expect(messages.getByRole('row').nth(1)).toContainText(/roots?/);
   await expect(messages).toContainText('1 key with versions');

@@ -24,7 +24,7 @@ test.describe('on a first visit', () => {
     expect(names).toEqual([]);
     await ringside.press('Write');
     await show(page, 'Votes');
-    await expect(ringside.operation).toContainText('put colour');
+    await expect(ringside.operation).toContainText('write colour');
     await expect.poll(() => names).toContain('operation');
     expect(names.filter((name) => !['input', 'prover', 'operation'].includes(name))).toEqual([]);
   });
@@ -34,10 +34,10 @@ test('a lens that does not arrive says so in its place, and can be asked for aga
   await page.route('**/split_views.wasm', (route) => route.abort());
   const ringside = await Ringside.open(page);
   await ringside.look('Merkle trees');
-  await expect(page.getByRole('alert')).toContainText('did not arrive');
+  await expect(page.getByRole('alert')).toContainText('could not be loaded');
   // The rest of the page goes on.
   await ringside.ask('Write', { value: 'blue' });
-  await expect(ringside.operation).toContainText('put colour');
+  await expect(ringside.operation).toContainText('write colour');
   await page.unroute('**/split_views.wasm');
   await ringside.press('Try again');
   await expect(ringside.picture).toHaveAccessibleName(/^The Merkle trees of/);

@@ -14,7 +14,7 @@ export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Comp
 /** The panels that have these buttons. */
 const PANELS = {
   'Another value or key': /^Delete$/,
-  Votes: /^((Put|Get) through \w+|Follow|Back to mine|(Previous|Next) operation)$/,
+  Votes: /^((Write|Read) through \w+|Follow|Back to mine|(Previous|Next) operation)$/,
   'Nodes and links': /^(Crash|Restart|Wipe|Partition|Heal|More faults|Deselect all|Join \w+|Leave|Remove)$/,
   'Speed and steps': /^(Back|Faster|Slower|To the start|(Previous|Next) mark)$/,
   'This run': /^(Export|Edit scenario|Tell the story)$/,
@@ -78,7 +78,7 @@ export class Ringside {
     this.log = page.getByRole('log', { name: 'Event log' });
     this.digest = page.getByRole('status', { name: 'Digest' });
     this.clock = page.getByRole('timer', { name: 'Virtual time' });
-    this.load = page.getByRole('switch', { name: 'Load' });
+    this.load = page.getByRole('switch', { name: 'Workload' });
     this.speed = page.getByRole('slider', { name: 'Speed', exact: true });
   }
 
@@ -94,7 +94,7 @@ export class Ringside {
       // Operations that the load began earlier must not be mistaken for the test's.
       await ringside.press('Reset');
       await ringside.pause();
-      await show(page, 'Load');
+      await show(page, 'Workload');
       await ringside.load.click();
       await expect(ringside.load).toHaveAttribute('aria-checked', 'false');
     }

@@ -9,7 +9,7 @@ const CHARTS = [
   'Stale reads',
   'Staleness age',
   'Convergence',
-  'Repair debt',
+  'Repair backlog',
   'Conflicts',
   'Latency',
 ];
@@ -56,7 +56,7 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await ringside.press('Start traffic');
   await ringside.press('Partition');
   const chart = figure(page, 'Over time');
-  await expect(chart.getByRole('term')).toHaveText(['Stale reads', 'Failed requests', 'Read latency, p99', 'Replicas behind']);
+  await expect(chart.getByRole('term')).toHaveText(['Stale reads', 'Failed requests', 'Read latency, p99', 'Stale replicas']);
   await ringside.setSpeed('3×');
   await expect(ringside.sentence).toContainText('gives up availability', { timeout: 20_000 });
   await expect(chart.getByRole('definition').nth(1)).toHaveText(/^[1-9]\d%$/);
@@ -83,17 +83,17 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(panel.locator('.objective-budget')).toHaveCount(4);
   await expect(panel.locator('.objective-budget').first()).toContainText(/\d%/);
   const alert = page
-    .getByRole('list', { name: 'Alerts in force' })
+    .getByRole('list', { name: 'Active alerts' })
     .getByRole('listitem')
     .filter({ hasText: 'Convergence' })
     .first();
   await expect(alert).toContainText(/warning|page/);
-  await expect(alert).toContainText('Look at');
+  await expect(alert).toContainText('Check');
   await expect(alert).toContainText('Cut links');
   await expect(new Ringside(page).sentence).toContainText(/(An alert is|Alerts are) firing/);
 
   await page.getByRole('switch', { name: 'Compressed window' }).click();
-  await expect(panel).toContainText('The rules look at 1 h');
+  await expect(panel).toContainText('The rules cover 1 h');
 });
 
 test('each chart has a table, and the numbers are those of the store', async ({ page }) => {
@@ -122,7 +122,7 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
   expect(stale).toBeGreaterThan(0);
   await expect(figure(page, 'Stale reads')).toContainText(`${stale} of ${reads} reads`);
   const { conflict_versions_total: branches } = summary.conflicts;
-  await expect(figure(page, 'Conflicts')).toContainText(`${branches} branches in all`);
+  await expect(figure(page, 'Conflicts')).toContainText(`${branches} versions in all`);
 });
 
 test('a chart’s table and the name of its picture have the same numbers', async ({ page }) => {
@@ -155,10 +155,10 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await ringside.press('Decrease R');
   await ringside.press('Decrease R');
   await expect(says).toHaveText(before);
-  const readOut = page.getByRole('slider', { name: 'Read out at' });
+  const readOut = page.getByRole('slider', { name: 'Show the values at' });
   await readOut.focus();
   await readOut.press('Home');
-  await expect(says).toContainText('the moment that a write is acknowledged');
+  await expect(says).toContainText('as soon as a write is acknowledged');
   await show(page, null);
   await runTo(page, 10);
   await ringside.press('Details');

@@ -17,7 +17,7 @@ async function expectSound(page) {
 test('a term is explained while the pointer is on it or on its explanation', async ({ page }) => {
   await Ringside.open(page);
   await term(page, 'W').hover();
-  await expect(tip(page)).toContainText('Now 2 of 3. Every read set meets every write set');
+  await expect(tip(page)).toContainText('Now 2 of 3. Read and write quorums always share');
   await expectSound(page);
   await tip(page).hover();
   await expect(tip(page)).toBeVisible();
@@ -27,7 +27,7 @@ test('a term is explained while the pointer is on it or on its explanation', asy
   // What holds now follows the settings, and a press hides what it may be meant for.
   await page.getByRole('button', { name: 'Decrease W' }).click();
   await term(page, 'W').hover();
-  await expect(tip(page)).toContainText('Now 1 of 3. A read set can miss a write set');
+  await expect(tip(page)).toContainText('Now 1 of 3. Read and write quorums may not overlap');
   await page.keyboard.press('Escape');
   await expect(tip(page)).toHaveCount(0);
 });
@@ -54,7 +54,7 @@ test('controls explain their terms with the focus, and keys lead to all others',
     seen.add(await tip(page).locator('strong').innerText());
     await page.keyboard.press('ArrowRight');
   }
-  for (const name of ['Version', 'Quorum lamps', 'Agreement']) expect([...seen]).toContain(name);
+  for (const name of ['Version', 'Quorum votes', 'Agreement']) expect([...seen]).toContain(name);
   await expectSound(page);
   // They are no stops of the Tab key.
   expect(await page.locator('[data-term][tabindex="0"]').count()).toBe(0);
@@ -76,7 +76,7 @@ test.describe('on a phone', () => {
     await page.getByRole('heading', { name: /on its replicas/ }).tap();
     await expect(tip(page)).toHaveCount(0);
     // The label of a control is explained without using the control.
-    await show(page, 'Load');
+    await show(page, 'Workload');
     await term(page, 'Popularity').tap();
     await expect(tip(page)).toContainText('Zipf');
     await expect(page.getByRole('combobox', { name: 'Popularity' })).not.toBeFocused();

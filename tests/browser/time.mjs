@@ -6,13 +6,13 @@ import { Ringside, within } from './ringside.mjs';
 export class Time extends Ringside {
   constructor(page) {
     super(page);
-    this.moment = page.getByRole('slider', { name: 'Moment', exact: true });
+    this.moment = page.getByRole('slider', { name: 'Time', exact: true });
     this.kind = page.getByRole('combobox', { name: 'Mark', exact: true });
     this.run = page.getByRole('combobox', { name: 'Run', exact: true });
     this.stride = page.getByRole('combobox', { name: 'Step by', exact: true });
     this.changes = page.getByRole('list', { name: 'What changed' });
     this.why = page.getByRole('region', { name: 'Why', exact: true });
-    this.toEnd = page.getByRole('button', { name: /^To the furthest moment/ });
+    this.toEnd = page.getByRole('button', { name: /^To the latest time/ });
   }
 
   static async open(page, options) {

@@ -16,7 +16,7 @@ test('commands in the past begin one fork, and none while nothing lies ahead', a
   await time.choose('A', 'B');
   await time.press('Crash');
   for (const letter of 'AB') await expect(time.node(letter)).toHaveAccessibleName(/down/);
-  await expect(page.getByText('Run 1 is kept: its line leads back to it.')).toBeVisible();
+  await expect(page.getByText('You started a new branch. Click the thin line to return to Run 1.')).toBeVisible();
   await expect(others).toHaveText(['Run 1']);
 
   await others.click();
@@ -52,7 +52,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   await expect(time.button('What changed?')).toBeVisible();
   await expect(time.node('E')).toHaveAccessibleName(/down/);
   await page.keyboard.press('Shift+ArrowLeft');
-  await expect(page.getByText('There is no mark before this.')).toBeVisible();
+  await expect(page.getByText('No earlier marks.')).toBeVisible();
   await page.keyboard.press('End');
   await show(page, 'Speed and steps');
   await expect(time.toEnd).toContainText('newest');

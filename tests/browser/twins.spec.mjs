@@ -19,7 +19,7 @@ test('R = 1 beside R = 2: the details have the figures of both, and lead to the 
   const [here, there] = (await latencies.allInnerTexts()).map(Number.parseFloat);
   expect(here).toBeLessThan(there);
 
-  const [, key] = (await ringside.details.innerText()).match(/First differen.*: Client \d+: (?:get|put) (\w+)/);
+  const [, key] = (await ringside.details.innerText()).match(/First differen.*: Client \d+: (?:read|write) (\w+)/);
   await ringside.press('Go there');
   await show(page, 'Votes');
   await expect(ringside.operation).toContainText(key);

@@ -12,7 +12,7 @@ const LENSES = {
   'Merkle trees': /[\da-f]{4}/,
   Gossip: /“[A-E] is up”/,
   Twins: /reads were stale/,
-  Staleness: /Replicas behind/,
+  Staleness: /Stale replicas/,
   Compare: /Stale right after a write/,
   'Hash ring': /fruit/,
   Ring: /green pear/,

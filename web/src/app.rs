@@ -63,7 +63,7 @@ fn part(runtime: &Runtime, view: &View, part: Part) -> Html {
     if view.is_missing(part) {
         return html! {
             <div class="awaited" role="alert">
-                <p>{ text!("This part of the page did not arrive.") }</p>
+                <p>{ text!("This part of the app could not be loaded.") }</p>
                 <button type="button" onclick={runtime.sends(BrowserMessage::RetryParts)}>{ text!("Try again") }</button>
             </div>
         };

@@ -77,10 +77,10 @@ impl Group {
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Time => text!("Time"),
-            Self::View => text!("What is shown"),
-            Self::Acting => text!("Acting"),
+            Self::View => text!("Views"),
+            Self::Acting => text!("Actions"),
             Self::Stage => text!("In stage mode"),
-            Self::Inside => text!("Where the focus is"),
+            Self::Inside => text!("On the focused control"),
         }
     }
 }

@@ -40,7 +40,7 @@ fn main() {
     spawn_local(async {
         let Ok(runtime) = Runtime::start(app::load).await else {
             // index.html shows this with the advice to reload.
-            wasm_bindgen::throw_str("a part of the page did not arrive");
+            wasm_bindgen::throw_str("part of the app could not be loaded");
         };
         let root = gloo::utils::document().get_element_by_id(ROOT);
         let root = root.unwrap_or_else(|| gloo::utils::body().into());

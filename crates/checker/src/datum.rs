@@ -83,7 +83,7 @@ impl<'de> Visitor<'de> for JsonVisitor {
     type Value = Datum;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a value of JSON")
+        f.write_str("a JSON value")
     }
 
     fn visit_unit<E>(self) -> Result<Datum, E> {
@@ -109,7 +109,9 @@ impl<'de> Visitor<'de> for JsonVisitor {
             return Ok(Datum::Int(it as i64));
         }
         if it.abs() >= u64::MAX as f64 {
-            return Err(E::custom("a number beyond 64 bits loses digits: write it as a string"));
+            return Err(E::custom(
+                "a number larger than 64 bits would lose digits: write it as a string",
+            ));
         }
         Ok(Datum::Word(format!("{it:?}")))
     }
@@ -135,7 +137,7 @@ impl<'de> Visitor<'de> for JsonVisitor {
         while let Some((key, datum)) = data.next_entry::<String, Datum>()? {
             let key = Datum::Text(key);
             if map.contains_key(&key) {
-                return Err(A::Error::custom(format!("the object has {key} twice")));
+                return Err(A::Error::custom(format!("the object has the field {key} twice")));
             }
             map.insert(key, datum);
         }

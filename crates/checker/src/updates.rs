@@ -334,7 +334,10 @@ mod tests {
             let record = read(text.as_bytes());
             assert_eq!(record.is_ok(), is_read, "{record:?}");
             if let Err(error) = record {
-                assert!(error.to_string().contains("this modifies operation 0, but"), "{error}");
+                assert!(
+                    error.to_string().contains("this event modifies operation 0, but"),
+                    "{error}"
+                );
             }
         }
     }

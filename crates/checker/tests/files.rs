@@ -130,16 +130,16 @@ fn a_process_may_go_on_after_an_unknown_outcome() {
 fn errors_are_described_with_their_lines() {
     let open = "{:process 1, :type :invoke, :f :write, :value 3}\n";
     let cases = [
-        ("hello", "line 1: hello is no event: an event is a map of process, type, f and value"),
+        ("hello", "line 1: hello is not an event: an event is a map of process, type, f and value"),
         ("{:a 1\n", "line 1: the { here is never closed"),
         ("\n{:a}", "line 2: the map that begins here has no value for :a"),
         ("[{}\n", "line 1: this event has no process"),
         ("\n[\n", "line 2: the [ here is never closed"),
-        ("]", "line 1: this ] closes nothing"),
-        ("[)", "line 1: this ) closes nothing"),
-        ("{:a ]}", "line 1: there is a ] where a value is expected"),
+        ("]", "line 1: this ] has no opening bracket"),
+        ("[)", "line 1: this ) has no opening bracket"),
+        ("{:a ]}", "line 1: expected a value, but found ]"),
         ("\"a\nb", "line 1: the string here is never closed"),
-        ("\"\\u12\"", "line 1: \\u needs the four digits of a character"),
+        ("\"\\u12\"", "line 1: \\u needs four hexadecimal digits"),
         ("{:process -1}", "line 1: this event has no type"),
         ("{:process nil, :type :ok, :f :read}", "line 1: this event has no process"),
         (
@@ -147,15 +147,18 @@ fn errors_are_described_with_their_lines() {
             "line 1: an event's type is invoke, ok, fail or info, not maybe",
         ),
         ("{:process 1, :type :ok}", "line 1: this event has no f"),
-        ("{:process 1, :type :ok, :f 3}", "line 1: f is a name, not 3"),
-        ("{:process 1, :type :invoke, :f :cas, :value 3}", "line 1: a cas has the value [from to]"),
+        ("{:process 1, :type :ok, :f 3}", "line 1: f must be a name, not 3"),
+        (
+            "{:process 1, :type :invoke, :f :cas, :value 3}",
+            "line 1: the value of a cas must be [from to]",
+        ),
         (
             "{:process 1, :type :invoke, :f :write}",
             "line 1: a write needs the value that it writes",
         ),
         (
             "{\"process\":1,\"type\":\"ok\"",
-            "line 1: the file ends within the JSON that begins here",
+            "line 1: the file ends inside the JSON value that begins here",
         ),
         ("{}\n{", "line 1: this event has no process"),
     ];
@@ -170,31 +173,31 @@ fn errors_are_described_with_their_lines() {
         ),
         (
             "{:process 1, :type :ok, :f :write, :value 4}",
-            "line 2: this write has another value than it had on line 1",
+            "line 2: this write has a different value than it had on line 1",
         ),
         (
             "{:process 2, :type :ok, :f :write, :value 3}",
-            "line 2: process 2 has a result, but no open operation that it fits",
+            "line 2: this result matches no open operation of process 2",
         ),
         (
             "{:process 2, :type :invoke, :f :write, :value [:x 4]}",
-            "line 2: this event does not have its key where line 1 has it",
+            "line 2: this event gives its key in a different place than line 1 does",
         ),
         (
             "{:process 2, :type :invoke, :f :read}\n{:process 2, :type :ok, :f :read}",
-            "line 3: a read that is ok needs the value that it found, which is null or nil if there was none",
+            "line 3: a successful read needs the value that it returned; use null or nil if it found nothing",
         ),
     ];
     let twice = format!("{open}{}{}", open.replace("invoke", "info"), open.replace("invoke", "ok"));
     let error =
-        "line 3: process 1 has another result for its operation of line 1, which ended on line 2";
+        "line 3: process 1 has a second result for its operation on line 1, which ended on line 2";
     assert_eq!(read_error(&twice), error);
     for (text, error) in after {
         assert_eq!(read_error(&format!("{open}{text}")), error, "{text}");
     }
     let deep = "[".repeat(50) + &"#{".repeat(100_000);
-    assert_eq!(read_error(&deep), "line 1: this is nested too deep");
-    assert_eq!(read_error(&"#_ ".repeat(100_000)), "line 1: this is nested too deep");
+    assert_eq!(read_error(&deep), "line 1: this value is nested too deeply");
+    assert_eq!(read_error(&"#_ ".repeat(100_000)), "line 1: this value is nested too deeply");
     assert_eq!(read(b"\n\n\xff").unwrap_err().to_string(), "line 3: this is not UTF-8");
 }
 

@@ -7,19 +7,19 @@ use crate::files::{int, parsed, read_error};
 
 #[test]
 fn a_file_without_operations_is_refused() {
-    let none = "there are no events in this file, so there is nothing to judge";
+    let none = "this file has no events, so there is nothing to check";
     for text in ["", "\n\n", "[]", "; nothing\n", "\u{feff}", "[\n]"] {
         assert_eq!(read_error(text), format!("line 1: {none}"), "{text}");
     }
     let nemesis = "\n{:process :nemesis, :type :info, :f :start, :value nil}\n";
     assert_eq!(
         read_error(nemesis),
-        "line 2: the only event in this file, of process :nemesis, is no client's operation"
+        "line 2: the only event in this file belongs to process :nemesis, and is not a client operation"
     );
     assert_eq!(
         read_error(&nemesis.repeat(3)),
-        "line 2: none of the 3 events in this file is a client's operation: the first, on this line, is of \
-         process :nemesis"
+        "line 2: none of the 3 events in this file is a client operation: the first, on this \
+         line, belongs to process :nemesis"
     );
 }
 
@@ -61,8 +61,11 @@ fn json_is_read_in_any_layout() {
 #[test]
 fn ambiguous_json_is_refused() {
     for (value, problem) in [
-        ("123456789012345678901", "a number beyond 64 bits loses digits: write it as a string"),
-        ("1, \"f\": \"read\"", "the object has f twice"),
+        (
+            "123456789012345678901",
+            "a number larger than 64 bits would lose digits: write it as a string",
+        ),
+        ("1, \"f\": \"read\"", "the object has the field f twice"),
     ] {
         let event =
             format!(r#"{{"process": 0, "type": "invoke", "f": "write", "value": {value}}}"#);
@@ -81,7 +84,7 @@ fn json_and_edn_are_not_mixed() {
     );
     assert_eq!(
         read_error(&format!("{edn}\n{json}")),
-        "line 2: there is a : where a value is expected: if this line is JSON, so must be all others"
+        "line 2: expected a value, but found a colon: if this line is JSON, all other lines must be JSON too"
     );
     let strings = r#"{"process" 0, "type" :invoke, "f" "write", "value" 1}"#;
     assert_eq!(parsed(strings).history.operations()[0].call, Call::Write(int(1)));
@@ -142,7 +145,7 @@ fn histories_of_other_objects_are_refused_as_what_they_are() {
         (":frobnicate", "1", "frobnicate"),
     ] {
         let event = format!("{{:process 1, :type :invoke, :f {f}, :value {value}}}");
-        let judged = "but Ringside judges registers: read, write, cas and delete";
+        let judged = "but Ringside checks only registers: read, write, cas and delete";
         assert_eq!(read_error(&event), format!("line 1: this is {what}, {judged}"));
     }
 }
@@ -192,9 +195,9 @@ fn bad_edn_is_refused_with_its_line() {
     for (text, error) in [
         ("{:process 1, :process 2}", "line 1: the map that begins here has :process twice"),
         ("#{1 1}", "line 1: the set that begins here has 1 twice"),
-        ("\"\\x\"", "line 1: a string has no escape \\x"),
-        ("\\cats", "line 1: \\cats is the name of no character"),
-        ("##Info", "line 1: ##Info is none of ##Inf, ##-Inf and ##NaN"),
+        ("\"\\x\"", "line 1: \\x is not a valid escape in a string"),
+        ("\\cats", "line 1: \\cats is not a character name"),
+        ("##Info", "line 1: expected ##Inf, ##-Inf or ##NaN, but found ##Info"),
     ] {
         assert_eq!(read_error(text), error, "{text}");
     }
@@ -236,6 +239,6 @@ fn siblings_leave_the_guarantees_undecided() {
     assert_eq!(report.all_hold(), None);
     for (_, judgement) in report.judgements {
         let Judgement::Undecided { why, .. } = judgement else { panic!("{judgement:?}") };
-        assert!(why.starts_with("process 1's read of [1 2] found siblings"), "{why}");
+        assert!(why.starts_with("process 1's read of [1 2] returned siblings"), "{why}");
     }
 }

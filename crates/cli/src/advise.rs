@@ -36,7 +36,7 @@ pub(crate) struct Advise {
     #[command(flatten)]
     latency: LatencyArguments,
 
-    /// The SLO, such as "99% fresh after 10ms, read p99.9 <= 20ms, copies >= 2", or a scenario that has one
+    /// The SLO, such as "99% fresh after 10ms, read p99.9 <= 20ms, replicas >= 2", or a scenario that has one
     #[arg(long, value_name = "OBJECTIVE", default_value_t = Objective::default().to_string())]
     slo: String,
 
@@ -129,7 +129,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
         note(Advice::left_out());
     } else if arguments.link {
         let best = advice.rows.first().filter(|row| row.meets());
-        let best = best.ok_or("no choice meets the objective, so that there is none to run")?;
+        let best = best.ok_or("no choice meets the SLO, so there is nothing to run")?;
         let scenario = advisor.deployment().scenario(best);
         print_link(scenario.map_err(|error| error.to_string())?)?;
     } else {
@@ -149,9 +149,12 @@ fn objective(text: &str) -> Result<Objective, Problem> {
     let scenario = scenario.map_err(|error| format!("--slo {}", source.problem(&error)))?;
     let (objective, left_out) = Objective::of_slo(&scenario.slo);
     for indicator in left_out {
-        note(&format!("{text}: {} is left out: no prediction has it", indicator_name(indicator)));
+        note(&format!(
+            "{text}: {} is ignored, because it cannot be predicted",
+            indicator_name(indicator)
+        ));
     }
-    objective.ok_or_else(|| format!("--slo {text}: it has no objective that can be predicted"))
+    objective.ok_or_else(|| format!("--slo {text}: none of its SLOs can be predicted"))
 }
 
 /// Reads a range of numbers of replicas.
@@ -163,9 +166,10 @@ fn sizes(text: &str) -> Result<RangeInclusive<u16>, String> {
 
 /// The meaning of the table's columns.
 const LEGEND: [&str; 3] = [
-    "at once, and a time: the share of fresh reads that long after a write. stale: of all reads.",
+    "at once, and the next column: the share of fresh reads that long after a write. stale: of all \
+     reads.",
     "t 99.9%: the time until 99.9% of reads are fresh. msgs: the messages of a read and a write.",
-    "down: how many replicas can be down for reads/for writes.",
+    "down: how many replicas can be down for reads, and for writes.",
 ];
 
 /// Returns the advice as a table for people, with what there is to say about its first row.
@@ -179,12 +183,15 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
         ReadsTo::All => "all replicas",
         ReadsTo::Quorum => "R replicas only",
     };
-    let own = arguments.cluster.nodes.map_or("", |_| "; a node's own copy answers in no time");
+    let own = arguments
+        .cluster
+        .nodes
+        .map_or("", |_| "; a coordinator that is a replica answers itself at once");
     let mut lines = vec![
         format!("{}; reads ask {asked}{own}", names.join("; ")),
         format!("{}{down}", advice.objective),
         format!(
-            "{met} of {} meet it; {} trials; a key is written every {}; times are in ms",
+            "{met} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
             count(advice.rows.len() as u64, "choice"),
             advice.trials,
             advice.write_every
@@ -196,11 +203,11 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
     lines.extend(LEGEND.map(str::to_owned));
     let more = advice.rows.len().saturating_sub(ROWS);
     if more > 0 {
-        lines.push(format!("and {more} more: --csv, --markdown and --json have all"));
+        lines.push(format!("and {more} more: --csv, --markdown and --json print all choices"));
     }
     if lines.iter().any(|line| line.starts_with(' ') && line.contains('?')) {
         lines.push(
-            "? is not measured: it depends on times above the last percentile of the file"
+            "? means not measured: it depends on latencies above the file's last percentile"
                 .to_owned(),
         );
     }
@@ -209,7 +216,7 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
     };
     let against: Vec<String> = advice.rows.iter().take(ROWS).filter_map(why).collect();
     if !against.is_empty() {
-        lines.push(format!("\nN R W  the first reason against it\n{}", against.join("\n")));
+        lines.push(format!("\nN R W  why it fails\n{}", against.join("\n")));
     }
     if let Some(row) = advice.rows.first() {
         lines.push(format!("\nN = {}, R = {}, W = {}", row.facts.n, row.facts.r, row.facts.w));
@@ -222,7 +229,7 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
 /// Returns the reasons against a row, if there are any.
 fn misses(row: &Row) -> Option<String> {
     let verdict = if row.is_undecided() { "It may miss" } else { "It misses" };
-    (!row.meets()).then(|| format!("{verdict} the objective: {}.", row.reasons().join("; ")))
+    (!row.meets()).then(|| format!("{verdict} the SLO: {}.", row.reasons().join("; ")))
 }
 
 /// Returns the lines of the table. Each column is as wide as its widest cell, and columns move together if the table would
@@ -253,6 +260,6 @@ mod tests {
         assert_eq!(sizes("1..7"), Ok(1..=7));
         assert_eq!([sizes("3"), sizes("2..=4")], [Ok(3..=3), Ok(2..=4)]);
         assert_eq!(sizes("5..3"), Err("5 is above 3".to_owned()));
-        assert!(sizes("1..x").is_err_and(|error| error.starts_with("this is no whole number")));
+        assert!(sizes("1..x").is_err_and(|error| error.starts_with("this is not a whole number")));
     }
 }

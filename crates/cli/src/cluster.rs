@@ -48,7 +48,7 @@ impl Cluster {
     pub(crate) fn check(self, n: u16) -> Result<(), Problem> {
         let too_few = self.nodes.filter(|nodes| *nodes < n);
         too_few
-            .map_or(Ok(()), |it| Err(format!("--nodes: n is {n}, but there are only {it} nodes")))
+            .map_or(Ok(()), |it| Err(format!("--nodes: N is {n}, but there are only {it} nodes")))
     }
 
     /// Sets the cluster of a model, if the number of nodes is known.

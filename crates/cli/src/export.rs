@@ -51,7 +51,7 @@ pub(crate) struct Export {
 enum Format {
     /// Recording and alert rules for Prometheus
     Prometheus,
-    #[value(help = "Objectives, indicators and alert policies in OpenSLO v1 format")]
+    #[value(help = "SLOs, indicators and alert policies in OpenSLO v1 format")]
     Openslo,
     /// Objectives for Sloth
     Sloth,
@@ -95,10 +95,10 @@ impl From<StoreName> for Store {
 pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
     let Export { format, chosen, store, out, test, until, compressed } = arguments;
     if test.is_some() && *format != Format::Prometheus {
-        return Err("--test: only the rules for prometheus can be tested".to_owned());
+        return Err("--test works only with `export prometheus`".to_owned());
     }
     if until.is_some() && test.is_none() {
-        return Err("--until: without --test there is no run".to_owned());
+        return Err("--until needs --test".to_owned());
     }
     let (lab, until) = chosen.open(*until)?;
     if lab.scenario().slo.objectives.is_empty() {
@@ -115,7 +115,7 @@ pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
     let Some(test) = test else { return write("--out", out.as_deref(), &exported) };
     let Some(out) = out.as_deref().filter(|out| !input::is_standard(out)) else {
         return Err(
-            "--test: the test names the file of the rules, so --out must be a file".to_owned()
+            "--test needs --out FILE, because the test refers to the rules file by name".to_owned()
         );
     };
     let rules_file = path_from(test, out)?;
@@ -124,7 +124,7 @@ pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
     let mut unit_test = RulesTest::of(&lab, until, store, timescale);
     while !unit_test.go_on(u64::MAX) {}
     if unit_test.raised() == 0 {
-        note("no alert was raised in this run, and the test expects none");
+        note("this run raised no alert, so the test expects none");
     }
     test.map_or(Ok(()), |test| test.finish_with(&unit_test.text(&rules_file)))
 }

@@ -140,8 +140,8 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
         }
         SearchResult::Nothing => (None, seeds),
         SearchResult::Stopped(searched) => {
-            let so_far = format!("{searched} of {seeds} seeds are searched");
-            note(&format!("stopped: {so_far}, and there is no run yet in which {condition}"));
+            let so_far = format!("{searched} of {seeds} seeds were searched");
+            note(&format!("interrupted: {so_far}, and none had a run in which {condition}"));
             return Ok(ExitCode::from(STOPPED));
         }
     };
@@ -154,7 +154,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
         print_wrapped(&format!("seed {seed}, at {at}: {caption}\n{}", found.address()))?;
         explain_link();
     } else {
-        note(&format!("there is no run in which {condition}: {searched} seeds were searched"));
+        note(&format!("found no run in which {condition}: {searched} seeds were searched"));
     }
     Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(NOTHING) })
 }
@@ -166,8 +166,8 @@ fn in_all_orders(
     condition: &Moment,
 ) -> Result<ExitCode, Problem> {
     let question = Question::of_moment(condition).ok_or(
-        "--orders: the condition must be stale-read, backward-read, missed-write, conflict or lost-update, \
-         without a filter",
+        "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
+         lost-write, without a filter",
     )?;
     let mut lab = Lab::open(scenario).map_err(|error| error.to_string())?;
     let options = &arguments.options;
@@ -220,9 +220,9 @@ fn in_all_orders(
         }
         Orders::Undecided { states, .. } => {
             let cure = if *states >= options.limits().states {
-                "--states raises the limit, as far as the memory allows."
+                "To check more states, raise --states."
             } else {
-                "More would need too much memory."
+                "More states would need too much memory."
             };
             note(&format!("{} {cure}", answer.words()));
         }

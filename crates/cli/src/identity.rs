@@ -50,11 +50,9 @@ pub(crate) fn check_apart(
         } else {
             Identity::of(input)
         };
-        known.extend(handle.map(|it| (format!("{}, which is read", input::name(input)), it)));
+        known.extend(handle.map(|it| (format!("{}, which is an input", input::name(input)), it)));
     }
-    known.extend(
-        Handle::stdout().ok().map(|it| ("the standard output".to_owned(), Identity::File(it))),
-    );
+    known.extend(Handle::stdout().ok().map(|it| ("stdout".to_owned(), Identity::File(it))));
     let mut standard = None;
     for &(option, path) in outputs {
         let Some(path) = path else { continue };

@@ -42,7 +42,7 @@ pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, Problem> {
     let bytes = if is_standard(path) {
         static IS_READ: AtomicBool = AtomicBool::new(false);
         if IS_READ.swap(true, Ordering::Relaxed) {
-            return Err("the standard input can be read only once: name a file".to_owned());
+            return Err("stdin can be read only once: give the other input as a file".to_owned());
         }
         let mut bytes = Vec::new();
         io::stdin().lock().read_to_end(&mut bytes).map(|_| bytes)

@@ -51,7 +51,7 @@ pub(crate) fn list(arguments: &Invariants) -> Result<(), Problem> {
     let list = match &arguments.key {
         Some(key) => {
             let verdict = lab.verdict(key);
-            let nobody = || format!("--key {key}: no client asked for this key");
+            let nobody = || format!("--key {key}: no client used this key");
             lab.invariants(Some(&verdict.ok_or_else(nobody)?))
         }
         None => lab.invariants_of_all_keys(),

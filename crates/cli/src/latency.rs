@@ -114,16 +114,18 @@ pub(crate) struct Chosen {
     pub(crate) models: Models,
     /// The notes on the files: their content, what was left out, and what is assumed.
     notes: Vec<String>,
+    /// The options that were given with a preset, on which they have no effect.
+    unused_options: Vec<&'static str>,
 }
 
 impl Chosen {
     /// Prints the notes to the standard error.
     pub(crate) fn print_notes(&self) {
+        for option in &self.unused_options {
+            warn(&format!("{option} has no effect on a preset"));
+        }
         for words in &self.notes {
-            match words.strip_prefix("warning: ") {
-                Some(warning) => warn(warning),
-                None => note(&brief(words)),
-            }
+            note(&brief(words));
         }
     }
 
@@ -174,9 +176,10 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
         && let Ok(preset) = only.parse::<Preset>()
     {
         let models = Models { reads_to: reads_to.unwrap_or_default(), ..preset.legs().into() };
-        let unused = options.given().into_iter().filter(|option| *option != "--reads-to");
-        let notes = unused.map(|option| format!("warning: {option} has no effect on a preset"));
-        return Ok(Chosen { name: preset.name().to_owned(), models, notes: notes.collect() });
+        let mut unused_options = options.given();
+        unused_options.retain(|option| *option != "--reads-to");
+        let name = preset.name().to_owned();
+        return Ok(Chosen { name, models, notes: Vec::new(), unused_options });
     }
     let mut joined: Option<Latencies> = None;
     let mut notes = Vec::new();
@@ -214,11 +217,11 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
         let unused = given.into_iter().filter(|it| it.1).map(|it| option(it.0));
         notes.extend(
             unused.map(|it| {
-                format!("{name}: {it} is not used, because the delays are one-way already")
+                format!("{name}: {it} is ignored, because the delays are already one-way")
             }),
         );
     }
-    Ok(Chosen { name, models, notes })
+    Ok(Chosen { name, models, notes, unused_options: Vec::new() })
 }
 
 const fn option(setting: Setting) -> &'static str {
@@ -261,7 +264,7 @@ fn read_file(
         None => {
             let unknown = name.parse::<Preset>().map_or_else(
                 |it| it.to_string(),
-                |preset| format!("the preset {preset} is complete, and no file can be added"),
+                |preset| format!("the preset {preset} cannot be combined with a file"),
             );
             return Err(format!("--latency {name}: there is no such file; {unknown}"));
         }
@@ -286,7 +289,7 @@ fn format(text: &str) -> Result<Format, String> {
 
 fn place(text: &str) -> Result<Place, String> {
     Place::find(text.trim())
-        .ok_or_else(|| "the places are client, coordinator and replica".to_owned())
+        .ok_or_else(|| "the choices are client, coordinator and replica".to_owned())
 }
 
 fn unit(text: &str) -> Result<Unit, String> {
@@ -299,12 +302,14 @@ fn interval(text: &str) -> Result<Interval, String> {
         "" => Ok(None),
         text => {
             let seconds = text.parse().ok().filter(|it: &f64| it.is_finite() && *it >= 0.0);
-            seconds.map(Some).ok_or_else(|| format!("{text:?} is no number of seconds"))
+            seconds.map(Some).ok_or_else(|| format!("{text:?} is not a number of seconds"))
         }
     };
     let (from_s, to_s) = (seconds(from)?, seconds(to)?);
     match (from_s, to_s) {
-        (Some(from_s), Some(to_s)) if from_s >= to_s => Err("it ends before it begins".to_owned()),
+        (Some(from_s), Some(to_s)) if from_s >= to_s => {
+            Err("the range ends before it begins".to_owned())
+        }
         _ => Ok(Interval { from_s, to_s }),
     }
 }
@@ -320,9 +325,9 @@ mod tests {
         assert_eq!(interval("60.."), Ok(Interval { to_s: None, ..both }));
         for (text, words) in [
             ("60", "write it as 60..120"),
-            ("a..2", "\"a\" is no number of seconds"),
-            ("-1..2", "\"-1\" is no number"),
-            ("3..2", "it ends before it begins"),
+            ("a..2", "\"a\" is not a number of seconds"),
+            ("-1..2", "\"-1\" is not a number"),
+            ("3..2", "the range ends before it begins"),
         ] {
             let error = interval(text).expect_err(text);
             assert!(error.starts_with(words), "{error}");

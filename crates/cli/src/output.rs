@@ -87,7 +87,7 @@ pub(crate) fn link(lab: &mut Lab) -> Result<(), Problem> {
 
 /// Says how to open a link that was just printed.
 pub(crate) fn explain_link() {
-    note("to open the link, append it to the address of the app, as in http://127.0.0.1:8080/#...");
+    note("to open the link, append it to the app's address, as in http://127.0.0.1:8080/#...");
 }
 
 /// Prints the link that opens a scenario in the page at its beginning.
@@ -196,7 +196,7 @@ pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
         lines.push(format!("\n{} operations were still in progress", report.in_progress));
     }
     if !lab.refusals().is_empty() {
-        lines.extend([String::new(), "refused commands of the schedule".to_owned()]);
+        lines.extend([String::new(), "scheduled commands that were refused".to_owned()]);
         lines.extend(lab.refusals().iter().map(|refusal| format!("  {}", describe(refusal))));
     }
     print_wrapped(&lines.join("\n"))
@@ -248,8 +248,8 @@ fn staleness(lab: &Lab) -> Vec<String> {
             ms(convergence.p99_9)
         ),
         format!(
-            "{:<12} {:>20}  {} accrued, {} paid",
-            "repair debt", debt.pairs, debt.accrued, debt.paid
+            "{:<14} {:>18}  {} added, {} repaired",
+            "repair backlog", debt.pairs, debt.accrued, debt.paid
         ),
     ];
     let Updates { ok, lost, siblings } = lab.updates();
@@ -268,7 +268,7 @@ fn anomalies(lab: &Lab) -> Vec<String> {
     let Measured { convergence_ms: convergence, sessions, conflicts, .. } = lab.measured();
     let broken = [
         ("reads that went back in time", sessions.monotonic_reads),
-        ("reads without their client's own write", sessions.read_your_writes),
+        ("reads that missed their client's own write", sessions.read_your_writes),
         ("reads that returned siblings", conflicts.reads),
         ("acknowledged writes that were lost", convergence.lost),
     ];

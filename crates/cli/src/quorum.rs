@@ -150,7 +150,7 @@ fn changed(base: &Scenario, settings: &[String]) -> Result<Scenario, Problem> {
     let scenario = Scenario::from_value(file).map_err(|error| format!("--set: {error}"))?;
     let sizes = scenario.cluster.quorum_in_force().map_err(|error| format!("--set: {error}"))?;
     if [sizes.n(), sizes.r(), sizes.w()] != [base.cluster.n, base.cluster.r, base.cluster.w] {
-        return Err("--set: N, R and W are given by --n, --r and --w".to_owned());
+        return Err("--set: give N, R and W with -n, -r and -w".to_owned());
     }
     Ok(scenario)
 }

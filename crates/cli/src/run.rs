@@ -37,7 +37,7 @@ pub(crate) fn run(arguments: &Run) -> Result<ExitCode, Problem> {
     // The standard output has room for one text.
     let is_taken = outputs.iter().find(|(_, path)| path.is_some_and(input::is_standard));
     if let (Some((option, _)), true) = (is_taken, arguments.json || arguments.link) {
-        return Err(format!("{option} -: the standard output has --json or --link already"));
+        return Err(format!("{option} -: --json or --link already writes to stdout"));
     }
     let stop = Stop::on_signals()?;
     let mut journal = Sink::open("--journal", arguments.journal.as_deref())?;
@@ -73,7 +73,7 @@ pub(crate) fn run(arguments: &Run) -> Result<ExitCode, Problem> {
     }
     if !is_finished {
         let all = until.since_start();
-        note(&format!("stopped at {} of {all}: what follows is of the run so far", lab.now()));
+        note(&format!("interrupted at {} of {all}: the results cover the run so far", lab.now()));
     }
     match (arguments.link, arguments.json) {
         _ if is_taken.is_some() => output::note_refusals(&lab),

@@ -34,7 +34,7 @@ impl Row {
 pub(crate) fn list(arguments: &Scenarios) -> Result<(), Problem> {
     if let Some(name) = &arguments.name {
         let built_in = BuiltIn::find(name).ok_or_else(|| {
-            format!("{name}: there is no built-in scenario of this name{}", proposal(name))
+            format!("{name}: there is no built-in scenario with this name{}", proposal(name))
         })?;
         return print(built_in.json().trim_end());
     }

@@ -49,7 +49,7 @@ impl Source<'_> {
             ("the link".to_owned(), name.to_owned())
         } else {
             return Err(format!(
-                "{name}: there is no such file, and no built-in scenario of this name{}",
+                "{name}: there is no file or built-in scenario with this name{}",
                 proposal(name)
             ));
         };
@@ -87,15 +87,13 @@ impl Source<'_> {
     fn typed_example(&self) -> Result<Value, Problem> {
         let name = &self.name;
         if TextbookHistory::is_one(&self.text) {
-            return Err(format!(
-                "{name}: this is a history, which has no run. Use `ringside check`"
-            ));
+            return Err(format!("{name}: this is a history, not a run; use `ringside check`"));
         }
         let script = Script::parse(&self.text).map_err(|error| {
             if is_typed(&self.text) {
                 format!("{name}: {error}")
             } else {
-                format!("{name}: this is neither a scenario, which is a JSON object, nor a link, nor a typed example. As an example: {error}")
+                format!("{name}: this is not a scenario (a JSON object), a link or a typed example. Read as an example: {error}")
             }
         })?;
         let title = Path::new(name).file_stem().unwrap_or_default().to_string_lossy();
@@ -133,10 +131,13 @@ impl Source<'_> {
     pub(crate) fn open_link(&self) -> Result<Option<(Lab, Instant)>, Problem> {
         let Some(link) = self.link() else { return Ok(None) };
         if !self.settings.is_empty() {
-            return Err("a link holds its whole run: --set cannot change it".to_owned());
+            return Err(
+                "--set cannot change a link, because a link describes a complete run".to_owned()
+            );
         }
         if self.workload.is_some() {
-            return Err("a link holds its whole run: --workload cannot change it".to_owned());
+            return Err("--workload cannot change a link, because a link describes a complete run"
+                .to_owned());
         }
         let (lab, moment) = Lab::open_link(link).map_err(|error| error.to_string())?;
         lab.scenario().names.display();
@@ -174,7 +175,8 @@ impl ChosenRun {
         let until = until.map(|until| Instant::ZERO + until);
         if let Some((lab, moment)) = source.open_link()? {
             if self.seed.is_some() {
-                return Err("a link holds its whole run: --seed cannot change it".to_owned());
+                return Err("--seed cannot change a link, because a link describes a complete run"
+                    .to_owned());
             }
             return Ok((lab, until.unwrap_or(moment)));
         }
@@ -206,5 +208,5 @@ pub(crate) fn proposal(name: &str) -> String {
         Some((similarity, best)) if similarity > SIMILAR => format!("; did you mean {best}?"),
         _ => ".".to_owned(),
     };
-    format!("{question} `ringside scenarios` lists the built-in ones")
+    format!("{question} `ringside scenarios` lists the built-in scenarios")
 }

@@ -127,7 +127,8 @@ fn tell_events(
     captions.retain(|(at, ..)| at.since_start() <= scenario.duration);
     if captions.is_empty() {
         return Err(format!(
-            "{}: the scenario has no story and no events",
+            "{}: the scenario has no `story` and no `events`; add one, or try `ringside tell \
+             partition`",
             arguments.chosen.scenario
         ));
     }

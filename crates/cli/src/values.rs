@@ -12,18 +12,18 @@ fn whole<T: TryFrom<u64>>(text: &str, least: u64, most: u64) -> Result<T, String
     if digits.is_empty() || !digits.bytes().all(|it| it.is_ascii_digit()) {
         let is_negative = text.strip_prefix('-').is_some_and(|it| it.parse::<f64>().is_ok());
         return Err(if is_negative {
-            format!("the least is {least}")
+            format!("the minimum is {least}")
         } else {
-            "this is no whole number: write digits only, such as 1000".to_owned()
+            "this is not a whole number: write digits only, such as 1000".to_owned()
         });
     }
     // Only digits are left, so that a number that can't be parsed is too large.
     let number = digits.parse().ok().filter(|number| *number <= most);
-    let number: u64 = number.ok_or_else(|| format!("the most is {most}"))?;
+    let number: u64 = number.ok_or_else(|| format!("the maximum is {most}"))?;
     if number < least {
-        return Err(format!("the least is {least}"));
+        return Err(format!("the minimum is {least}"));
     }
-    T::try_from(number).map_err(|_| format!("the most is {most}"))
+    T::try_from(number).map_err(|_| format!("the maximum is {most}"))
 }
 
 /// Reads a seed.
@@ -49,19 +49,19 @@ pub(crate) fn centre(text: &str) -> Result<u16, String> {
 /// Reads the delay between data centres.
 pub(crate) fn apart(text: &str) -> Result<Duration, String> {
     let apart: Duration = text.parse().map_err(|error| format!("{error}"))?;
-    if apart > LONGEST { Err(format!("the longest delay is {LONGEST}")) } else { Ok(apart) }
+    if apart > LONGEST { Err(format!("the maximum delay is {LONGEST}")) } else { Ok(apart) }
 }
 
 /// Reads a number of runs at the same time.
 pub(crate) fn jobs(text: &str) -> Result<NonZero<usize>, String> {
     whole(text, 1, u16::MAX.into())
-        .and_then(|jobs: usize| NonZero::new(jobs).ok_or_else(|| "the least is 1".to_owned()))
+        .and_then(|jobs: usize| NonZero::new(jobs).ok_or_else(|| "the minimum is 1".to_owned()))
 }
 
 /// Reads the virtual time at which a run ends.
 pub(crate) fn until(text: &str) -> Result<Duration, String> {
     let until: Duration = text.parse().map_err(|error| format!("{error}"))?;
-    if until > LONGEST { Err(format!("the longest run takes {LONGEST}")) } else { Ok(until) }
+    if until > LONGEST { Err(format!("the maximum duration is {LONGEST}")) } else { Ok(until) }
 }
 
 /// Reads the address of a page.
@@ -74,7 +74,7 @@ pub(crate) fn address(text: &str) -> Result<String, String> {
     if is_page {
         Ok(text.to_owned())
     } else {
-        Err("an address begins with https://, http:// or file://".to_owned())
+        Err("an address must begin with https://, http:// or file://".to_owned())
     }
 }
 
@@ -96,13 +96,13 @@ mod tests {
         let error = |result: Result<u32, String>| result.expect_err("out of bounds");
         assert_eq!(count("1"), Ok(1));
         assert_eq!(count(" +4294967295 "), Ok(u32::MAX));
-        assert_eq!(error(count("0")), "the least is 1");
-        assert_eq!(error(count("-1")), "the least is 1");
+        assert_eq!(error(count("0")), "the minimum is 1");
+        assert_eq!(error(count("-1")), "the minimum is 1");
         for large in ["4294967296", "99999999999999999999999999"] {
-            assert_eq!(error(count(large)), "the most is 4294967295");
+            assert_eq!(error(count(large)), "the maximum is 4294967295");
         }
         for odd in ["", "-", "1e6", "1,000,000", "1.5", "0x10", "many"] {
-            assert!(error(count(odd)).starts_with("this is no whole number"), "{odd}");
+            assert!(error(count(odd)).starts_with("this is not a whole number"), "{odd}");
         }
         assert_eq!(seed("18446744073709551615"), Ok(u64::MAX));
     }
@@ -110,9 +110,9 @@ mod tests {
     #[test]
     fn a_run_ends_after_a_thousand_days_at_most() {
         assert_eq!(until("1000d"), Ok(LONGEST));
-        assert_eq!(until("1001d"), Err("the longest run takes 1000d".to_owned()));
+        assert_eq!(until("1001d"), Err("the maximum duration is 1000d".to_owned()));
         for (text, words) in
-            [("-5s", "below zero"), ("99999999999999999999s", "too long"), ("5", "unit")]
+            [("-5s", "is negative"), ("99999999999999999999s", "too long"), ("5", "unit")]
         {
             let error = until(text).expect_err(text);
             assert!(error.contains(words), "{error}");

@@ -40,7 +40,7 @@ fn find(name: &str) -> Result<Workload, Problem> {
         }
         let names: Vec<&str> = PRESETS.iter().map(|preset| preset.name).collect();
         return Err(format!(
-            "--workload {name}: there is no such file, and the built-in ones are {}",
+            "--workload {name}: there is no such file; the built-in workloads are {}",
             names.join(", ")
         ));
     }

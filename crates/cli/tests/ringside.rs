@@ -183,10 +183,10 @@ fn a_link_runs_to_its_moment() {
     assert_eq!(summary["digest"], lab.digest().to_string());
     assert_eq!(summary["virtual_time_ms"], 3_000.0);
     assert!(refused(&["run", &address[..60]]).contains("damaged"));
-    assert!(refused(&["run", &address, "--seed", "2"]).contains("a link holds its whole run"));
+    assert!(refused(&["run", &address, "--seed", "2"]).contains("a link describes a complete run"));
     for command in ["run", "tell", "invariants"] {
         let refusal = refused(&[command, &address, "--set", "cluster.r=1"]);
-        assert!(refusal.contains("a link holds its whole run"), "{command}: {refusal}");
+        assert!(refusal.contains("a link describes a complete run"), "{command}: {refusal}");
     }
 }
 
@@ -245,7 +245,7 @@ fn scenarios_are_listed_by_group() {
     assert!(start.starts_with("Start here\n  healthy"), "{list}");
     assert!(start.contains("A crash and return") && !start.contains("resurrection"), "{list}");
     let end = list.split("\n\n").last().expect("a group");
-    assert!(end.starts_with("What a quorum does not promise\n  not-linearizable"), "{list}");
+    assert!(end.starts_with("What a quorum does not guarantee\n  not-linearizable"), "{list}");
     for row in json(&["scenarios", "--json"]).as_array().expect("an array") {
         let (name, group) = (row["name"].as_str(), row["group"].as_str());
         let mut groups = list.split("\n\n").filter(|text| text.lines().next() == group);

@@ -115,7 +115,7 @@ fn an_acknowledged_write_that_was_dropped_is_a_lost_update() {
     assert!(line.tone == Tone::Anomaly && line.text.contains("; lost: acknowledged"), "{line:?}");
     let explained = timeline.explain(request).expect("the journal reaches back");
     assert_eq!(explained.title, "this write was acknowledged, and then lost");
-    assert!(explained.sentences.iter().any(|it| it.text.contains("time stamp")), "{explained:#?}");
+    assert!(explained.sentences.iter().any(|it| it.text.contains("timestamp")), "{explained:#?}");
     // The mark leads to the moment from which the loss is known.
     assert!(timeline.seek_entry(lost[0].number));
     assert_eq!(operation(&timeline, request).anomalies, [Anomaly::Lost { at }]);

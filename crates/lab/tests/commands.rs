@@ -120,38 +120,38 @@ fn the_log_describes_interventions() {
     let log = lab.log(usize::MAX);
     for part in [
         "the store's settings are the defaults except gossip.on = true, gossip.period = 150ms, hints.on = true",
-        "The client at A: put colour = blue, for 20s",
+        "The client at A: write colour = blue, expires after 20s",
         "between nodes: writes take 4.6 ms on average, their acknowledgements 0.3 ms on average",
-        "the nodes are in 3 regions, and a message from one to another takes 75ms longer",
-        "between nodes: writes take 9.0 ms on average, reads a time without a finite average",
-        "all nodes are near each other",
-        "the nodes are in 2 regions, and a message from one to another takes 40ms longer",
-        "messages of writes and reads take as long as all others",
+        "the nodes are in 3 regions, and a message between regions takes 75ms longer",
+        "between nodes: writes take 9.0 ms on average, reads a delay without a finite average",
+        "all nodes are in one region",
+        "the nodes are in 2 regions, and a message between regions takes 40ms longer",
+        "read and write messages take as long as all other messages",
         "2.0% of messages between nodes arrive twice now",
-        "3.0% of messages between nodes take a second delay now",
-        "a node takes 0.5 ms for a message on average, and 64 may wait",
-        "nodes take no time for a message",
+        "3.0% of messages between nodes are delayed a second time now",
+        "a node takes 0.5 ms per message on average, and can queue 64",
+        "nodes handle messages instantly",
         "clients ask one node each, always the same",
         "C's wall clock is off by -250ms and drifts by 40 parts per million",
         "C is paused",
-        "C goes on",
+        "C resumed",
         "C takes 20ms longer for each message",
-        "C is as fast as the others",
+        "C is back at full speed",
         "the network was cut: A to B blocked",
-        "the network was mended: D to A and A to D free again",
+        "D to A and A to D healed",
         "the link from A to B is clogged",
-        "the link from A to B is free: 0 messages had waited",
-        "a swizzle begins: A, B are cut off one by one, 20ms apart, then healed",
+        "the link from A to B is unclogged: 0 messages had waited",
+        "a swizzle begins: A, B are isolated one by one, 20ms apart, and then reconnected",
         "the link from A to B takes 30ms longer",
-        "the link from A to B is as fast as it was",
+        "the link from A to B is back at its normal speed",
         "the link from B to A loses 25.0% of its messages",
-        "the link from B to A loses no more than it did",
-        "planned for 15.000000 s: cut C off from everybody",
-        "planned for 16.000000 s: make every link whole",
+        "the link from B to A is back at its normal loss rate",
+        "scheduled for 15.000000 s: isolate C",
+        "scheduled for 16.000000 s: heal the network",
         "chaos is at 0.5",
         "chaos is off",
         "F is told to join the cluster",
-        "A is told that E is gone for good",
+        "A is told that E is gone permanently",
         "B is told to leave the cluster",
     ] {
         assert!(log.iter().any(|line| line.text.contains(part)), "no line contains {part:?}");
@@ -175,9 +175,9 @@ fn a_refusal_names_the_place_and_the_reason() {
         (json!({"isolate": "Z"}), "isolate: there is no node Z"),
         (json!({"clog": {"from": "A", "to": "A"}}), "clog.to: node A has no link to itself"),
         (json!({"unclog": {"from": "A", "to": "B"}}), "the link from A to B is not clogged"),
-        (json!({"duplication": 1.1}), "duplication: 1.1 is out of bounds: it takes 0 to 1"),
+        (json!({"duplication": 1.1}), "duplication: 1.1 is out of bounds: use 0 to 1"),
         (json!({"reordering": -1}), "reordering: -1 is out of bounds"),
-        (json!({"chaos": 7}), "chaos: 7 is out of bounds: it takes 0 to 1"),
+        (json!({"chaos": 7}), "chaos: 7 is out of bounds: use 0 to 1"),
         (json!({"swizzle": {"nodes": [], "every": "1s"}}), "swizzle.nodes: name at least one node"),
         (
             json!({"swizzle": {"nodes": ["A", "A"], "every": "1s"}}),
@@ -185,7 +185,7 @@ fn a_refusal_names_the_place_and_the_reason() {
         ),
         (
             json!({"swizzle": {"nodes": ["A"], "every": "0s"}}),
-            "swizzle.every: must be longer than no time",
+            "swizzle.every: must be longer than zero",
         ),
         (
             json!({"service": {"time": {"pareto": {"scale": "1ms", "shape": 0}}}}),
@@ -199,11 +199,11 @@ fn a_refusal_names_the_place_and_the_reason() {
         ),
         (
             json!({"settings": {"gossip": {"period": "1us"}}}),
-            "settings.gossip.period: must be 1ms at least",
+            "settings.gossip.period: must be from 1ms to 1000d",
         ),
         (
             json!({"put": {"key": "k", "value": "v", "ttl": "0s"}}),
-            "put.ttl: must be longer than no time",
+            "put.ttl: must be longer than zero",
         ),
         (
             json!({"load": {"on": true, "rate": 1, "read_share": 0.5, "keys": 1, "distribution": "uniform",
@@ -240,7 +240,11 @@ fn a_schedule_can_name_a_node_once_it_joins() {
     lab.advance_to(Instant::from_us(5_000_000));
     let up: Vec<bool> = lab.cluster().nodes().map(|node| node.up).collect();
     assert_eq!(up, [true, true, true, true, true, true, false]);
-    assert!(lab.log(usize::MAX).iter().all(|line| !line.text.contains("could not go on")));
+    assert!(
+        lab.log(usize::MAX)
+            .iter()
+            .all(|line| !line.text.contains("a scheduled command was refused"))
+    );
 
     let early = json!([{"at": "2s", "do": {"join": "F"}}, {"at": "1s", "do": {"crash": "F"}}]);
     let error = with(early).expect_err("F has not joined yet");

@@ -286,7 +286,7 @@ fn a_clog_holds_messages_in_flight_and_later_ones() {
         (spans[0].kind, spans[0].from, spans[0].to),
         (FaultKind::Clogged, at(3), Some(at(30)))
     );
-    assert_eq!(spans[0].words, "the link from A to B clogged");
+    assert_eq!(spans[0].words, "the link from A to B is clogged");
 }
 
 #[test]

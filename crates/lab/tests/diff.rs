@@ -61,10 +61,10 @@ fn nodes_with_the_same_change_are_listed_together() {
 #[test]
 fn few_links_are_named_and_many_are_counted() {
     let [forth, back] = differences(&[Command::Isolate(A)]);
-    assert_eq!((forth[0].as_str(), back[0].as_str()), ("4 links cut", "4 links whole"));
+    assert_eq!((forth[0].as_str(), back[0].as_str()), ("4 links cut", "4 links not cut"));
     let way = ringside_lab::DirectedLink { from: C, to: A };
     let [forth, back] = differences(&[Command::Cut(vec![way])]);
-    assert_eq!((forth[0].as_str(), back[0].as_str()), ("link A–C cut", "link A–C whole"));
+    assert_eq!((forth[0].as_str(), back[0].as_str()), ("link A–C cut", "link A–C not cut"));
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn a_read_is_stale_because_a_link_was_cut() {
         &explain(&lab, read),
         "this read was stale",
         &[
-            "The client at C asked for a get of cart at 1.300 s",
+            "The client at C began the read of cart at 1.300 s",
             "C coordinated it",
             "needed one answer",
             "the value is bread",
@@ -126,12 +126,16 @@ fn a_fresh_read_and_a_write_are_explained() {
     lab.advance_to(at(100));
     let read = get(&mut lab, A);
     let open = explain(&lab, read);
-    assert_sentences(&open, "this operation is still open", &["The client at A asked for a get"]);
+    assert_sentences(
+        &open,
+        "this operation is still in progress",
+        &["The client at A began the read"],
+    );
     lab.advance_to(at(200));
     assert_sentences(
         &explain(&lab, read),
         "this read was fresh",
-        &["It has the newest write", "bread (A1)"],
+        &["It returned the latest acknowledged write", "bread (A1)"],
     );
 }
 
@@ -152,7 +156,7 @@ fn siblings_are_explained_by_the_cut_between_their_writers() {
     lab.advance_to(at(1_500));
     let parts = [
         "2 siblings",
-        "each was written by a client that had not read the other",
+        "no writer had read the other",
         "bread (A1) was written by the client at A, through A at 1.101 s.",
         "milk (C1) was written by the client at C, through C at 1.201 s.",
         "C did not have bread (A1): the message with it was lost, because the link from A to C was cut at 1.000 s.",
@@ -191,13 +195,13 @@ fn a_failed_operation_names_the_missing_votes_and_their_causes() {
     lab.advance_to(at(3_000));
     assert_sentences(
         &explain(&lab, write),
-        "this operation got no quorum",
+        "this operation did not reach its quorum",
         &[
             "only 1 of 3 replicas answered in time, 3 needed",
             "C's answer was lost",
             "because the link from C to A was cut at 0.200 s",
             "The request to B was lost",
-            "because B was stopped, since 0.100 s",
+            "because B had been stopped since 0.100 s",
         ],
     );
 }

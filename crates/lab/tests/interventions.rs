@@ -51,14 +51,14 @@ fn plans_are_listed_executed_on_time_and_can_be_cancelled() {
     assert_eq!(up(&lab), [false, true, true, true, true]);
     lab.command(Command::Cancel(0)).expect("planned");
     let refusal = lab.command(Command::Cancel(1)).expect_err("it is done").to_string();
-    assert!(refusal.contains("or no longer"), "{refusal}");
+    assert!(refusal.contains("no scheduled command with the number 1"), "{refusal}");
     lab.advance_to(at_ms(3_000));
     assert_eq!(up(&lab), [true; 5]);
     assert!(planned(&lab).is_empty());
     let log = lab.log(usize::MAX);
-    assert!(log.iter().any(|line| line.text == "no longer planned: crash B"), "{log:?}");
-    let past = lab.command(plan(3_000, Command::Heal)).expect_err("not ahead").to_string();
-    assert!(past.contains("the clock stands at 3.000000 s"), "{past}");
+    assert!(log.iter().any(|line| line.text == "no longer scheduled: crash B"), "{log:?}");
+    let past = lab.command(plan(3_000, Command::Heal)).expect_err("not in the future").to_string();
+    assert!(past.contains("the time is now 3.000000 s"), "{past}");
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn plans_of_a_scenario_are_listed_and_can_be_cancelled() {
     lab.advance_to(at_ms(1_000));
     let expected = [
         (2_000, 0, "cut A, B off from the others".to_owned()),
-        (8_000, 1, "make every link whole".to_owned()),
+        (8_000, 1, "heal the network".to_owned()),
     ];
     assert_eq!(planned(&lab), expected);
     lab.command(Command::Cancel(1)).expect("planned");
@@ -82,7 +82,7 @@ fn a_plan_that_is_impossible_when_due_is_logged_and_the_run_continues() {
     lab.command(plan(100, Command::Restart(NodeId(0)))).expect("ahead");
     lab.advance_to(at_ms(200));
     let log = lab.log(usize::MAX);
-    assert!(log.iter().any(|line| line.text.contains("node A runs already")), "{log:?}");
+    assert!(log.iter().any(|line| line.text.contains("node A is already running")), "{log:?}");
 }
 
 #[test]
@@ -162,7 +162,10 @@ fn a_loss_is_explained_by_the_lossy_link() {
     let request = lab.command(put).expect("asked").expect("a request");
     lab.advance_to(at_ms(3_000));
     let explanation = format!("{:?}", lab.explain(request).expect("it is known"));
-    assert!(explanation.contains("its link has lost 100.0% at random since"), "{explanation}");
+    assert!(
+        explanation.contains("its link has been losing 100.0% of messages since"),
+        "{explanation}"
+    );
 }
 
 fn actions() -> impl Strategy<Value = Vec<(u64, u8, prop::sample::Index, u64)>> {
@@ -221,7 +224,7 @@ fn only_messages_between_nodes_are_duplicated() {
     let flight = lab.in_flight().next().expect("the request");
     assert!(matches!(flight.from, Endpoint::Client(_)));
     let refusal = lab.command(Command::Duplicate(flight.id)).expect_err("a client's").to_string();
-    assert!(refusal.contains("where nothing arrives twice"), "{refusal}");
+    assert!(refusal.contains("which the network never duplicates"), "{refusal}");
 }
 
 #[test]
@@ -229,23 +232,23 @@ fn a_refusal_names_the_place_and_the_reason() {
     let cases = [
         (json!({"duplicate": 7}), "message 7 is not in flight"),
         (json!({"delay": {"message": 7, "by": "1s"}}), "message 7 is not in flight"),
-        (json!({"delay": {"message": 7, "by": "0s"}}), "delay.by: must be longer than no time"),
+        (json!({"delay": {"message": 7, "by": "0s"}}), "delay.by: must be longer than zero"),
         (
             json!({"slow_link": {"from": "A", "to": "A", "by": "1s"}}),
             "slow_link.to: node A has no link to itself",
         ),
         (
             json!({"lossy_link": {"from": "A", "to": "B", "share": 1.5}}),
-            "lossy_link.share: 1.5 is out of bounds: it takes 0 to 1",
+            "lossy_link.share: 1.5 is out of bounds: use 0 to 1",
         ),
         (json!({"lossy_link": {"from": "F", "to": "B"}}), "lossy_link.from: there is no node F"),
-        (json!({"plan": {"at": "0s", "do": "heal"}}), "plan.at: 0.000000 s is not ahead"),
+        (json!({"plan": {"at": "0s", "do": "heal"}}), "plan.at: 0.000000 s is not in the future"),
         (json!({"plan": {"at": "1s", "do": {"crash": "F"}}}), "plan.do.crash: there is no node F"),
         (
             json!({"plan": {"at": "1s", "do": {"plan": {"at": "2s", "do": "heal"}}}}),
-            "plan.do: plans are made and cancelled at once",
+            "plan.do: a plan cannot schedule or cancel another plan",
         ),
-        (json!({"cancel": 3}), "cancel: nothing is planned under the number 3"),
+        (json!({"cancel": 3}), "cancel: there is no scheduled command with the number 3"),
     ];
     for (command, expected) in cases {
         let read = serde_json::from_value(command.clone()).expect("a command");

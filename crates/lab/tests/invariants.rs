@@ -231,7 +231,7 @@ fn a_promise_depends_on_the_present_settings_and_a_finding_on_the_whole_run() {
     let overlap = status(&before, Invariant::Overlap);
     assert_eq!(overlap.outcome(), Outcome::Broken);
     let reason = overlap.exception.as_deref().expect("R and W are one");
-    assert_eq!(reason, "R + W is 2, not above N = 3: a read can miss the last write.");
+    assert_eq!(reason, "R + W is 2, which is not above N = 3, so a read can miss the last write.");
     let first = evidence(&before, Invariant::Overlap).cloned();
     assert!(first.as_ref().is_some_and(|it| it.why.contains("stale by")), "{first:?}");
     let settings = Settings::default();

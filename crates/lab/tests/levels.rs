@@ -34,10 +34,10 @@ fn impossible_placements_and_levels_are_refused_with_their_place() {
             &[("cluster.n", "5")][..],
             "cluster.n: n is 5, but the data centres hold 6 replicas of each key",
         ),
-        (&[("cluster.placement.replicas", "[]")], "cluster.placement.replicas: name the replicas"),
+        (&[("cluster.placement.replicas", "[]")], "cluster.placement.replicas: give the replicas"),
         (
             &[("cluster.placement.replicas", "[4, 2]")],
-            "cluster.placement.replicas[0]: 4 is out of bounds: it takes 1 to 3",
+            "cluster.placement.replicas[0]: 4 is out of bounds: use 1 to 3",
         ),
         (&[("cluster.placement.rack", "[1]")], "cluster.placement.rack: unknown field `rack`"),
         (&[("cluster.placement.replicas", "[2, 2, 2]")], "network.regions needs \"count\": 3"),
@@ -184,8 +184,8 @@ fn levels_promise_what_their_sets_share() {
     assert_eq!(
         overlap.exception.as_deref(),
         Some(
-            "A read finds the last write of its own data centre, and can miss that of another one \
-             until a repair has brought it."
+            "A read sees the last write from its own data centre. It can miss a write from another \
+             data centre until that write arrives."
         )
     );
     let predicted = lab.model_parameters().expect("a model").wars.levels();

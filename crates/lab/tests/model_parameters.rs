@@ -97,14 +97,17 @@ fn each_feature_of_a_scenario_that_the_model_lacks_is_a_caveat() {
     let cases: [(&[(&str, &str)], &str); 19] = [
         (&[("network.loss", "0.05")], "5.0% of messages between nodes are lost."),
         (&[("network.duplication", "0.01")], "1.0% of messages between nodes arrive twice."),
-        (&[("network.reordering", "0.5")], "50.0% of messages between nodes take a second delay."),
-        (&[("network.links", links)], "1 link is unlike the others."),
-        (&[("cluster.coordinator", "fixed")], "A client asks one node for all"),
-        (&[("cluster.coordinator", "fastest")], "Clients ask the quickest replica"),
-        (&[("cluster.service.time", r#"{"constant": "1ms"}"#)], "Nodes take time for a message"),
+        (
+            &[("network.reordering", "0.5")],
+            "50.0% of messages between nodes are delayed a second time.",
+        ),
+        (&[("network.links", links)], "1 link has its own settings."),
+        (&[("cluster.coordinator", "fixed")], "Each client always uses the same node, but"),
+        (&[("cluster.coordinator", "fastest")], "Clients use the fastest replica"),
+        (&[("cluster.service.time", r#"{"constant": "1ms"}"#)], "Nodes need time for each message"),
         (
             &[("network.legs", "YMMR")],
-            "About one round trip in 66 takes longer than the 500ms that",
+            "About one round trip in 66 takes longer than the coordinator\u{2019}s timeout of 500ms",
         ),
         (&[("load.keys", "1"), ("load.rate", "400")], "The busiest key is written about every"),
         (
@@ -112,19 +115,19 @@ fn each_feature_of_a_scenario_that_the_model_lacks_is_a_caveat() {
             "The busiest",
         ),
         (&[("store.read_repair", "asynchronous")], "Reads repair the replicas that they ask."),
-        (&[("store.read_repair", "blocking")], "and wait for it."),
+        (&[("store.read_repair", "blocking")], "and wait for the repair."),
         (&[("store.anti_entropy.on", "true")], "Anti-entropy repairs replicas."),
-        (&[("store.hints.on", "true")], "Hints bring replicas what they missed."),
-        (&[("store.quorum.sloppy", "true"), ("store.gossip.on", "true")], "Stand-ins answer"),
+        (&[("store.hints.on", "true")], "Hints deliver the writes that replicas missed."),
+        (&[("store.quorum.sloppy", "true"), ("store.gossip.on", "true")], "Fallback nodes answer"),
         (&[("store.quorum.register", "true")], "keys are registers"),
-        (&[("store.quorum.digests", "true")], "Digests that differ"),
+        (&[("store.quorum.digests", "true")], "A read asks again if the digests differ"),
         (
             &[("store.quorum.ask", "quorum"), ("store.quorum.speculation", "0.9")],
-            "Slow reads ask one replica more.",
+            "Slow reads ask one more replica.",
         ),
         (
             &[("cluster.clocks", clocks), ("store.versions.order", "last_write_wins")],
-            "The last write wins, by wall clocks that are off: B.",
+            "Last write wins, and these nodes\u{2019} wall clocks are wrong: B.",
         ),
     ];
     for (changes, words) in cases {
@@ -154,7 +157,7 @@ fn a_fault_is_a_caveat_while_it_lasts() {
         ),
         (r#"{"partition": ["A"]}"#, r#""heal""#, "8 links are cut or clogged."),
         (r#"{"clog": {"from": "A", "to": "B"}}"#, r#""heal""#, "1 link is cut or clogged."),
-        (r#"{"chaos": 0.01}"#, r#"{"chaos": 0}"#, "Chaos brings faults."),
+        (r#"{"chaos": 0.01}"#, r#"{"chaos": 0}"#, "Chaos causes random faults."),
     ];
     let command = |text: &str| serde_json::from_str::<Command>(text).expect("a command");
     for (begins, ends, words) in cases {
@@ -169,7 +172,7 @@ fn a_fault_is_a_caveat_while_it_lasts() {
     lab.advance_to(Instant::from_us(500_000));
     lab.command(command(r#"{"join": "F"}"#)).expect("possible");
     let caveats = lab.model_parameters().expect("possible").caveats;
-    assert_eq!(only(&caveats), "Ranges are moving to or from nodes: F.");
+    assert_eq!(only(&caveats), "Ranges are moving to or from these nodes: F.");
     lab.advance_to(Instant::from_us(20_000_000));
     assert_eq!(lab.model_parameters().expect("possible").caveats, [""; 0]);
 }

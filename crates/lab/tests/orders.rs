@@ -250,7 +250,7 @@ fn a_run_that_is_found_after_the_limit_is_not_called_the_shortest() {
             .finish()
             .words()
     };
-    assert_eq!(words(300_000), "The shortest way takes 9 messages.");
-    assert_eq!(words(12_000), "One way takes 9 steps; there may be a shorter one.");
+    assert_eq!(words(300_000), "The shortest such run takes 9 messages.");
+    assert_eq!(words(12_000), "One such run takes 9 steps; there may be a shorter one.");
     assert!(words(500).starts_with("Not decided"));
 }

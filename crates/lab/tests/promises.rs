@@ -217,7 +217,7 @@ fn writes_under_a_weaker_quorum_are_promised_only_once_they_are_repaired() {
     run.command(Command::Quorum { n: 3, r: 1, w: 1 });
     assert_eq!(
         run.lab.promise().words(),
-        "A read set can miss a write set altogether: a read may be stale."
+        "Read and write quorums may not overlap, so a read can be stale."
     );
     run.command(Command::Partition(vec![NodeId(0), NodeId(1)]));
     run.run(2_000);
@@ -245,7 +245,7 @@ fn the_promise_is_kept_while_a_node_joins() {
     run.run(1_500);
     let promise = run.lab.promise();
     assert!(promise.is_moving && promise.strength() == Strength::Kept, "{promise:?}");
-    assert_eq!(promise.words(), "Every read set meets every write set in at least one replica.");
+    assert_eq!(promise.words(), "Read and write quorums always share at least one replica.");
     assert_eq!(
         promise.reason().as_deref(),
         Some("While ranges move, writes go to their old and new owners.")

@@ -137,7 +137,7 @@ fn the_log_is_in_order_and_describes_the_run() {
     assert!(log.windows(2).all(|pair| pair[0].number < pair[1].number && pair[0].at <= pair[1].at));
     let any = |part: &str| log.iter().any(|line| line.text.contains(part));
     for part in [
-        "The client at A: put colour = blue",
+        "The client at A: write colour = blue",
         "the network was cut",
         "lost: the link is cut",
         "no quorum",

@@ -49,7 +49,7 @@ fn a_refusal_names_the_field_and_the_reason() {
         ("cluster.r", json!(4), "cluster.r: r is 4, but a key has only n = 3 replicas"),
         ("cluster.w", json!(0), "cluster.w: w is 0, but must be at least 1"),
         ("cluster.n", json!(6), "cluster.n: n is 6, but there are only 5 nodes"),
-        ("cluster.nodes", json!(101), "cluster.nodes: 101 is out of bounds: it takes 1 to 100"),
+        ("cluster.nodes", json!(101), "cluster.nodes: 101 is out of bounds: use 1 to 100"),
         (
             "cluster.nodes",
             json!(-1),
@@ -57,11 +57,15 @@ fn a_refusal_names_the_field_and_the_reason() {
         ),
         ("cluster", json!([1, 2]), "cluster: expected an object with fields, but found a list"),
         ("cluster.colour", json!(1), "cluster.colour: unknown field `colour`"),
-        ("cluster.request_timeout", json!("5"), "cluster.request_timeout: \"5\" is no duration"),
-        ("cluster.request_timeout", json!(5), "expected a duration with its unit, as \"250ms\""),
-        ("duration", json!("0s"), "duration: must be longer than no time at all"),
+        (
+            "cluster.request_timeout",
+            json!("5"),
+            "cluster.request_timeout: \"5\" is not a valid duration",
+        ),
+        ("cluster.request_timeout", json!(5), "expected a duration with a unit, such as \"250ms\""),
+        ("duration", json!("0s"), "duration: must be longer than zero"),
         ("format", json!(3), "format: 3 is unknown: this program reads format 2"),
-        ("network.loss", json!(1.5), "network.loss: 1.5 is out of bounds: it takes 0 to 1"),
+        ("network.loss", json!(1.5), "network.loss: 1.5 is out of bounds: use 0 to 1"),
         (
             "network.latency",
             json!({"pareto": {"scale": "1ms", "shape": 0}}),
@@ -98,7 +102,7 @@ fn a_refusal_names_the_field_and_the_reason() {
         (
             "events",
             json!([{"at": "1s", "do": "heal"}, {"at": "1", "do": "heal"}]),
-            "events[1].at: \"1\" is no duration",
+            "events[1].at: \"1\" is not a valid duration",
         ),
         (
             "events",
@@ -118,11 +122,7 @@ fn a_refusal_names_the_field_and_the_reason() {
 #[test]
 fn a_refusal_of_a_node_channel_or_store_setting_names_the_field_and_the_reason() {
     let cases = [
-        (
-            "cluster.partitions",
-            json!(4),
-            "cluster.partitions: 4 is out of bounds: it takes 5 to 4096",
-        ),
+        ("cluster.partitions", json!(4), "cluster.partitions: 4 is out of bounds: use 5 to 4096"),
         ("cluster.coordinator", json!("best"), "cluster.coordinator: unknown variant `best`"),
         (
             "cluster.service",
@@ -147,7 +147,7 @@ fn a_refusal_of_a_node_channel_or_store_setting_names_the_field_and_the_reason()
         (
             "cluster.clocks",
             json!([{"node": "A", "skew": "1"}]),
-            "cluster.clocks[0].skew: \"1\" is no",
+            "cluster.clocks[0].skew: \"1\" is not a",
         ),
         ("cluster.clocks", json!([{"node": "A", "skew": "-2000d"}]), "is longer than 1000d"),
         (
@@ -166,8 +166,8 @@ fn a_refusal_of_a_node_channel_or_store_setting_names_the_field_and_the_reason()
             json!({"hotspot": {"keys": 0.1, "operations": 7}}),
             "load.distribution.hotspot: a share is 7",
         ),
-        ("load.ttl", json!("0s"), "load.ttl: must be longer than no time at all"),
-        ("store.hints.window", json!("0s"), "store.hints.window: must be 1ms at least"),
+        ("load.ttl", json!("0s"), "load.ttl: must be longer than zero"),
+        ("store.hints.window", json!("0s"), "store.hints.window: must be from 1ms to 1000d"),
         ("store.read_repair", json!("often"), "store.read_repair: unknown variant `often`"),
         ("store.colour", json!(1), "store.colour: unknown field `colour`"),
         ("cluster.read_repair", json!(true), "cluster.read_repair: unknown field `read_repair`"),
@@ -181,9 +181,9 @@ fn a_refusal_of_legs_and_regions_names_the_field_and_the_reason() {
         (
             "network.legs",
             json!("SSD"),
-            "network.legs: \"SSD\" is no preset; there are LNKD-SSD, LNKD-DISK, YMMR, WAN",
+            "network.legs: \"SSD\" is not a preset; the presets are LNKD-SSD, LNKD-DISK, YMMR, WAN",
         ),
-        ("network.legs", json!(7), "network.legs: expected the name of a preset, as "),
+        ("network.legs", json!(7), "network.legs: expected the name of a preset, such as "),
         ("network.legs", json!({"x": null}), "network.legs.x: unknown field `x`, expected one of"),
         (
             "network.legs",
@@ -193,7 +193,7 @@ fn a_refusal_of_legs_and_regions_names_the_field_and_the_reason() {
         (
             "network.legs",
             json!({"s": {"exponential": {"mean": "5"}}}),
-            "network.legs.s.exponential.mean: \"5\" is no duration",
+            "network.legs.s.exponential.mean: \"5\" is not a valid duration",
         ),
         (
             "network.regions",
@@ -229,20 +229,19 @@ fn a_missing_field_is_named() {
 #[test]
 fn broken_json_is_refused_with_its_line() {
     let error = Scenario::parse("{\n  \"format\": 1,\n  oops\n}").expect_err("no JSON").to_string();
-    assert_eq!(
-        error,
-        "line 3, column 3: not JSON: the name of a field stands in double quotation marks"
-    );
+    assert_eq!(error, "line 3, column 3: not JSON: a field name needs double quotes");
 }
 
 #[test]
 fn a_setting_needs_a_path_that_leads_somewhere() {
     let refused =
         |path: &str| set(&mut healthy(), path, "1").expect_err("no such place").to_string();
-    assert!(refused("").contains("a path is made of names"));
-    assert!(refused("cluster.n.deep").contains("can't be inside a plain value"));
-    assert!(refused("network.latency.mixture.7").contains("the array is shorter"));
-    assert!(refused("network.latency.mixture.x").contains("an array takes a number"));
+    assert!(refused("").contains("a path is a list of names"));
+    assert!(refused("cluster.n.deep").contains("is inside a value that has no fields"));
+    assert!(
+        refused("network.latency.mixture.7").contains("the index is past the end of the array")
+    );
+    assert!(refused("network.latency.mixture.x").contains("an array needs a number as its index"));
 }
 
 #[test]
@@ -253,7 +252,7 @@ fn an_impossible_command_of_a_schedule_is_logged_and_does_not_stop_the_run() {
     let mut lab = Lab::open(Scenario::from_value(scenario).expect("possible")).expect("possible");
     lab.advance_to(Instant::from_us(2_000_000));
     let log = lab.log(usize::MAX);
-    assert!(log.iter().any(|line| line.text.contains("node A is stopped already")), "{log:?}");
+    assert!(log.iter().any(|line| line.text.contains("node A is already stopped")), "{log:?}");
 }
 
 /// Returns the healthy scenario in format 1, with a value of its field `read_repair`.

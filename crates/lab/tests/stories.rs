@@ -64,7 +64,7 @@ fn a_moment_that_does_not_come_is_named() {
     let telling = telling(&retold("partition", story).unwrap());
     assert_eq!(telling.steps.len(), 1);
     let untold = telling.untold.unwrap().to_string();
-    assert_eq!(untold, "the moment of step 2 (conflict) did not come within the scenario");
+    assert_eq!(untold, "step 2 (conflict) did not happen before the scenario ended");
 }
 
 #[test]

@@ -197,7 +197,7 @@ fn the_default_objective_keeps_two_copies() {
     assert!(
         advice.met() > 0 && advice.rows.iter().filter(|it| it.meets()).all(|it| it.copies() >= 2)
     );
-    assert_eq!(row(&advice, (2, 1, 1)).reasons(), ["copies >= 2: 1"]);
+    assert_eq!(row(&advice, (2, 1, 1)).reasons(), ["replicas >= 2: 1"]);
 }
 
 #[test]
@@ -342,12 +342,12 @@ fn impossible_questions_are_refused_with_the_field() {
         let objective = "stale <= 1%".parse().expect("an objective");
         Advisor::new(deployment, objective, n, 0, 1).expect_err("impossible").to_string()
     };
-    assert_eq!(error(&|_| (), 0..=3), "n: 0 is out of bounds: it takes 1 to 12");
-    assert_eq!(error(&|_| (), 3..=13), "n: 13 is out of bounds: it takes 3 to 12");
+    assert_eq!(error(&|_| (), 0..=3), "n: 0 is out of bounds: use 1 to 12");
+    assert_eq!(error(&|_| (), 3..=13), "n: 13 is out of bounds: use 3 to 12");
     assert_eq!(error(&|it| it.nodes = Some(4), 3..=5), "n: n is 5, but there are only 4 nodes");
     assert_eq!(
         error(&|it| it.write_every = Duration::ZERO, 3..=3),
-        "write_every: 0s is out of bounds: it takes 1ms to 1000d"
+        "write_every: 0s is out of bounds: use 1ms to 1000d"
     );
     let negative = Legs { r: Delay::Constant { ms: -1.0 }, ..Preset::LnkdSsd.legs() };
     assert!(

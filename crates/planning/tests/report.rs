@@ -23,7 +23,7 @@ const HEADINGS: [&str; 8] = [
     "Service level objectives",
     "Verdicts",
     "The first difference",
-    "Repeat it",
+    "Reproduce it",
 ];
 
 fn scenario(name: &str) -> Scenario {

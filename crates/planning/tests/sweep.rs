@@ -90,7 +90,7 @@ fn seeds_start_at_the_seed_of_the_scenario_and_end_at_the_largest_number() {
     let own = words(Plan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
     assert_eq!(own, ["cluster.r=2 seed 1", "cluster.r=2 seed 2"]);
     let last = Plan { first_seed: Some(u64::MAX - 1), ..plan(&[], 2) };
-    assert_eq!(words(last)[1], format!("the scenario as it is seed {}", u64::MAX));
+    assert_eq!(words(last)[1], format!("the unchanged scenario seed {}", u64::MAX));
     let past = Plan { first_seed: Some(u64::MAX), ..plan(&[], 2) };
     assert_eq!(Sweep::new(past).map(|_| ()), Err(PlanError::Seeds));
     assert_eq!(Sweep::new(plan(&[], 0)).map(|_| ()), Err(PlanError::Seeds));
@@ -154,7 +154,7 @@ fn a_part_file_says_which_program_made_which_runs() {
     // The same run with other results is refused, whichever program made it.
     let other = run_cells(&new, [0]).text(&new).replacen("\"failed\":0", "\"failed\":1", 1);
     let error = cells.read(&new, &other).expect_err("two results of one run").to_string();
-    assert!(error.ends_with("with other results, of ringside 0.1.0 and 0.2.0"), "{error}");
+    assert!(error.ends_with("with different results, from ringside 0.1.0 and 0.2.0"), "{error}");
 }
 
 #[test]

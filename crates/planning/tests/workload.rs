@@ -43,14 +43,11 @@ fn the_presets_have_ycsbs_figures_and_are_what_its_files_are_read_as() {
         );
         let mut from_file = workload::read(name, &file).expect(name);
         let without_effect = from_file.notes.pop();
-        assert_eq!(
-            without_effect.as_deref(),
-            Some("Without effect here: operationcount, readallfields.")
-        );
+        assert_eq!(without_effect.as_deref(), Some("Ignored here: operationcount, readallfields."));
         assert_eq!(from_file, built_in);
     }
     let scans = workload::preset("ycsb-e").expect("known").expect_err("scans").to_string();
-    assert!(scans.starts_with("scans read ranges of keys"), "{scans}");
+    assert!(scans.starts_with("scans are not supported"), "{scans}");
     assert_eq!(refusal("readproportion=0\n\nscanproportion=0.95"), format!("line 3: {scans}"));
     assert!(workload::preset("ycsb-g").is_none());
 }
@@ -73,24 +70,30 @@ fn a_workload_leaves_the_rate_and_the_clients_of_the_scenario_unless_it_has_its_
     assert!(load.modify_share + load.insert_share <= 1.0, "{load:?}");
     let large = workload::read("a file", "recordcount=2000000000").expect("limited");
     assert_eq!(large.load.keys, 1_000_000);
-    assert_eq!(large.notes[0], "recordcount is 2000000000, and 1000000 is the most here.");
+    assert_eq!(large.notes[0], "recordcount is 2000000000, but the maximum here is 1000000.");
 }
 
 #[test]
 fn every_odd_line_of_properties_is_refused_with_its_number() {
     for (text, expected) in [
-        ("updatesproportion=0", "line 1: updatesproportion is no property of YCSB"),
-        ("recordcount=ten", "line 1: recordcount takes a number of 0 or more, not ten"),
-        ("\n# a\nreadproportion=-1", "line 3: readproportion takes a number of 0 or more, not -1"),
-        ("target=inf", "line 1: target takes a number of 0 or more, not inf"),
-        ("requestdistribution=sequential", "line 1: the distribution sequential is not available"),
+        ("updatesproportion=0", "line 1: updatesproportion is not a property of YCSB"),
+        ("recordcount=ten", "line 1: recordcount must be a number of 0 or more, not ten"),
+        (
+            "\n# a\nreadproportion=-1",
+            "line 3: readproportion must be a number of 0 or more, not -1",
+        ),
+        ("target=inf", "line 1: target must be a number of 0 or more, not inf"),
+        ("requestdistribution=sequential", "line 1: the distribution sequential is not supported"),
         (
             "requestdistribution=hotspot\nhotspotopnfraction=80",
-            "line 2: hotspotopnfraction is a share: it takes 0 to 1, not 80",
+            "line 2: hotspotopnfraction must be from 0 to 1, not 80",
         ),
-        ("readproportoin=0.9", "line 1: readproportoin is no property of YCSB"),
-        ("readproportion", "line 1: readproportion is no property, as in readproportion=0.5"),
-        ("table=a\\\n  b", "line 1: a property that goes on in the next line is not read"),
+        (
+            "readproportoin=0.9",
+            "line 1: readproportoin is not a property of YCSB\u{2019}s core workload; did you mean readproportion?",
+        ),
+        ("readproportion", "line 1: readproportion is not a property, such as readproportion=0.5"),
+        ("table=a\\\n  b", "line 1: a property cannot continue on the next line"),
         ("workload=site.ycsb.workloads.TimeSeriesWorkload", "line 1: site.ycsb"),
         ("readproportion=0\nupdateproportion=0", "no operation has a share above 0"),
     ] {
@@ -133,9 +136,9 @@ fn the_mix_of_a_cassandra_stress_profile_is_that_of_its_last_command() {
     assert_eq!(
         workload.notes,
         [
-            "The mix is that of line 2: insert=1,by_id=5,newest=2,forget=2.",
-            "All keys are equally popular here, in place of gaussian(1..10K).",
-            "Without effect here: n=1M, cl=QUORUM.",
+            "The mix comes from line 2: insert=1,by_id=5,newest=2,forget=2.",
+            "All keys are equally popular here, instead of gaussian(1..10K).",
+            "Ignored here: n=1M, cl=QUORUM.",
         ]
     );
     let mixed = "cassandra-stress mixed ratio(write=1,read=3) -rate threads=4";
@@ -158,15 +161,15 @@ fn properties_of_bindings_are_named_and_a_file_without_any_of_a_workload_is_refu
         workload::read("x", "readproportion=0.2\nupdateproportion=0.8\ndurability=1\ndebug=false");
     assert_eq!(
         read.expect("a workload").notes.pop().as_deref(),
-        Some("Without effect here: debug, durability.")
+        Some("Ignored here: debug, durability.")
     );
     let defaults =
         workload::read("x", "workload=site.ycsb.workloads.CoreWorkload").expect("a workload");
     assert_eq!(figures(&defaults), (0.95, 0.0, 0.0, Distribution::Uniform));
     for text in ["", "# nothing\n", "hosts=db-1"] {
-        assert!(refusal(text).starts_with("it has no property of a workload"), "{text}");
+        assert!(refusal(text).starts_with("it has no workload property"), "{text}");
     }
-    assert!(refusal("recordCont=5").ends_with("but recordcount is"));
+    assert!(refusal("recordCont=5").ends_with("did you mean recordcount?"));
     assert!(
         refusal("delayedSeries=0\nworkload=TimeSeriesWorkload")
             .starts_with("line 2: TimeSeriesWorkload")
@@ -193,13 +196,13 @@ fn a_profile_without_a_mix_or_with_an_unknown_query_is_refused() {
     let last = PROFILE.lines().count() + 1;
     for (ops, expected) in [
         ("ops(gone=1)", format!("line {last}: there is no query gone in this profile")),
-        ("ops(insert=a)", format!("line {last}: insert=a is no ratio, as in insert=1")),
+        ("ops(insert=a)", format!("line {last}: insert=a is not a ratio, such as insert=1")),
         ("ops(insert=0)", format!("line {last}: no operation has a share above 0")),
-        ("ops(insert=1", format!("line {last}: the ratios in this command have no end")),
+        ("ops(insert=1", format!("line {last}: the list of ratios in this command is not closed")),
         ("ops(insert=1) -rate threads=few", format!("line {last}: threads=few has no number")),
         (
             "ops(all=1)",
-            "line 21: the query all is neither SELECT, INSERT, UPDATE nor DELETE, but BEGIN BATCH"
+            "line 21: the query all must be a SELECT, INSERT, UPDATE or DELETE, but is BEGIN BATCH"
                 .to_owned(),
         ),
     ] {
@@ -209,7 +212,7 @@ fn a_profile_without_a_mix_or_with_an_unknown_query_is_refused() {
     let refusal_of = refusal(&profile.join("\n"));
     assert!(refusal_of.starts_with("the profile does not say how often"), "{refusal_of}");
     let flow = refusal("# cassandra-stress user ops(a=1)\nqueries: {a: {cql: select 1}}");
-    assert!(flow.starts_with("line 2: queries are read only with"), "{flow}");
+    assert!(flow.starts_with("line 2: write each query name"), "{flow}");
 }
 
 /// Runs a scenario, and returns the numbers of read-modify-writes and of those in conflict: by the instruments, which see

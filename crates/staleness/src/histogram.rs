@@ -125,7 +125,7 @@ impl<'de> Deserialize<'de> for Histogram {
                 0 => return Err(D::Error::custom("a histogram's step is zero")),
                 ..0 => next = next.saturating_add(step.unsigned_abs()),
                 _ if next >= BUCKETS => {
-                    return Err(D::Error::custom("a histogram has more buckets than there are"));
+                    return Err(D::Error::custom("a histogram has too many buckets"));
                 }
                 count => {
                     histogram.record_n(lowest(next), count.unsigned_abs());

@@ -286,7 +286,7 @@ fn an_alert_does_not_end_with_a_time_that_nobody_measured() {
     run.advance();
     let ended: Vec<_> = alerts(&run).into_iter().filter_map(|alert| alert.ended_by).collect();
     let ended: Vec<_> = ended.iter().map(|end| (end.value, end.has_events)).collect();
-    assert_eq!(ended, [(None, true); 2], "those that are pending have just been acknowledged");
+    assert_eq!(ended, [(None, true); 2], "the pending writes were only just acknowledged");
 }
 
 #[test]

@@ -74,7 +74,7 @@ pub struct ParseNodeIdError {
 impl fmt::Display for ParseNodeIdError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names = self.first.join(", ");
-        write!(f, "{:?} is no node's name: nodes are called {names} and so on", self.text)
+        write!(f, "{:?} is not a node name: nodes are called {names} and so on", self.text)
     }
 }
 

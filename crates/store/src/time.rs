@@ -185,9 +185,10 @@ impl fmt::Display for ParseDurationError {
         let reason = if self.is_too_long {
             "is too long"
         } else if self.text.trim_start().starts_with('-') {
-            "is below zero, but a duration is zero or more"
+            "is negative, but a duration must be zero or more"
         } else {
-            "is no duration: write a number and a unit (us, ms, s, min, h, d), as in \"250ms\""
+            "is not a valid duration: write a number and a unit (us, ms, s, min, h, d), as in \
+             \"250ms\""
         };
         write!(f, "{:?} {reason}", self.text)
     }
@@ -258,7 +259,7 @@ impl de::Visitor<'_> for Written {
     type Value = Duration;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a duration with its unit, as \"250ms\"")
+        f.write_str("a duration with a unit, such as \"250ms\"")
     }
 
     fn visit_str<E: de::Error>(self, text: &str) -> Result<Duration, E> {
@@ -278,9 +279,9 @@ mod tests {
         assert_eq!(read("1.5s"), Ok(1_500_000));
         assert_eq!(read(" 10 min "), Ok(600_000_000));
         assert_eq!(read("0.25ms"), Ok(250));
-        let none =
-            ["", "5", "ms", "1.s.", "1 fortnight", "1e3s"].map(|bad| (bad, "is no duration"));
-        let out_of_range = [("-1s", "is below zero"), ("99999999999999d", "is too long")];
+        let none = ["", "5", "ms", "1.s.", "1 fortnight", "1e3s"]
+            .map(|bad| (bad, "is not a valid duration"));
+        let out_of_range = [("-1s", "is negative"), ("99999999999999d", "is too long")];
         for (bad, reason) in none.into_iter().chain(out_of_range) {
             let error = read(bad).expect_err(bad).to_string();
             assert!(error.contains(reason), "{error}");
@@ -290,7 +291,7 @@ mod tests {
     #[test]
     fn a_wall_clock_is_skewed_and_drifts() {
         let clock = Clock { skew_us: -500, drift_ppm: 100, since: Instant::from_us(1_000) };
-        assert_eq!(clock.wall(Instant::from_us(100)), Instant::ZERO, "never below zero");
+        assert_eq!(clock.wall(Instant::from_us(100)), Instant::ZERO, "never is negative");
         assert_eq!(clock.wall(Instant::from_us(10_001_000)), Instant::from_us(10_001_500));
         assert_eq!(Clock::default().wall(Instant::from_us(7)), Instant::from_us(7));
         let fast = Clock { skew_us: i64::MAX, drift_ppm: i32::MAX, since: Instant::ZERO };
@@ -325,8 +326,8 @@ mod tests {
                 Ok(duration) => prop_assert_eq!(duration.as_us().to_string(), number.as_str()),
                 Err(error) => prop_assert!(error.to_string().ends_with("is too long"), "{error}"),
             }
-            let error = format!("-{number}us").parse::<Duration>().expect_err("below zero");
-            prop_assert!(error.to_string().contains("is below zero"), "{error}");
+            let error = format!("-{number}us").parse::<Duration>().expect_err("is negative");
+            prop_assert!(error.to_string().contains("is negative"), "{error}");
         }
 
         #[test]

@@ -122,17 +122,17 @@ impl Clocks {
     fn answer(&self) -> Label {
         match self.relation() {
             Relation::Before => label!(
-                "The first is older: the second knows all its writes, and more. It replaces the \
-                 first."
+                "The first is older: the second includes all its writes, and more. The second \
+                 replaces the first."
             ),
             Relation::After => label!(
-                "The first is newer: it knows all writes of the second, and more. It replaces the \
-                 second."
+                "The first is newer: it includes all writes of the second, and more. The first \
+                 replaces the second."
             ),
-            Relation::Equal => label!("They are equal: the same writes are known."),
+            Relation::Equal => label!("They are equal: they include the same writes."),
             Relation::Concurrent => label!(
-                "They are concurrent: each knows a write that the other does not. Neither replaces \
-                 the other."
+                "They are concurrent: each includes a write that the other does not. Neither \
+                 replaces the other."
             ),
         }
     }
@@ -151,12 +151,12 @@ impl Clocks {
         let writes: u64 =
             counts(&common).chain(ahead.iter().flatten().copied()).map(|it| it.1).sum();
         if writes == 0 {
-            let reason = text!("both clocks are empty: no write has them");
+            let reason = text!("both clocks are empty, so there is no write to show");
             return Err(ScenarioError::new("clock", reason));
         }
         if writes > MOST_WRITES {
             let reason = text!(
-                "{writes} writes make these clocks, but a run shows at most {most}",
+                "these clocks need {writes} writes, but a run can show at most {most}",
                 most = MOST_WRITES
             );
             return Err(ScenarioError::new("clock", reason));
@@ -223,13 +223,14 @@ impl Clocks {
                 value: Some(VALUES[*order.last().unwrap_or(&0)].to_owned()),
                 ..OfOperation::default()
             }),
-            caption: text!("A read asks all copies. {answer}", answer = self.words()),
+            caption: text!("A read asks all replicas. {answer}", answer = self.words()),
             look: Look::default(),
             over: None,
             stop: false,
         });
         let rule = text!(
-            "A clock comes before another one if no counter of it is greater, and one is smaller."
+            "A clock is older than another if none of its counters is greater, and at least one is \
+             smaller."
         );
         let suggestion = text!("Write once more through another node, and compare the clocks.");
         Story { steps, rules: vec![rule.to_owned()], suggestion: suggestion.to_owned() }
@@ -335,7 +336,7 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Str
     let mut clock = VersionVector::new();
     if inner.is_empty() {
         return if text.trim().is_empty() {
-            Err(text!("there is no text in it; an empty clock is written {empty}", empty = "{}"))
+            Err(text!("it is empty; write an empty clock as {empty}", empty = "{}"))
         } else {
             Ok(clock)
         };
@@ -346,7 +347,7 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Str
             None => (NodeId(index as u16).to_string(), entry),
         };
         let counter: u64 = counter.parse().map_err(|_| {
-            text!("\u{201c}{entry}\u{201d} is no entry: one is a name and a counter, as in A:2")
+            text!("\u{201c}{entry}\u{201d} is not a valid entry: write a name and a counter, as in A:2")
         })?;
         if name.is_empty() {
             return Err(text!("\u{201c}{entry}\u{201d} has no name before its counter"));
@@ -360,7 +361,7 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Str
         }
         let actor = actor_of(NodeId(node as u16));
         if clock.get(actor) > 0 {
-            return Err(text!("{name} is in it twice"));
+            return Err(text!("{name} appears twice"));
         }
         clock.raise(actor, counter);
     }
@@ -397,9 +398,10 @@ mod tests {
             Clocks::parse(first, second).expect_err("no clock").to_string()
         };
         assert!(
-            error("A:2,B", "A:1").starts_with("the first clock: \u{201c}B\u{201d} is no entry")
+            error("A:2,B", "A:1")
+                .starts_with("the first clock: \u{201c}B\u{201d} is not a valid entry")
         );
-        assert!(error("A:2", "A:1,A:3").contains("the second clock: A is in it twice"));
+        assert!(error("A:2", "A:1,A:3").contains("the second clock: A appears twice"));
         assert!(error("A:-1", "A:1").contains("A:-1"));
         assert!(error("", "A:1").contains("{}"));
         assert!(error("A:2", ":1").contains("no name"));

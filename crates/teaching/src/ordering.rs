@@ -117,5 +117,5 @@ fn contradiction_sentences(
             }
         }
     };
-    cycle.iter().map(step).chain([text!("No order can have all of that.").to_owned()]).collect()
+    cycle.iter().map(step).chain([text!("No order satisfies all of these.").to_owned()]).collect()
 }

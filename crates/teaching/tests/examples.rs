@@ -104,7 +104,7 @@ fn a_surprising_answer_has_its_reason() {
         ),
         (
             "crash B C / Ann writes x = 1",
-            "failed | It needed 2 votes, and got 1. B and C were down. A has stored it all the same.",
+            "failed | It needed 2 votes, and got 1. B and C were down. A has stored it anyway.",
         ),
         (
             "Ann writes x = 1, lost to B C / Ben reads x from A B",
@@ -146,7 +146,7 @@ fn show_names_hints_and_clocks() {
         "{clocks}"
     );
     let clocks = last("Ann writes x = 1 via A / Ben writes x = 2 via A / show clocks of x");
-    assert!(clocks.ends_with("The clock of 2 is [] with the single writes [(A,2)]."), "{clocks}");
+    assert!(clocks.ends_with("The clock of 2 is [], plus the writes [(A,2)]."), "{clocks}");
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn an_error_names_the_line_and_the_word_and_suggests_a_line() {
         ("Ann reads x via D", ["line 1, at “D”", "A"]),
         ("R=4", ["at “4”", "Try: R=3"]),
         ("C crashes", ["The keyword comes first.", "Try: crash C"]),
-        ("crash C\ncrash C", ["line 2", "is down already"]),
+        ("crash C\ncrash C", ["line 2", "is already down"]),
         ("Ann reads x\ny = 1", ["before the first action", "Try: Ann writes y = 1"]),
         ("Ann cas x 1 2", ["at “cas”", "no compare-and-set"]),
         ("leader A", ["at “leader”", "no leader"]),
@@ -215,7 +215,7 @@ fn a_history_can_give_its_initial_value() {
     }
     for first in ["x = 0", "x = 0, y = 1"] {
         let error = TextbookHistory::parse(&format!("{first}\n{history}")).expect_err(first);
-        assert_eq!(error.reason, "All keys begin with one value.");
+        assert_eq!(error.reason, "All keys must begin with the same value.");
     }
 }
 

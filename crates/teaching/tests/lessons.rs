@@ -39,7 +39,7 @@ fn a_text_that_the_run_contradicts_is_a_flaw() {
     assert_eq!(flaws.len(), 1, "{flaws:?}");
     assert_eq!(
         flaws[0].to_string(),
-        "runs[0].blue-or-red: the text explains red, but the run makes blue right"
+        "runs[0].blue-or-red: the text explains red, but in the run the correct choice is blue"
     );
 }
 
@@ -49,7 +49,7 @@ fn a_challenge_that_asks_for_nothing_is_a_flaw() {
     challenge(&mut lesson).goals[0].when = Condition::Agreed { key: "colour".to_owned() };
     let flaws = lesson.examine().expect("it can be run").flaws;
     let words: Vec<String> = flaws.iter().map(ToString::to_string).collect();
-    assert!(words.contains(&"challenge: it is met without doing anything".to_owned()), "{words:?}");
+    assert!(words.contains(&"challenge: it is solved without any action".to_owned()), "{words:?}");
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn a_link_is_graded_only_by_the_lesson_that_it_was_made_for() {
     assert!(matches!(error, Refused::OtherLesson { .. }), "{error}");
     // Without its mark, the scenario gives it away.
     let bare = link.split('?').next().expect("a run");
-    let error = grade(&keys, bare).expect_err("another scenario");
+    let error = grade(&keys, bare).expect_err("a different scenario");
     assert!(matches!(error, Refused::OtherScenario { .. }), "{error}");
 }
 
@@ -133,7 +133,7 @@ fn a_file_that_is_no_lesson_is_refused_at_its_place() {
     assert!(error("\"format\": 1", "\"format\": 2").starts_with("format: 2 is unknown"));
     assert!(error("\"after\": 4", "\"after\": 0").starts_with("runs[0].questions[0].after"));
     assert!(error("\"first-look\"", "\"last-look\"").contains("no built-in scenario last-look"));
-    assert!(error("\"explains\": \"blue\"", "\"explains\": \"green\"").contains("names none"));
+    assert!(error("\"explains\": \"blue\"", "\"explains\": \"green\"").contains("is not one"));
     assert!(error("\"lasts\"", "\"last\"").starts_with("challenge"), "a misspelt field");
 }
 

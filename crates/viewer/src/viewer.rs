@@ -246,7 +246,8 @@ impl Viewer {
         }
         // The user did not ask for the address, and the next change tries again.
         if is_story_waiting || (self.waiting.len() < before && part != Part::Address) {
-            let text = text!("A part of the page did not arrive. Check the network and try again.");
+            let text =
+                text!("Part of the app could not be loaded. Check the network and try again.");
             self.session.notify_while(Notice::refused(text), Cause::MissingPart(part));
         }
     }

@@ -95,16 +95,17 @@ impl Events {
 
     fn no_operations(&self) -> ReadError {
         let Some((line, process)) = &self.other else {
-            let problem = "there are no events in this file, so there is nothing to judge";
+            let problem = "this file has no events, so there is nothing to check";
             return ReadError { line: 1, problem: problem.to_owned() };
         };
         let problem = match self.others {
             1 => format!(
-                "the only event in this file, of process {process}, is no client's operation"
+                "the only event in this file belongs to process {process}, and is not a client \
+                 operation"
             ),
             others => format!(
-                "none of the {others} events in this file is a client's operation: the first, on this line, is \
-                 of process {process}"
+                "none of the {others} events in this file is a client operation: the first, on this \
+                 line, belongs to process {process}"
             ),
         };
         ReadError { line: *line, problem }
@@ -125,7 +126,8 @@ fn keys_in_values(events: &[Fields]) -> Result<bool, ReadError> {
     match places.iter().find(|(place, _)| *place != expected) {
         None => Ok(expected == KeyPlace::Value),
         Some(&(_, line)) => {
-            let problem = format!("this event does not have its key where line {first} has it");
+            let problem =
+                format!("this event gives its key in a different place than line {first} does");
             Err(ReadError { line, problem })
         }
     }
@@ -200,8 +202,8 @@ impl Builder {
             return Ok(());
         }
         Err(format!(
-            "this modifies operation {read}, but only a write can, and only what a read of the same process and key \
-             has found before"
+            "this event modifies operation {read}, but only a write can modify, and only an earlier \
+             successful read by the same process of the same key"
         ))
     }
 
@@ -251,7 +253,7 @@ impl Builder {
         match (phase, invoked) {
             (Phase::Ok, Call::Read(_)) => {
                 let value = value.ok_or(
-                    "a read that is ok needs the value that it found, which is null or nil if there was none",
+                    "a successful read needs the value that it returned; use null or nil if it found nothing",
                 )?;
                 self.history.ok_read(operation, value);
             }
@@ -260,7 +262,7 @@ impl Builder {
                 if value.is_some_and(|value| function.call(Some(value)).as_ref() != Ok(invoked)) {
                     let name = invoked.name();
                     return Err(format!(
-                        "this {name} has another value than it had on line {line}"
+                        "this {name} has a different value than it had on line {line}"
                     ));
                 }
                 self.history.ok(operation);
@@ -278,8 +280,9 @@ impl Builder {
             && end < began
         {
             return Err(format!(
-                "the lines and the times disagree: this operation stands after that of line {other}, but by its time it \
-                 ended before that one began; add --order time to sort the events, or --order lines to ignore the times"
+                "the lines and the times disagree: this operation is listed after the operation on \
+                 line {other}, but ended before that operation began; add --order time to sort the \
+                 events, or --order lines to ignore the times"
             ));
         }
         let invoked = call.time.map(|time| (time, call.line));
@@ -308,7 +311,7 @@ impl Builder {
         match (fitting.next(), fitting.next(), &open[..]) {
             (Some(found), None, _) => Ok(found),
             (Some(_), Some(_), _) => {
-                Err(format!("process {} has several open operations that this result fits", name()))
+                Err(format!("this result matches several open operations of process {}", name()))
             }
             // What looks like a key may be the reason of a failure.
             (None, _, [_]) if id.is_none() && phase != Phase::Ok => Ok(0),
@@ -322,13 +325,13 @@ impl Builder {
             (None, _, []) if self.ended.contains_key(&process) => {
                 let (invoked, ended) = self.ended[&process];
                 Err(format!(
-                    "process {} has another result for its operation of line {invoked}, which ended on \
-                     line {ended}",
+                    "process {} has a second result for its operation on line {invoked}, which \
+                     ended on line {ended}",
                     name()
                 ))
             }
             (None, ..) => {
-                Err(format!("process {} has a result, but no open operation that it fits", name()))
+                Err(format!("this result matches no open operation of process {}", name()))
             }
         }
     }

@@ -36,7 +36,7 @@ impl Function {
             }
             Self::Cas => {
                 let pair = value.and_then(Datum::into_pair);
-                let (from, to) = pair.ok_or("a cas has the value [from to]")?;
+                let (from, to) = pair.ok_or("the value of a cas must be [from to]")?;
                 Ok(Call::Cas { from, to })
             }
         }
@@ -114,7 +114,7 @@ impl Fields {
         }
         let Datum::Map(map) = datum else {
             return Err(format!(
-                "{datum} is no event: an event is a map of process, type, f and value"
+                "{datum} is not an event: an event is a map of process, type, f and value"
             ));
         };
         let mut fields = Named::new(map);
@@ -244,7 +244,7 @@ fn name(field: Option<Datum>, name: &str) -> Result<String, String> {
         Some(Datum::Text(word) | Datum::Word(word)) => {
             Ok(word.trim_start_matches(':').to_lowercase())
         }
-        Some(other) => Err(format!("{name} is a name, not {other}")),
+        Some(other) => Err(format!("{name} must be a name, not {other}")),
         None => Err(format!("this event has no {name}")),
     }
 }
@@ -295,5 +295,5 @@ fn refuse(f: &str) -> String {
 }
 
 fn refusal(what: &str) -> String {
-    format!("this is {what}, but Ringside judges registers: read, write, cas and delete")
+    format!("this is {what}, but Ringside checks only registers: read, write, cas and delete")
 }

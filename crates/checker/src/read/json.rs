@@ -65,7 +65,7 @@ pub(super) fn check_quotes(text: &str) -> Result<(), ReadError> {
         .and_then(|inside| inside.trim_start().chars().next())
     {
         Some('\'') => {
-            "this is not JSON, which has double quotation marks: in Python, write each event with json.dumps"
+            "this is not JSON, which needs double quotes: in Python, write each event with json.dumps"
         }
         Some('\u{201c}' | '\u{201d}' | '\u{201e}' | '\u{2018}') => {
             "this is not JSON: replace the curly quotation marks with straight ones"
@@ -118,7 +118,7 @@ impl<'text> Reader<'text> {
             None => return Ok(Datum::Nil),
         };
         if error.is_eof() {
-            let problem = "the file ends within the JSON that begins here";
+            let problem = "the file ends inside the JSON value that begins here";
             return Err(ReadError { line: self.line, problem: problem.to_owned() });
         }
         // The library counts lines by their line feeds, from the beginning of this datum.

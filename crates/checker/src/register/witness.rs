@@ -128,9 +128,12 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
         let failed = failed.map(|(_, number)| OperationId(number));
         let name = self.name(read.id);
         let why = match failed {
-            None => format!("{name} found a value that was never written"),
+            None => format!("{name} returned a value that was never written"),
             Some(id) => {
-                format!("{name} found a value that only {} wrote, which failed", self.name(id))
+                format!(
+                    "{name} returned a value that only {} wrote, and that write failed",
+                    self.name(id)
+                )
             }
         };
         (Contradiction::NeverWritten { read: read.id, failed }, why)
@@ -189,8 +192,8 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
             format!("the register began with {value}, and {next} cannot come first")
         } else {
             format!(
-                "no order explains these {} operations: the furthest is {}, which leaves {value}, and \
-                 {next} cannot come next",
+                "no order explains these {} operations: the longest valid order is {}, which leaves \
+                 {value}, and {next} cannot come next",
                 ops.len(),
                 names.join(", ")
             )

@@ -296,25 +296,27 @@ fn unordered<K: Clone, V: Display>(
     let name = history.describe(operation);
     let is_known = history.get(operation).is_some_and(|it| it.returned() != u32::MAX);
     let takes = if is_known {
-        "the store does not take"
+        "the store does not consider"
     } else {
-        "it is not known whether the store takes"
+        "it is not known whether the store considers"
     };
-    let why = format!("{takes} {name} to come after all that its process had seen");
+    let why = format!("{takes} {name} newer than everything that its process had seen");
     Judgement::Undecided { key: key.clone(), read: operation, why }
 }
 
 fn undecided<K: Clone, V: Display>(history: &History<K, V>, key: &K, doubt: Doubt) -> Judgement<K> {
     let (read, problem) = match doubt {
-        Doubt::Repeated(read) => (read, "found a value that several writes may have left"),
+        Doubt::Repeated(read) => (read, "returned a value that could come from several writes"),
         Doubt::Siblings(read) => (
             read,
-            "found siblings, and a history does not record which writes each of them includes",
+            "returned siblings, and a history does not record which writes each sibling includes",
         ),
-        Doubt::NeverWritten(read) => (read, "found a value that was never written"),
-        Doubt::BesideDelete(read) => {
-            (read, "found a delete beside the value, and a history does not record which one")
-        }
+        Doubt::NeverWritten(read) => (read, "returned a value that was never written"),
+        Doubt::BesideDelete(read) => (
+            read,
+            "returned a tombstone with the value, and a history does not record which delete \
+                 wrote it",
+        ),
     };
     let why = format!("{} {problem}", history.describe(read));
     Judgement::Undecided { key: key.clone(), read, why }

@@ -66,7 +66,7 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode, Problem> {
         read(&text, arguments).map_err(|problem| format!("{file}: {problem}"))?;
     let size = HistorySize::of(&record.history);
     if size.succeeded == 0 {
-        return Err(format!("{file}: {size}: there is nothing to judge"));
+        return Err(format!("{file}: {size}: there is nothing to check"));
     }
     let (model, mut result) = match model {
         Model::Register => {
@@ -91,7 +91,7 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode, Problem> {
     if result.holds != Some(true) && !record.ignored_fields.is_empty() {
         let names = brief(&first_few(&record.ignored_fields, 6));
         warn(&format!(
-            "all operations are taken to be on one key; if one of these fields names the key, call it key: {names}"
+            "all operations are assumed to use one key; if one of these fields names the key, rename it to key: {names}"
         ));
     }
     if arguments.json {
@@ -120,7 +120,7 @@ fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model)
     let typed = TextbookHistory::parse(text).map_err(|error| error.to_string())?;
     let model = arguments.model.unwrap_or(Model::Sequential);
     if matches!(model, Model::Register | Model::Session) {
-        return Err("this history has no real time, which that model needs; use --model sequential or --model causal".to_owned());
+        return Err("this model needs real time, which the history does not have; use --model sequential or --model causal".to_owned());
     }
     let (own, remark) = typed.beginning();
     if arguments.initial == Datum::Nil {

@@ -64,10 +64,13 @@ fn about_siblings(record: &RecordedHistory, witness: &RegisterWitness) -> Option
 pub(super) fn more(exhausted: Exhausted) -> String {
     match exhausted {
         Exhausted::Steps { limit } => {
-            format!("--max-steps {} allows more", limit.max(1).saturating_mul(10))
+            format!("raise the limit with --max-steps {}", limit.max(1).saturating_mul(10))
         }
         Exhausted::Memory { limit_bytes } => {
-            format!("--max-memory {} allows more", (limit_bytes >> 20).max(1).saturating_mul(4))
+            format!(
+                "raise the limit with --max-memory {}",
+                (limit_bytes >> 20).max(1).saturating_mul(4)
+            )
         }
     }
 }
@@ -115,10 +118,13 @@ mod tests {
     fn an_exhausted_search_names_its_limit_and_how_to_raise_it() {
         let record = read(CAS).expect("a history");
         let cases = [
-            (SearchLimits { steps: 0, ..SearchLimits::default() }, "0 steps; --max-steps 10 "),
+            (
+                SearchLimits { steps: 0, ..SearchLimits::default() },
+                "0 steps; raise the limit with --max-steps 10",
+            ),
             (
                 SearchLimits { memory_bytes: 0, ..SearchLimits::default() },
-                "0 bytes of memory; --max-memory 4 ",
+                "0 bytes; raise the limit with --max-memory 4",
             ),
         ];
         for (limits, what) in cases {

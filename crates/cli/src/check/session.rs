@@ -29,8 +29,8 @@ pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
             text.extend(lines(record, &witness.key, &witness.operations, &witness.why));
         }
         if word == "unknown" && *judgement == Judgement::Holds {
-            row["why"] = "it depends on the order of the writes, which is in doubt".into();
-            text.push("  It depends on the order of the writes, which is in doubt.".to_owned());
+            row["why"] = "it depends on the order of the writes, which is unknown".into();
+            text.push("  It depends on the order of the writes, which is unknown.".to_owned());
         }
         if let Judgement::Undecided { key, read, why } = judgement {
             let line = record.line(*read);
@@ -47,10 +47,12 @@ pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
         rows.push(row);
     }
     let mut json = json!({ "holds": verdict(holds), "guarantees": rows });
-    let question =
-        || Some(format!("{}, more may be known.", initial::question(record, initial)?.1));
+    let question = || {
+        Some(format!("{}, the result may be more definite.", initial::question(record, initial)?.1))
+    };
     // The run knows its versions, and their order.
-    let own_run = "If a run of Ringside made the history, ringside invariants judges it by the writes' versions.";
+    let own_run = "If the history comes from a Ringside run, `ringside invariants` can check it with the \
+         writes' versions.";
     let hint = match holds {
         Some(true) => None,
         Some(false) => question(),

@@ -45,7 +45,8 @@ impl HistorySize {
     /// Returns a remark on a promise that holds only because nothing was read.
     pub(super) fn remark(&self, holds: Option<bool>) -> Option<&'static str> {
         let is_empty = holds == Some(true) && self.reads == 0;
-        is_empty.then_some("no operation found a value, so nothing could contradict that")
+        is_empty
+            .then_some("no operation returned a value, so the history could not fail this check")
     }
 }
 

@@ -18,7 +18,7 @@ pub(super) fn add(record: &RecordedHistory, initial: &Datum, result: &mut CheckR
     let outcome = match (keeps_siblings, is_lost) {
         (true, _) => "became siblings",
         (false, true) => "were lost",
-        (false, false) => "were lost, or are siblings that no read has found",
+        (false, false) => "were lost, or became siblings that no read returned",
     };
     result.lines.push(match conflicting {
         0 if undecided > 0 => format!(

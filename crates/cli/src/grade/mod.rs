@@ -64,7 +64,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
         collect(link, &mut works)?;
     }
     if works.is_empty() {
-        return Err("there is no link to grade".to_owned());
+        return Err("there are no links to grade: give them as arguments or in a file".to_owned());
     }
     let graded: Vec<(Work, Graded)> = works
         .into_iter()
@@ -83,7 +83,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
         print_json(&graded.iter().map(row).collect::<Vec<_>>())?;
     } else if arguments.gradescope {
         let [(_, graded)] = &graded[..] else {
-            return Err("--gradescope takes one link: it grades one submission".to_owned());
+            return Err("--gradescope grades one submission, so it takes one link".to_owned());
         };
         print(&gradescope(&lesson, graded)?)?;
     } else {

@@ -24,7 +24,8 @@ pub(super) fn simplified() -> Result<String, Problem> {
     let head = [
         "# What is simplified here",
         "",
-        "Ringside runs a whole store, and simulates the world around it. These are the differences to a store in production.",
+        "Ringside runs a complete store, and simulates the world around it. This table shows how it \
+         differs from a production store.",
         "",
         "| | in Ringside | in production |",
         "|---|---|---|",
@@ -74,7 +75,8 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String, Problem> {
     );
     lines.extend(acted(lesson)?);
     lines.extend(challenge(lesson)?);
-    let simplified = "[What is simplified](simplified.md) lists the differences between this store and one in production.";
+    let simplified =
+        "[What is simplified](simplified.md) lists how this store differs from a production store.";
     lines.extend([String::new(), simplified.to_owned()]);
     Ok(lines.join("\n") + "\n")
 }
@@ -89,7 +91,7 @@ fn way_in(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
         format!("In the app, open it from Runs, or append `#?lesson={name}` to the app's address.")
     } else {
-        "Open it by dropping its file on the app.".to_owned()
+        "To open it, drag its file onto the app.".to_owned()
     }
 }
 
@@ -105,8 +107,12 @@ pub(super) fn answers<'a>(lesson: &Lesson, run: &'a Run) -> Result<Vec<Answered<
     let telling = scenario.tell().map_err(problem)?.ok_or("the run has no story")?;
     let answer = |question: &'a Question| {
         let answer = question.ask(scenario.clone(), &telling).map_err(problem)?.answer();
-        let none =
-            || format!("{}: the run makes no single choice of {} right", lesson.name, question.id);
+        let none = || {
+            format!(
+                "{}: the run does not make exactly one choice of {} correct",
+                lesson.name, question.id
+            )
+        };
         let right = answer.right().ok_or_else(none)?;
         Ok(Answered { question, right, at: answer.findings[right].at })
     };
@@ -120,15 +126,16 @@ fn question(lesson: &Lesson, answered: &Answered) -> Vec<String> {
         let why = markdown_text(text.get(&format!("{}.why", choice.id)));
         let said = markdown_text(text.get(&choice.id));
         let other = choice.refuted_by.as_deref().and_then(title_of);
-        let other =
-            other.map(|title| format!(" \u{201c}{title}\u{201d} refutes it.")).unwrap_or_default();
+        let other = other
+            .map(|title| format!(" The run \u{201c}{title}\u{201d} disproves it."))
+            .unwrap_or_default();
         lines.push(if index == answered.right {
             format!(
-                "- \u{201c}{said}\u{201d} is right: the run shows it at {}. {why}",
+                "- \u{201c}{said}\u{201d} is correct: the run shows it at {}. {why}",
                 moment(answered.at)
             )
         } else {
-            format!("- \u{201c}{said}\u{201d} is a wrong idea. {why}{other}")
+            format!("- \u{201c}{said}\u{201d} is wrong. {why}{other}")
         });
     }
     lines.push(String::new());
@@ -153,8 +160,8 @@ fn acted(lesson: &Lesson) -> Result<Vec<String>, Problem> {
         "## Acting it out".to_owned(),
         String::new(),
         format!(
-            "One person plays each card; a message is a slip of paper that is carried across the room. Afterwards show the \
-             same run on the projector: it is {}.",
+            "Give each card to one student. A message is a slip of paper that someone carries \
+             across the room. Afterwards, show the same run on the projector: {}.",
             described(&scenario)
         ),
     ];
@@ -185,7 +192,7 @@ fn challenge(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     );
     lines.extend([
         String::new(),
-        format!("Its run is {}. One solution:", described(&scenario)),
+        format!("It uses the run {}. One solution:", described(&scenario)),
         String::new(),
     ]);
     let solution = challenge.solution.iter();
@@ -204,7 +211,7 @@ fn order(command: &Command, scenario: &Scenario) -> String {
     let settings = match command {
         Command::Settings(settings) => settings,
         Command::Clock(clock) if clock.skew.0 == 0 && clock.drift_ppm == 0 => {
-            return format!("set the wall clock of {} right", clock.node);
+            return format!("correct the wall clock of {}", clock.node);
         }
         _ => return command.words(),
     };
@@ -224,5 +231,5 @@ fn order(command: &Command, scenario: &Scenario) -> String {
 }
 
 fn described(scenario: &Scenario) -> String {
-    format!("\u{201c}{}\u{201d} with the seed {}", markdown_text(&scenario.title), scenario.seed)
+    format!("\u{201c}{}\u{201d} with seed {}", markdown_text(&scenario.title), scenario.seed)
 }

@@ -141,7 +141,8 @@ pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
     let path = Path::new(name);
     if !input::is_standard(path) && !path.exists() {
         return Err(format!(
-            "{name}: there is no such file, and no built-in lesson of this name. `ringside lessons` lists them"
+            "{name}: there is no file or built-in lesson with this name; `ringside lessons` lists \
+             the built-in lessons"
         ));
     }
     let text = input::read(path)?;
@@ -178,7 +179,7 @@ fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
     )];
     lines.extend(report.flaws.iter().map(|flaw| format!("  {flaw}")));
     if report.flaws.is_empty() {
-        lines.push("  The runs show what the texts explain.".to_owned());
+        lines.push("  The runs agree with the lesson's answers.".to_owned());
     }
     print(&lines.join("\n"))?;
     Ok(code)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::words::{kind_name, list};
+use ringside_lab::words::{kind_name, list, operation_name};
 use ringside_lab::{
     ClientId, Endpoint, Entry, EntryKind, Instant, Lab, MessageKind, NodeId, Operation, Outcome,
     RequestId, Response, Scenario, ScenarioError,
@@ -64,8 +64,10 @@ fn note(
     match &entry.kind {
         EntryKind::Invoked { operation, key, value, .. } => {
             let what = match (operation, value) {
-                (Operation::Put, Some(value)) => format!("put {} = {}", key.name(), value.as_str()),
-                (operation, _) => format!("{operation} {}", key.name()).to_lowercase(),
+                (Operation::Put, Some(value)) => {
+                    format!("write {} = {}", key.name(), value.as_str())
+                }
+                (operation, _) => format!("{} {}", operation_name(*operation), key.name()),
             };
             asked.insert(request, what);
         }
@@ -111,10 +113,10 @@ fn note(
 /// Returns an outcome as a client reads it out.
 fn answer(outcome: &Outcome) -> String {
     let Outcome::Answered(Response::Found { siblings, .. }) = outcome else {
-        return if outcome.is_ok() { "ok" } else { "it has failed" }.to_owned();
+        return if outcome.is_ok() { "ok" } else { "it failed" }.to_owned();
     };
     let values: Vec<String> = siblings.values().map(|value| value.as_str().to_owned()).collect();
-    if values.is_empty() { "there is nothing".to_owned() } else { list(&values) }
+    if values.is_empty() { "no value".to_owned() } else { list(&values) }
 }
 
 fn name(endpoint: Endpoint) -> String {

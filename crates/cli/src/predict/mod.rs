@@ -188,7 +188,7 @@ pub(crate) fn run<T: Trials>(empty: T, trials: u32, threads: NonZero<usize>) -> 
         bar.iter().for_each(ProgressBar::finish_and_clear);
         let mut whole = empty;
         for worker in workers {
-            let prediction = worker.join().map_err(|_| "a thread of the prediction panicked")?;
+            let prediction = worker.join().map_err(|_| "a prediction thread panicked")?;
             whole.merge(&prediction).map_err(|error| error.reason())?;
         }
         Ok(whole)

@@ -20,8 +20,10 @@ pub(super) fn table(summary: &Summary<'_>) -> String {
         (pbs::Coordinator::Replica, _) => "replicas".to_owned(),
         (pbs::Coordinator::Any { nodes }, through) => {
             let read = match through {
-                Some(pbs::Through::Same) => ", and a read asks the same one as the write",
-                Some(pbs::Through::Another) => ", and a read asks another one than the write",
+                Some(pbs::Through::Same) => ", and a read uses the same coordinator as the write",
+                Some(pbs::Through::Another) => {
+                    ", and a read uses a different coordinator than the write"
+                }
                 Some(pbs::Through::Any) | None => "",
             };
             format!("any of {nodes} nodes{read}")
@@ -32,7 +34,7 @@ pub(super) fn table(summary: &Summary<'_>) -> String {
     let confidence = CONFIDENCE * 100.0;
     let mut lines = vec![
         format!("{latency}: {sizes}; reads ask {asked}; coordinators are {coordinators}"),
-        format!("{trials} trials, seed {seed}; ranges are of {confidence}% confidence"),
+        format!("{trials} trials, seed {seed}; ranges are {confidence}% confidence intervals"),
     ];
     lines.extend(delays(results));
     let names: Vec<String> = (b'a'..).zip(results).map(|(it, _)| letter(it)).collect();

@@ -131,7 +131,7 @@ impl FromStr for Out {
         match path.extension().and_then(|ending| ending.to_str()) {
             Some("csv") => Ok(Self::Table(path)),
             Some("jsonl") => Ok(Self::Part(path)),
-            _ => Err("the name must end in .csv for a table, or in .jsonl for a part file".into()),
+            _ => Err("the name must end in .csv for a table, or in .jsonl for a shard".into()),
         }
     }
 }

@@ -34,14 +34,14 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
         if whole.is_none() {
             let header =
                 text.trim_start().split_once('\n').map(|(line, _)| Sweep::from_header(line));
-            let header = header.unwrap_or_else(|| Err("no part of a sweep".into()));
+            let header = header.unwrap_or_else(|| Err("this is not a sweep's shard file".into()));
             let sweep = header.map_err(|reason| format!("{name}: line 1: {reason}"))?;
             whole = Some((sweep, Cells::default()));
         }
         let Some((sweep, cells)) = &mut whole else { continue };
         cells.read(sweep, &text).map_err(|error| format!("{name}: {error}"))?;
     }
-    let Some((sweep, cells)) = whole else { return Err("there are no parts".into()) };
+    let Some((sweep, cells)) = whole else { return Err("there are no shard files".into()) };
     output::report_programs(&cells.programs());
     let missing = describe_missing(&sweep, &cells);
     let mut summary = Summary::new(&sweep, &cells, 0);
@@ -55,7 +55,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     }
     if let Some(missing) = &missing {
         if !arguments.partial {
-            return Err(format!("{missing}; --partial makes a table of what is there"));
+            return Err(format!("{missing}; add --partial to merge the finished runs anyway"));
         }
         warn(missing);
     }
@@ -79,7 +79,7 @@ fn describe_missing(sweep: &Sweep, cells: &Cells) -> Option<String> {
     let shards: Vec<String> = shards.iter().map(ToString::to_string).collect();
     let of = match &shards[..] {
         [] => String::new(),
-        shards => format!(", of --shard {}", shards.join(" and ")),
+        shards => format!(", from --shard {}", shards.join(" and ")),
     };
     let mut named: Vec<String> = missing.iter().take(NAMED).map(|it| sweep.words(*it)).collect();
     if missing.len() > NAMED {

@@ -31,13 +31,13 @@ use part_file::{PartFile, replace};
 pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
     if let (Some(shard), Some(Out::Table(path))) = (arguments.shard, &arguments.out) {
         return Err(format!(
-            "--shard {shard}: the results of one part are not a table: --out {} must end in .jsonl",
+            "--shard {shard} writes a shard file, not a table: --out {} must end in .jsonl",
             path.display()
         ));
     }
     let sweep = plan(arguments)?;
     for skipped in sweep.skipped() {
-        note(&format!("left out: {}: {}", skipped.combination, skipped.reason));
+        note(&format!("skipped: {}: {}", skipped.combination, skipped.reason));
     }
     let mut cells = Cells::default();
     let mut part = match &arguments.out {
@@ -46,7 +46,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
     };
     let before = cells.count();
     if before > 0 {
-        note(&format!("{before} of {} runs are finished already", sweep.cells()));
+        note(&format!("{before} of {} runs are already finished", sweep.cells()));
     }
     let mut due = cells.missing(&sweep);
     due.retain(|cell| arguments.shard.is_none_or(|shard| shard.holds(*cell)));
@@ -66,8 +66,8 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
     })?;
     if with_refusals > 0 {
         warn(&format!(
-            "in {with_refusals} of {} runs the cluster refused commands of the schedule; `ringside \
-             run` with the same settings lists them",
+            "in {with_refusals} of {} runs the cluster refused scheduled commands; `ringside run` \
+             with the same settings lists them",
             due.len()
         ));
     }
@@ -81,7 +81,7 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
     let name = &arguments.scenario;
     let source = Source::read(name, &arguments.changes)?;
     if source.link().is_some() {
-        return Err("a sweep takes a scenario; a link is a single run".to_owned());
+        return Err("a sweep needs a scenario, but a link is a single run".to_owned());
     }
     if let Some(out) = &arguments.out {
         let (out, part) = (out.path(), out.part());
@@ -128,7 +128,7 @@ fn finish(
     if let Some(out @ Out::Part(_)) = &arguments.out {
         part.map_or(Ok(()), |part| part.put_in_order(sweep, cells))?;
         if !is_finished {
-            note(&format!("stopped: the same command continues from {out}"));
+            note(&format!("interrupted: run the same command to continue from {out}"));
         }
         return print(&if arguments.json {
             summary.json()?
@@ -148,14 +148,14 @@ fn finish(
             part.remove()?;
         } else {
             note(&format!(
-                "stopped: {counts} are finished and kept in {}: the same command \
-                 continues from there. {out} has {} finished rows",
+                "interrupted: {counts} are finished and saved in {}; run the same command to \
+                 continue. {out} has {} finished rows",
                 out.part().display(),
                 table.rows.len()
             ));
         }
     } else if !is_whole {
-        note(&format!("stopped: {counts} are finished; with --out they would be kept"));
+        note(&format!("interrupted: {counts} are finished, but not saved; use --out to save them"));
     }
     summary.rows = Some(&table);
     print(&if arguments.json { summary.json()? } else { output::people(&table) })

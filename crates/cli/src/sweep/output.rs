@@ -62,7 +62,7 @@ pub(super) fn report_programs(programs: &BTreeSet<String>) {
     if programs.len() > 1 {
         let programs: Vec<&str> = programs.iter().map(String::as_str).collect();
         warn(&format!(
-            "the runs are made by several versions, {}: where one corrects another, their runs differ",
+            "the runs come from several versions of Ringside ({}), whose results may differ",
             programs.join(" and ")
         ));
     }

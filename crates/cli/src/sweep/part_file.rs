@@ -87,7 +87,7 @@ fn check_beginning(path: &Path, text: &str, sweep: &Sweep) -> Result<(), Problem
     if text.contains('\n') || sweep.header().starts_with(text) {
         return Ok(());
     }
-    Err(format!("--out {}: line 1: no part of a sweep", path.display()))
+    Err(format!("--out {}: line 1: this is not a sweep's shard file", path.display()))
 }
 
 /// Writes a file whole or not at all.

@@ -23,9 +23,11 @@ fn the_choices_are_printed_best_first() {
     let (status, table) = text(&objective);
     assert_eq!(status, Some(0));
     assert!(table.lines().all(|line| !line.starts_with(' ') || line.len() <= 80), "{table}");
-    for words in
-        ["can be lost", "Not in these numbers: more load", "\n2 1 2  writes fail with 1 node down"]
-    {
+    for words in [
+        "can lose an acknowledged write",
+        "Not modelled: extra load",
+        "\n2 1 2  writes fail with 1 node down",
+    ] {
         assert!(table.contains(words), "{table}");
     }
     let (_, csv) = text(&[&objective[..], &["--csv"]].concat());
@@ -40,9 +42,9 @@ fn it_fails_if_no_choice_meets_the_objective() {
     let impossible = ["--latency", "WAN", "--slo", "99% fresh after 0s, write p50 <= 10ms"];
     let (status, table) = text(&impossible);
     assert_eq!(status, Some(1));
-    assert!(table.contains("It misses the objective: "), "{table}");
+    assert!(table.contains("It misses the SLO: "), "{table}");
     let error = refused(&[&FEW[..], &impossible, &["--link"]].concat());
-    assert!(error.contains("no choice meets the objective"), "{error}");
+    assert!(error.contains("no choice meets the SLO"), "{error}");
 }
 
 #[test]
@@ -55,10 +57,10 @@ fn the_objective_can_be_that_of_a_scenario() {
 fn impossible_options_are_named() {
     let table = Scratch::new("advise.csv", "w,a,r,s\n1,2,3,x\n");
     for (arguments, words) in [
-        (&["--latency", "YMMR", "--slo", "fast"][..], "--slo: \"fast\": a part is one of"),
+        (&["--latency", "YMMR", "--slo", "fast"][..], "--slo: \"fast\": each part must look like"),
         (&["--latency", "YMMR", "--nodes", "2"], "--n: n is 3, but there are only 2 nodes"),
         (&["--latency", "YMMR", "--write-every", "0s"], "--write-every: 0s is out of bounds"),
-        (&["--latency", "YMMR", "--write-every", "-1s"], "is below zero"),
+        (&["--latency", "YMMR", "--write-every", "-1s"], "is negative"),
         (&["--latency", table.name()], "--latency"),
     ] {
         let error = refused(&[&FEW[..], arguments].concat());

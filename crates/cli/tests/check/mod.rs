@@ -75,7 +75,7 @@ fn an_undecidable_history_exits_with_3() {
     for guarantee in result["guarantees"].as_array().expect("an array") {
         assert_eq!(guarantee["judgement"], "unknown");
         let why = guarantee["why"].as_str().expect("a sentence");
-        assert!(why.contains("found siblings") && why.contains("line 5"), "{why}");
+        assert!(why.contains("returned siblings") && why.contains("line 5"), "{why}");
     }
 }
 
@@ -124,7 +124,7 @@ fn the_first_value_is_proposed_and_can_be_given() {
         assert_eq!(check(&text, "zero.edn", &["--initial", "0"]).0, Some(0));
     }
     let (_, result) = check(BEGAN_WITH_0, "blamed.edn", &[]);
-    let why = "process 0's read of 0 found a value that was never written";
+    let why = "process 0's read of 0 returned a value that was never written";
     assert_eq!(result["witness"]["why"], why, "the write came after the read");
     let (status, result) = check(STALE, "no-hint.jsonl", &[]);
     assert_eq!((status, result.get("hint")), (Some(1), None));
@@ -144,7 +144,10 @@ fn a_verdict_says_what_it_is_about() {
     let writes: Vec<&str> = STALE.lines().take(4).collect();
     let (status, result) = check(&writes.join("\n"), "writes.jsonl", &[]);
     assert_eq!(status, Some(0));
-    assert_eq!(result["remark"], "no operation found a value, so nothing could contradict that");
+    assert_eq!(
+        result["remark"],
+        "no operation returned a value, so the history could not fail this check"
+    );
 }
 
 #[test]
@@ -156,7 +159,7 @@ fn a_history_without_successful_operations_is_refused() {
             &failed[..],
             "(0 succeeded, 3 failed, 1 of unknown outcome): there is nothing",
         ),
-        ("nothing.edn", "", "line 1: there are no events in this file"),
+        ("nothing.edn", "", "line 1: this file has no events"),
     ] {
         let file = Scratch::new(name, text);
         for model in ["register", "session"] {

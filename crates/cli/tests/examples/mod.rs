@@ -66,9 +66,11 @@ fn check_decides_a_textbook_history() {
     let file = Scratch::new("history.txt", "P1: W(x)1 R(y)0\nP2: W(y)1 R(x)0\n");
     let sequential = ringside(&["check", file.name(), "--model", "sequential"]);
     assert_eq!(sequential.status.code(), Some(1));
-    assert!(String::from_utf8_lossy(&sequential.stderr).contains("taken to begin with 0"));
+    assert!(String::from_utf8_lossy(&sequential.stderr).contains("assumed to begin with 0"));
     assert!(printed(&["check", file.name(), "--model", "causal"]).contains("An order for P1: "));
-    assert!(refused(&["check", file.name(), "--model", "register"]).contains("no real time"));
+    assert!(
+        refused(&["check", file.name(), "--model", "register"]).contains("model needs real time")
+    );
 }
 
 #[test]

@@ -254,10 +254,10 @@ fn the_dashboard_has_a_panel_for_each_objective_and_its_budget() {
 #[test]
 fn an_export_that_makes_no_sense_is_refused_with_the_reason() {
     let cases: [(&[&str], &str); 6] = [
-        (&["prometheus", "partition", "--test", "t.yml"], "--out must be a file"),
-        (&["prometheus", "partition", "--out", "-", "--test", "t.yml"], "--out must be a file"),
-        (&["grafana", "partition", "--out", "a", "--test", "b"], "only the rules for prometheus"),
-        (&["sloth", "partition", "--until", "5s"], "without --test there is no run"),
+        (&["prometheus", "partition", "--test", "t.yml"], "--test needs --out FILE"),
+        (&["prometheus", "partition", "--out", "-", "--test", "t.yml"], "--test needs --out FILE"),
+        (&["grafana", "partition", "--out", "a", "--test", "b"], "only with `export prometheus"),
+        (&["sloth", "partition", "--until", "5s"], "--until needs --test"),
         (&["sloth", "partition", "--set", "slo.objectives=[]"], "slo.objectives is empty"),
         (&["openslo", "nowhere"], "nowhere"),
     ];

@@ -34,13 +34,13 @@ fn one_replica_is_as_fast_as_its_file_says() {
 fn the_others_are_told_what_to_do() {
     for (name, words) in [
         ("idle-node.txt", "run nodetool under load"),
-        ("two-stores.md", "it has proxy 1 and proxy 2: choose one of them as its tag: add --tag"),
+        ("two-stores.md", "it has proxy 1 and proxy 2: choose one of them as the tag: add --tag"),
         ("scylla-bench.txt", "-hdr-latency-file"),
-        ("go-ycsb.txt", "the summary of YCSB"),
+        ("go-ycsb.txt", "YCSB's status or summary"),
         ("stress-2.txt", "-log hdrfile"),
         ("couchdb.prom", "couchdb_dbinfo_seconds and couchdb_request_time_seconds"),
         ("jmx-names.prom", "add --unit"),
-        ("read.hgrm", "half of which are below 1.2: add --unit"),
+        ("read.hgrm", "their median is 1.2: add --unit"),
     ] {
         let error = refused(&arguments(&path(name), &[]));
         assert!(error.contains(words), "{name}: {error}");

@@ -49,7 +49,7 @@ fn the_printed_link_opens_the_run_at_the_moment() {
     let text = String::from_utf8(output.stdout).expect("text");
     let [words, link] = text.lines().collect::<Vec<_>>()[..] else { panic!("{text}") };
     assert!(words.starts_with("seed 3, at "), "{words}");
-    assert!(words.contains("older than what its client had read"), "{words}");
+    assert!(words.contains("older than its client\u{2019}s earlier read"), "{words}");
     let (lab, moment) = Lab::open_link(link).expect("a link");
     assert!(words.contains(&moment.to_string()), "{words}");
     assert_eq!(lab.scenario().seed, 3);
@@ -70,10 +70,13 @@ fn a_search_without_a_result_exits_with_1_and_says_how_far_it_went() {
 
 #[test]
 fn a_wrong_condition_is_refused_with_those_that_there_are() {
-    assert!(refused(&["find", "healthy", "stale"]).contains("there are begins, succeeds, fails"));
+    assert!(
+        refused(&["find", "healthy", "stale"])
+            .contains("the conditions are begins, succeeds, fails")
+    );
     assert!(refused(&["find", "healthy", "stale-read", "colour=red"]).contains("`key`"));
     assert!(refused(&["find", "healthy"]).contains("<CONDITION>"));
-    assert!(refused(&["find", "nowhere", "stale-read"]).contains("no built-in scenario"));
+    assert!(refused(&["find", "nowhere", "stale-read"]).contains("no file or built-in scenario"));
 }
 
 #[test]
@@ -96,5 +99,5 @@ fn a_stopped_search_says_how_far_it_went() {
     let output = child.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(130));
     let error = String::from_utf8(output.stderr).expect("text");
-    assert!(error.contains("stopped: 0 of 1000 seeds are searched"), "{error}");
+    assert!(error.contains("interrupted: 0 of 1000 seeds were searched"), "{error}");
 }

@@ -59,10 +59,13 @@ fn refused_commands_of_the_schedule_are_reported_in_their_order() {
         (&refused[0]["command"], &refused[1]["command"]),
         (&"let E join".into(), &"restart B".into())
     );
-    assert!(reasons[0].contains("gossip") && reasons[1].contains("runs already"), "{reasons:?}");
+    assert!(
+        reasons[0].contains("gossip") && reasons[1].contains("is already running"),
+        "{reasons:?}"
+    );
     let table = String::from_utf8(ringside(&["run", file.name()]).stdout).expect("text");
     assert!(
-        table.contains("\nrefused commands of the schedule\n  1.500000 s: let E join: "),
+        table.contains("\nscheduled commands that were refused\n  1.500000 s: let E join: "),
         "{table}"
     );
     let link = ringside(&["run", file.name(), "--link"]);
@@ -70,7 +73,7 @@ fn refused_commands_of_the_schedule_are_reported_in_their_order() {
     assert_eq!(json(&["run", "healthy", "--until", "1s", "--json"])["refused"], json!([]));
     let sweep = ringside(&["sweep", file.name(), "--seeds", "2", "--trials", "10"]);
     let words = String::from_utf8_lossy(&sweep.stderr);
-    assert!(words.contains("in 2 of 2 runs the cluster refused commands"), "{words}");
+    assert!(words.contains("in 2 of 2 runs the cluster refused scheduled commands"), "{words}");
 }
 
 #[test]
@@ -104,7 +107,7 @@ fn outputs_never_share_a_file() {
         (["healthy", "--shiviz", &new, "--series", &new_again], ["--series", "--shiviz"]),
         (
             [other.name(), "--until", "1s", "--journal", other.name()],
-            ["--journal", "which is read"],
+            ["--journal", "which is an input"],
         ),
     ] {
         let words = refused(&[&["run"], &arguments[..]].concat());
@@ -139,7 +142,7 @@ fn a_file_that_was_cut_short_ends_at_the_end_of_a_line() {
     assert!(kill.expect("kill is there").success());
     let output = child.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(130));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("stopped at"));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("interrupted at"));
     let limited = format!(
         "trap '' XFSZ; ulimit -f 300; exec {} run healthy --until 20s --journal {}",
         env!("CARGO_BIN_EXE_ringside"),
@@ -177,18 +180,18 @@ fn errors_are_in_plain_words_with_the_place() {
         (&["run", bad.name()], "line 3: cluster.n: n is 9, but there are only 4 nodes"),
         (&["run", bad.name(), "--set", "cluster.n=8"], ".json: cluster.n: n is 8"),
         (&["run", list.name()], "a scenario is one object with fields"),
-        (&["run", binary.name()], "this is not a text file: it has zero bytes"),
+        (&["run", binary.name()], "this is not a text file: it contains NUL bytes"),
         (&["run", "/"], "/: this is a folder, not a file"),
         (&["run", "Helthy"], "did you mean healthy?"),
-        (&["run", "healthy", "--until", "-5s"], "\"-5s\" is below zero"),
+        (&["run", "healthy", "--until", "-5s"], "\"-5s\" is negative"),
         (&["run", "healthy", "--until", "99999999999999999999s"], "is too long"),
-        (&["sweep", "healthy", "--until", "1001d"], "the longest run takes 1000d"),
+        (&["sweep", "healthy", "--until", "1001d"], "the maximum duration is 1000d"),
         (
             &["run", "healthy", "--seed", "99999999999999999999999"],
-            "the most is 18446744073709551615",
+            "the maximum is 18446744073709551615",
         ),
         (&["run", "healthy", "--set", "cluster=5"], "expected an object with fields, but found 5"),
-        (&["sweep", "healthy", "--jobs", "-2"], "the least is 1"),
+        (&["sweep", "healthy", "--jobs", "-2"], "the minimum is 1"),
         (&["predict", "--latency", "WAN", "--trials", "1e6"], "write digits only"),
         (&["merge", binary.name()], "this is not a text file"),
     ];

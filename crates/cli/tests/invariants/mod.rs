@@ -15,7 +15,7 @@ fn the_list_says_what_is_promised_and_what_has_held() {
     assert_eq!(list.as_array().map(Vec::len), Some(9));
     let durable = row(&list, "durable");
     assert_eq!((&durable["promised"], &durable["holds"]), (&false.into(), &false.into()));
-    assert!(durable["exception"].as_str().is_some_and(|it| it.contains("last write wins")));
+    assert!(durable["exception"].as_str().is_some_and(|it| it.contains("Last write wins")));
     assert!(durable["why"].as_str().is_some_and(|it| it.contains("lost: acknowledged")));
     let broken_at = durable["broken_at_ms"].as_f64().expect("a time");
     // Before that moment it had held.
@@ -35,5 +35,5 @@ fn a_key_limits_the_list_to_its_own_history() {
     assert!(all.contains("BROKEN  Linearizable\n") && all.contains("held    "), "{all}");
     assert_eq!(text(&["--key", "cart"]), all, "it is the only key");
     let error = refused(&["invariants", "not-linearizable", "--key", "nothing"]);
-    assert!(error.contains("no client asked for this key"), "{error}");
+    assert!(error.contains("no client used this key"), "{error}");
 }

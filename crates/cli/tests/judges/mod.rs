@@ -84,7 +84,7 @@ fn lost_updates_are_counted_by_final_values_or_are_a_bound() {
     let again = printed(&["check", &case("same-value-again.jsonl")]);
     assert!(again.contains("lost updates: none of 2"), "{again}");
     let unread = checked("siblings-not-read.json", &[]);
-    assert!(unread.contains("or are siblings that no read has found"), "{unread}");
+    assert!(unread.contains("or became siblings that no read returned"), "{unread}");
 }
 
 #[test]

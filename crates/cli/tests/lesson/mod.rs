@@ -54,12 +54,16 @@ fn a_lesson_of_a_teacher_is_judged_with_its_line() {
     let whole = format!("{whole},\n  \"text\": {words}}}\n");
     let file = Scratch::new("lesson.json", &whole);
     assert!(
-        text(&["lesson", "check", file.name()]).contains("The runs show what the texts explain.")
+        text(&["lesson", "check", file.name()])
+            .contains("The runs agree with the lesson's answers.")
     );
     let broken = Scratch::new("broken.json", &whole.replace("\"acked-gone\"", "\"acked\""));
     let error = refused(&["lesson", "check", broken.name()]);
     assert!(error.contains("line ") && error.contains("no built-in scenario acked"), "{error}");
-    assert!(refused(&["lesson", "check", "no-such"]).contains("`ringside lessons` lists them"));
+    assert!(
+        refused(&["lesson", "check", "no-such"])
+            .contains("`ringside lessons` lists the built-in lessons")
+    );
 }
 
 #[test]
@@ -68,12 +72,16 @@ fn links_are_graded_one_by_one_and_as_tables() {
     let other = ringside(&["grade", "stale", link.trim()]);
     assert_eq!(other.status.code(), Some(1));
     let other = String::from_utf8(other.stdout).expect("text");
-    assert!(other.contains("refused") && other.contains("another scenario"), "{other}");
+    assert!(other.contains("refused") && other.contains("a different scenario"), "{other}");
     let file = Scratch::new("links.txt", &format!("Ada, {link}\n\n{link}"));
     let table = text(&["grade", "stale", file.name(), "--csv"]);
     let rows: Vec<&str> = table.lines().collect();
     assert_eq!((rows.len(), rows[0]), (3, "name,result,reason,score"));
     assert!(rows[1].starts_with("Ada,refused,") && rows[2].starts_with("2,refused,"), "{table}");
+    let rows = ringside(&["grade", "stale", file.name(), "--json"]).stdout;
+    let rows: serde_json::Value = serde_json::from_slice(&rows).expect("JSON");
+    assert_eq!((&rows[0]["name"], &rows[0]["result"]), (&"Ada".into(), &"refused".into()));
+    assert!(rows[1]["reason"].as_str().is_some_and(|reason| reason.contains("A first look")));
     let results = ringside(&["grade", "stale", link.trim(), "--gradescope"]).stdout;
     let results: serde_json::Value = serde_json::from_slice(&results).expect("JSON");
     assert_eq!(results["tests"][0]["status"], "failed");

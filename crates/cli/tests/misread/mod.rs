@@ -100,7 +100,7 @@ fn other_cells_give_neither_a_unit_nor_a_meaning() {
              get_ms_bucket{dc=\"b\",le=\"+Inf\"} 0",
             &[],
             [1.05, 1.05],
-            "added up over all values of dc",
+            "summed over all values of dc",
         ),
     ] {
         assert_read(Scratch::new("other-cells.txt", text).name(), options, expected, words);
@@ -115,7 +115,7 @@ fn where_two_readings_fit_the_option_that_decides_is_named() {
         ("clock.csv", &[], "`elapsed_s` and `time_ms`: add --column"),
         ("clock.csv", &["--column", "took"], "there is no column took"),
         ("nb.hlog", &["--unit", "ns"], "add --tag"),
-        ("load-test.txt", &[], "the output of wrk"),
+        ("load-test.txt", &[], "wrk or wrk2 output"),
     ] {
         let error = refused(&[&["predict", "--latency", &case(file)], options].concat());
         assert!(error.contains(words), "{file}: {error}");
@@ -130,7 +130,7 @@ fn a_scenario_is_read_as_people_type_it() {
         ("slide.json", "line 3, column 12: not JSON: replace the curly"),
         ("two-commands.json", "events[0].do: this takes exactly one field"),
         ("small-letter.json", "partition[1]"),
-        ("load-test.txt", "neither a scenario"),
+        ("load-test.txt", "not a scenario"),
     ] {
         let error = refused(&["run", &case(file)]);
         assert!(error.contains(words), "{file}: {error}");
@@ -156,7 +156,7 @@ fn a_history_is_not_judged_against_its_own_times_and_keys() {
     let other = Scratch::new("other-field.jsonl", &text.replace("\"k\"", "\"bucket\""));
     assert!(
         String::from_utf8_lossy(&ringside(&["check", other.name()]).stderr)
-            .contains("call it key: bucket")
+            .contains("rename it to key: bucket")
     );
     assert!(refused(&["check", &case("printed.txt")]).contains("json.dumps"));
 }

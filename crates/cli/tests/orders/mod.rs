@@ -59,7 +59,7 @@ fn settings_faults_and_limits_change_the_answers() {
     let large = json(&["quorum", "--n", "7", "--json"]);
     assert!(large["orders"].is_null() && large["orders_reason"].is_string());
     assert!(refused(&["quorum", "--set", "store.nonsense=1"]).contains("nonsense"));
-    assert!(refused(&["quorum", "--set", "cluster.r=1"]).contains("--r"));
+    assert!(refused(&["quorum", "--set", "cluster.r=1"]).contains("with -n, -r and -w"));
 }
 
 #[test]

@@ -105,7 +105,7 @@ fn delays_may_be_those_of_a_scenario() {
     let bad = "{\n\"w\": {\"constant\": 4},\n\"a\": {}, \"r\": {}, \"s\": {}}";
     let bad = Scratch::new("unitless.json", bad);
     let words = refused(&["predict", "--latency", bad.name()]);
-    assert!(words.contains("line 2: w.constant: expected a duration with its unit"), "{words}");
+    assert!(words.contains("line 2: w.constant: expected a duration with a unit"), "{words}");
 }
 
 /// What `nodetool proxyhistograms` prints.
@@ -138,13 +138,13 @@ fn measured_round_trips_are_predicted_under_each_assumption() {
         ringside(&["predict", "--latency", file.name(), "--trials", "1000", "--rtt", "200us"]);
     let notes = String::from_utf8(output.stderr).expect("text");
     assert!(
-        notes.contains(": percentiles of nodetool, 1 table, microseconds (from the header); "),
+        notes.contains(": nodetool percentiles, 1 table, microseconds (from the header); "),
         "{notes}"
     );
-    assert!(notes.contains(": it knows no quantile above 99%\n"), "{notes}");
+    assert!(notes.contains(": it has no percentile above 99%\n"), "{notes}");
     let table = String::from_utf8(output.stdout).expect("text");
     for words in [
-        "  (a) the network takes 200us for a round trip, and the replica the rest: w ",
+        "  (a) a network round trip takes 200us, and the replica takes the rest: w ",
         "  (c) A, R and S take equally long, and W the rest: w ",
         "\na read is fresh after                (a)       (b)       (c)                   range\n",
         "\n  reads take, p99 ",
@@ -180,13 +180,13 @@ fn what_a_file_does_not_say_is_asked_for_by_its_option() {
     let metrics = "read_latency_bucket{le=\"1\"} 5\nread_latency_bucket{le=\"+Inf\"} 5\n";
     let metrics = Scratch::new("metrics.txt", metrics);
     let cases: [(&[&str], &[&str]); 5] = [
-        (&["--latency", local.name()], &["own work", "add --rtt"]),
-        (&["--latency", metrics.name()], &["half of which are below 1", "add --unit"]),
+        (&["--latency", local.name()], &["local latencies", "add --rtt"]),
+        (&["--latency", metrics.name()], &["their median is 1", "add --unit"]),
         (&["--latency", metrics.name(), "--unit", "min"], &["--unit", "ns, us, ms and s"]),
         (&["--latency", metrics.name(), "--tag", "dc1"], &["no tag dc1", "read_latency"]),
         (
             &["--latency", metrics.name(), "--latency", "WAN", "--unit", "ms"],
-            &["WAN", "no file can be added"],
+            &["WAN", "cannot be combined with a file"],
         ),
     ];
     for (arguments, places) in cases {
@@ -194,7 +194,9 @@ fn what_a_file_does_not_say_is_asked_for_by_its_option() {
         places.iter().for_each(|place| assert!(words.contains(place), "{place} in {words}"));
     }
     let summary = predict(&["--latency", local.name(), "--rtt", "1ms"]);
-    assert!(summary["splitting"].as_str().expect("one").starts_with("the network takes 1ms"));
+    assert!(
+        summary["splitting"].as_str().expect("one").starts_with("a network round trip takes 1ms")
+    );
 }
 
 #[test]
@@ -338,7 +340,7 @@ fn bad_input_exits_with_2_and_names_the_flag_the_file_and_the_line() {
         (&[&ssd[..], &["--trials", "0"]].concat(), &["--trials"]),
         (&[&ssd[..], &["--reads-to", "some"]].concat(), &["--reads-to"]),
         (&[&ssd[..], &["--coordinator", "some"]].concat(), &["--coordinator"]),
-        (&[&ssd[..], &["--centres", "3,0"]].concat(), &["--centres", "the least is 1"]),
+        (&[&ssd[..], &["--centres", "3,0"]].concat(), &["--centres", "the minimum is 1"]),
         (&[&ssd[..], &["--centres", "40,40"]].concat(), &["--centres: n is 80"]),
         (&[&ssd[..], &["--centres", "3", "--n", "3"]].concat(), &["--centres", "--n"]),
         (&[&ssd[..], &["--apart", "3ms"]].concat(), &["--centres"]),

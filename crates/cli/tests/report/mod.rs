@@ -45,14 +45,14 @@ fn a_report_has_the_numbers_of_the_other_commands() {
     assert!(report.contains(run["digest"].as_str().expect("a digest")));
     for (name, place) in [
         ("staleness age, p95", "/staleness/age_ms/p95"),
-        ("staleness age, highest", "/staleness/age_ms/max"),
+        ("staleness age, max", "/staleness/age_ms/max"),
         ("convergence, p99.9", "/convergence_ms/p99.9"),
     ] {
         assert_eq!(row(&report, name), [ms(&run, place)], "{name}");
     }
     for (name, place) in [
         ("reads that went back in time", "/sessions/monotonic_reads"),
-        ("repair debt, highest", "/debt/most"),
+        ("repair backlog, max", "/debt/most"),
     ] {
         assert_eq!(row(&report, name), [count(&run, place)], "{name}");
     }
@@ -71,7 +71,7 @@ fn a_report_has_the_numbers_of_the_other_commands() {
             row(&report, invariant["name"].as_str().expect("a name"))[0].replace('\\', "");
         let why = invariant["why"].as_str().unwrap_or_default();
         assert!(verdict.contains(why), "{why} in {verdict}");
-        assert_eq!(verdict.contains("Promised."), invariant["promised"] == true, "{verdict}");
+        assert_eq!(verdict.contains("Guaranteed."), invariant["promised"] == true, "{verdict}");
     }
 }
 
@@ -131,7 +131,7 @@ fn a_report_goes_to_a_file_in_the_format_of_its_name() {
     assert!(html.contains("<a href=\"https://a.example/#"));
     for (arguments, places) in [
         (["--out", "report.pdf"], ["--out report.pdf", ".md or in .html"]),
-        (["--base", "javascript:alert(1)"], ["--base", "begins with https://"]),
+        (["--base", "javascript:alert(1)"], ["--base", "must begin with https://"]),
         (["--twin", "cluster.r=9"], ["cluster.r", "9"]),
     ] {
         let words = refused(&[&["report", "healthy"], &arguments[..]].concat());

@@ -13,7 +13,7 @@ fn bad_input_names_the_flag_and_the_field() {
     let cases: [(&[&str], &[&str]); 20] = [
         (&["--vary", "cluster.r"], &["--vary", "FIELD=VALUES"]),
         (&["--vary", "cluster.r=3..1"], &["--vary", "3..1 is empty"]),
-        (&["--vary", "network.loss=0.1..0.5"], &["--vary", "0.1..0.5 is no range"]),
+        (&["--vary", "network.loss=0.1..0.5"], &["--vary", "0.1..0.5 is not a valid range"]),
         (&["--vary", "seed=1..3"], &["--vary", "--seeds"]),
         (
             &["--vary", "cluster.r=1", "--vary", "cluster.r=2"],
@@ -29,7 +29,10 @@ fn bad_input_names_the_flag_and_the_field() {
         (&["--set", "cluster.n=9"], &["healthy: cluster.n"]),
         (&["--set", "cluster.n"], &["--set cluster.n"]),
         (&["--seeds", "0"], &["--seeds"]),
-        (&["--seeds", "2", "--seed", "18446744073709551615"], &["--seeds 2", "largest number"]),
+        (
+            &["--seeds", "2", "--seed", "18446744073709551615"],
+            &["--seeds 2", "last seed must fit in 64 bits"],
+        ),
         (&["--jobs", "0"], &["--jobs"]),
         (&["--trials", "0"], &["--trials"]),
         (&["--shard", "0/3", "--out", "x.jsonl"], &["--shard", "1/3 to 3/3"]),
@@ -115,16 +118,19 @@ fn damaged_parts_are_named_with_their_line() {
     let header = lines[0].replace("\"sweep_format\":1", "\"sweep_format\":9");
     for (text, places) in [
         (joined(&[lines[0], lines[1], "{\"cell\":1}"]), ["line 3", "invalid type"]),
-        (joined(&[lines[0], lines[3], &other_seed]), ["line 3", "seed 99 is not of this sweep"]),
+        (
+            joined(&[lines[0], lines[3], &other_seed]),
+            ["line 3", "seed 99 does not belong to this sweep"],
+        ),
         (
             joined(&[lines[0], lines[3], &other_count]),
-            ["line 3", "is there twice, with other results"],
+            ["line 3", "appears twice, with different results"],
         ),
-        (joined(&[lines[0], &no_prediction]), ["line 2", "its prediction is amiss"]),
+        (joined(&[lines[0], &no_prediction]), ["line 2", "its prediction is invalid"]),
         (joined(&[&header]), ["line 1", "format 9"]),
-        (joined(&[lines[1]]), ["line 1", "no part of a sweep"]),
-        ("notes without an end".into(), ["line 1", "no part of a sweep"]),
-        (String::new(), ["line 1", "no part of a sweep"]),
+        (joined(&[lines[1]]), ["line 1", "this is not a sweep's shard file"]),
+        ("notes without an end".into(), ["line 1", "this is not a sweep's shard file"]),
+        (String::new(), ["line 1", "this is not a sweep's shard file"]),
     ] {
         let file = folder.file("damaged.jsonl");
         fs::write(&file, &text).expect("it can be written");

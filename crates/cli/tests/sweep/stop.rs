@@ -140,7 +140,8 @@ fn a_sweep_that_an_earlier_version_began_goes_on() {
     let program = header["program"].as_str().expect("a version");
     // An earlier version named no commit, and the description was another one.
     let begun = begun.replace(&format!("{program:?}"), "\"0.1.0\"");
-    fs::write(&part, begun.replace("Five nodes, ", "5 nodes, ")).expect("it can be written");
+    assert!(begun.contains("five nodes, "), "{begun}");
+    fs::write(&part, begun.replace("five nodes, ", "5 nodes, ")).expect("it can be written");
     let output = done(&SMALL, &["--out", &table, "--json"]);
     let json: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(json["runs"]["ran"], 7);

@@ -22,7 +22,14 @@ fn a_moment_that_does_not_come_is_named_and_exits_with_1() {
     let output = ringside(&["tell", "not-linearizable", "--set", "events=[]"]);
     assert_eq!(output.status.code(), Some(1));
     let error = String::from_utf8(output.stderr).expect("text");
-    assert!(error.contains("step 1 (succeeds) did not come"), "{error}");
+    assert!(error.contains("step 1 (succeeds) did not happen before"), "{error}");
+}
+
+#[test]
+fn until_ends_the_story_early() {
+    let output = ringside(&["tell", "not-linearizable", "--until", "2s", "--json"]);
+    let story: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    assert_eq!(story["steps"].as_array().map(Vec::len), Some(1), "{story}");
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn the_notes_of_a_workload_are_on_the_error_stream_and_its_updates_in_the_summar
         "readproportion=0\nupdateproportion=0\nreadmodifywriteproportion=1\nfieldcount=7\n";
     let file = Scratch::new("workload.properties", properties);
     let [summary, notes] = text(&["run", "last-write-wins", "--workload", file.name()]);
-    assert!(notes.contains("Without effect here: fieldcount."), "{notes}");
+    assert!(notes.contains("Ignored here: fieldcount."), "{notes}");
     let updates = summary.lines().find(|line| line.starts_with("updates")).expect("a line");
     assert!(updates.ends_with(" lost"), "{updates}");
     let [plain, notes] = text(&["run", "last-write-wins"]);
@@ -60,14 +60,17 @@ fn the_notes_of_a_workload_are_on_the_error_stream_and_its_updates_in_the_summar
 fn a_workload_that_cannot_run_is_refused_with_the_reason() {
     let file = Scratch::new("bad.properties", "recordcount=10\nrequestdistribution=odd\n");
     for (workload, expected) in [
-        ("ycsb-e", "--workload ycsb-e: scans read ranges of keys"),
-        ("ycsb-z", "--workload ycsb-z: there is no such file, and the built-in ones are ycsb-a"),
-        (file.name(), "line 2: the distribution odd is not available"),
+        ("ycsb-e", "--workload ycsb-e: scans are not supported"),
+        ("ycsb-z", "--workload ycsb-z: there is no such file; the built-in workloads are ycsb-a"),
+        (file.name(), "line 2: the distribution odd is not supported"),
     ] {
         let words = refused(&["run", "healthy", "--workload", workload]);
         assert!(words.contains(expected), "{words}");
     }
     let [link, _] = text(&["run", "healthy", "--link"]);
     let words = refused(&["run", link.trim(), "--workload", "ycsb-a"]);
-    assert!(words.contains("--workload cannot change it"), "{words}");
+    assert!(
+        words.contains("--workload cannot change a link, because a link describes a complete run"),
+        "{words}"
+    );
 }

@@ -147,7 +147,7 @@ pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
             let beyond = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
             let dots = beyond.chain([(actor, counter)]);
             text!(
-                "The clock of {name} is {clock} with the single writes {dots}.",
+                "The clock of {name} is {clock}, plus the writes {dots}.",
                 clock = notation(version.past.vector().iter()),
                 dots = notation(dots)
             )

@@ -156,7 +156,7 @@ impl<'run> Read<'run> {
         ended.filter(|other| other.found().is_some()).take(COMPARED_READS).find_map(|read| {
             let newer = read.found()?.iter().find(|version| !self.includes(version))?;
             Some(text!(
-                "An earlier read by {who} has seen {write}, but this answer came from {nodes}, which did not have it.",
+                "An earlier read by {who} returned {write}, but this answer came from {nodes}, which did not have it.",
                 who = read.who(),
                 write = self.writer_of(newer)?.name(),
                 nodes = some(&self.voters)
@@ -179,7 +179,7 @@ impl<'run> Read<'run> {
         Some(match later.value.as_ref().map(|value| value_words(value.as_str())) {
             _ if later.order != Some(Order::Dotted) => {
                 text!(
-                    "Siblings: the clock of {write} does not replace that of {other}.",
+                    "Siblings: the clock of {write} does not cover the clock of {other}.",
                     write = later.name()
                 )
             }

@@ -44,8 +44,8 @@ pub(super) fn of_outcome(record: &Record) -> Vec<String> {
     if record.operation != Operation::Get && !stored.is_empty() {
         sentences.push(count!(
             stored.len() as u64,
-            "{nodes} has stored it all the same.",
-            "{nodes} have stored it all the same.",
+            "{nodes} has stored it anyway.",
+            "{nodes} have stored it anyway.",
             nodes = list(&stored)
         ));
     }
@@ -103,7 +103,7 @@ fn missing_votes(frame: &OperationFrame) -> Vec<String> {
     }
     let cut = lost(&[Loss::Cut]);
     if !cut.is_empty() {
-        sentences.push(text!("A partition kept it from {nodes}.", nodes = list(&cut)));
+        sentences.push(text!("A partition kept it from reaching {nodes}.", nodes = list(&cut)));
     }
     let unlucky = lost(&[Loss::Dropped, Loss::Chance, Loss::Full]);
     if !unlucky.is_empty() {

@@ -58,7 +58,7 @@ impl State<'_> {
 
     fn stale_read(&self) -> Result<Vec<Act>, &'static str> {
         let Some([here, there]) = self.two_replicas() else {
-            return Err(text!("This needs two copies that are up: raise N, or restart a node."));
+            return Err(text!("This needs two running replicas: raise N, or restart a node."));
         };
         let quorum = self.frame.quorum;
         let set = (quorum.r() > 1 || quorum.w() > 1).then(|| {
@@ -74,12 +74,12 @@ impl State<'_> {
     fn failed_put(&self) -> Result<Vec<Act>, &'static str> {
         if self.frame.settings.quorum.sloppy {
             return Err(text!(
-                "Under a sloppy quorum other nodes stand in. Switch to a strict one first."
+                "With a sloppy quorum, fallback nodes vote instead. Switch to a strict quorum first."
             ));
         }
         let quorum = self.frame.quorum;
         if quorum.n() == 1 {
-            return Err(text!("This needs two copies: raise N."));
+            return Err(text!("This needs two replicas: raise N."));
         }
         let set = (quorum.w() < quorum.n()).then(|| {
             let (n, r) = (quorum.n(), quorum.r());
@@ -95,12 +95,12 @@ impl State<'_> {
     fn siblings(&self) -> Result<Vec<Act>, &'static str> {
         if self.frame.settings.versions.order == Order::LastWriteWins {
             return Err(text!(
-                "Here the last write wins, and drops the other one. Choose dotted version vectors first."
+                "Last write wins would drop one of the two writes. Choose dotted version vectors first."
             ));
         }
         if self.frame.settings.quorum.register {
             return Err(text!(
-                "Keys are registers here, which have one value. Switch that off first."
+                "Keys are registers here, so they have only one value. Switch registers off first."
             ));
         }
         let mut acts: Vec<Act> = self.whole().into_iter().collect();
@@ -108,7 +108,7 @@ impl State<'_> {
         let [first, second] = [0, 1].map(|index| self.coordinator(index));
         let puts = [(Person::FIRST, one, first), (Person::SECOND, other, second)];
         acts.push(Act {
-            words: text!("Put \u{201c}{one}\u{201d} and \u{201c}{other}\u{201d} at once"),
+            words: text!("Write \u{201c}{one}\u{201d} and \u{201c}{other}\u{201d} at once"),
             commands: puts
                 .map(|(person, value, node)| self.ask(person, Some(value), Some(node)))
                 .into(),
@@ -123,7 +123,7 @@ impl State<'_> {
             return Err(text!("Read repair is off here. Switch it on first."));
         }
         let Some([here, there]) = self.two_replicas() else {
-            return Err(text!("This needs two copies that are up: raise N, or restart a node."));
+            return Err(text!("This needs two running replicas: raise N, or restart a node."));
         };
         let cut = (!self.is_cut(here, there)).then(|| cut_off(there));
         let mut acts: Vec<Act> = cut.into_iter().collect();
@@ -170,16 +170,16 @@ impl State<'_> {
 
     fn put(&self, value: &str, through: Option<NodeId>) -> Act {
         let words = match through {
-            Some(node) => text!("Put \u{201c}{value}\u{201d} through {node}"),
-            None => text!("Put \u{201c}{value}\u{201d}"),
+            Some(node) => text!("Write \u{201c}{value}\u{201d} through {node}"),
+            None => text!("Write \u{201c}{value}\u{201d}"),
         };
         Act { words, commands: vec![self.ask(Person::FIRST, Some(value), through)] }
     }
 
     fn get(&self, through: Option<NodeId>) -> Act {
         let words = match through {
-            Some(node) => text!("Get through {node}"),
-            None => text!("Get").to_owned(),
+            Some(node) => text!("Read through {node}"),
+            None => text!("Read").to_owned(),
         };
         Act { words, commands: vec![self.ask(Person::FIRST, None, through)] }
     }

@@ -91,8 +91,8 @@ impl Anomaly {
                 let age = length(age);
                 count!(writes, "stale by # write, {age}", "stale by # writes, {age}")
             }
-            Self::WentBack => text!("older than what its client had read").to_owned(),
-            Self::MissedOwnWrite => text!("lacks what its client had written").to_owned(),
+            Self::WentBack => text!("older than its client\u{2019}s earlier read").to_owned(),
+            Self::MissedOwnWrite => text!("missed its client\u{2019}s own write").to_owned(),
             Self::Conflict { versions } => text!("conflict of {versions} versions"),
             Self::Lost { at } => {
                 text!("lost: acknowledged, and dropped at {at}", at = moment(at))
@@ -199,8 +199,8 @@ mod tests {
         let found = of(&read);
         assert_eq!(
             joined_words(&found),
-            "stale by 1 write, 340 ms; older than what its client had read; \
-             lacks what its client had written; conflict of 2 versions"
+            "stale by 1 write, 340 ms; older than its client\u{2019}s earlier read; missed its \
+             client\u{2019}s own write; conflict of 2 versions"
         );
         let kinds: Vec<MarkKind> = found.iter().map(|it| it.mark()).collect();
         let sessions = [MarkKind::BackwardRead, MarkKind::MissedWrite];

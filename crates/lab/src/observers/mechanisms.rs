@@ -182,7 +182,7 @@ impl Mechanisms {
             ("deletes and expiry", self.tombstones.rows().into()),
             ("failure detector", self.failure_detector.rows().into()),
             ("mailboxes", self.mailbox.rows().into()),
-            ("how reads asked", self.asking.rows().into()),
+            ("read strategies", self.asking.rows().into()),
         ];
         let counted = all.into_iter().map(|(name, mut rows)| {
             rows.retain(|(_, count)| *count > 0);
@@ -308,7 +308,7 @@ impl HintCounters {
             ("writes not kept", self.refused),
             ("hints kept", self.kept),
             ("hints delivered", self.delivered),
-            ("hints too old", self.expired),
+            ("hints expired", self.expired),
             ("hints dropped", self.dropped),
             ("most held by a node", self.most_held),
         ]
@@ -328,13 +328,13 @@ impl RepairCounters {
 impl ExchangeCounters {
     const fn rows(&self) -> [Row; 7] {
         [
-            ("exchanges begun", self.begun),
+            ("exchanges started", self.begun),
             ("completed", self.completed),
             ("abandoned", self.abandoned),
             ("hashes compared", self.hashes_compared),
             ("keys differing", self.keys_differing),
             ("keys fixed", self.keys_fixed),
-            ("keys left for later", self.throttled),
+            ("keys postponed", self.throttled),
         ]
     }
 }
@@ -345,9 +345,9 @@ impl SiblingCounters {
         let widest = if self.widest > 1 { self.widest } else { 0 };
         [
             ("conflicting reads", self.conflicting_reads),
-            ("versions in them", self.versions_returned),
-            ("most for one key", widest),
-            ("clocks cut short", self.truncated),
+            ("versions returned", self.versions_returned),
+            ("max siblings per key", widest),
+            ("clocks truncated", self.truncated),
         ]
     }
 }
@@ -355,8 +355,8 @@ impl SiblingCounters {
 impl StreamCounters {
     const fn rows(&self) -> [Row; 6] {
         [
-            ("ranges begun", self.begun),
-            ("of these resumed", self.resumed),
+            ("ranges started", self.begun),
+            ("ranges resumed", self.resumed),
             ("ranges completed", self.completed),
             ("keys fetched", self.keys),
             ("keys handed over", self.keys_handed_over),
@@ -376,7 +376,7 @@ impl DetectorCounters {
         [
             ("suspicions", self.suspected),
             ("ended", self.recovered),
-            ("by a new incarnation", self.refuted),
+            ("refuted by the node", self.refuted),
         ]
     }
 }
@@ -396,9 +396,9 @@ impl AskCounters {
     const fn rows(&self) -> [Row; 4] {
         [
             ("digests", self.digests),
-            ("digests that differ", self.digest_mismatches),
-            ("asked one more", self.speculated),
-            ("which decided", self.speculations_won),
+            ("digest mismatches", self.digest_mismatches),
+            ("speculative reads", self.speculated),
+            ("completed by them", self.speculations_won),
         ]
     }
 }

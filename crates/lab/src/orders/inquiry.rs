@@ -197,28 +197,32 @@ impl Answer {
     pub fn words(&self) -> String {
         match self {
             Self::Never { states, .. } => {
-                count!(*states, "# state was tried.", "All # states were tried.")
+                count!(*states, "# state was checked.", "All # states were checked.")
             }
             Self::Possible { moves, run, .. } if !run.is_shortest => {
-                text!("One way takes {moves} steps; there may be a shorter one.")
+                text!("One such run takes {moves} steps; there may be a shorter one.")
             }
             Self::Possible { moves, run, .. } if run.has_faults => {
-                count!(*moves, "The shortest way takes # step.", "The shortest way takes # steps.")
+                count!(
+                    *moves,
+                    "The shortest such run takes # step.",
+                    "The shortest such run takes # steps."
+                )
             }
             Self::Possible { moves, .. } => {
                 count!(
                     *moves,
-                    "The shortest way takes # message.",
-                    "The shortest way takes # messages."
+                    "The shortest such run takes # message.",
+                    "The shortest such run takes # messages."
                 )
             }
             Self::Undecided { states, moves: 0 } => {
-                count!(*states, "Not decided: # state tried.", "Not decided: # states tried.")
+                count!(*states, "Not decided: # state checked.", "Not decided: # states checked.")
             }
             Self::Undecided { states, moves } => count!(
                 *states,
-                "Not decided: # state tried, all runs of up to {moves} messages.",
-                "Not decided: # states tried, all runs of up to {moves} messages."
+                "Not decided: # state checked, covering all runs of up to {moves} messages.",
+                "Not decided: # states checked, covering all runs of up to {moves} messages."
             ),
             Self::Unsupported(reason) => text!("Not decided. {reason}"),
         }
@@ -250,7 +254,7 @@ impl Shortest {
         steps.push(Step { stop: true, ..step(self.at, format!("{}.", question.words())) });
         steps[0].caption = [&self.start[..], &[steps[0].caption.clone()]].concat().join(" ");
         let rule = if self.is_shortest {
-            text!("These operations can\u{2019}t do this in fewer steps.")
+            text!("No run of these operations shows this in fewer steps.")
         } else {
             text!("The search reached its limit, so there may be a run with fewer steps.")
         };

@@ -147,7 +147,7 @@ fn faults(faults: Faults, loses_disks: bool) -> Vec<String> {
     }
     if clauses.is_empty() {
         clauses
-            .push(text!("none, but a message between nodes may be late for any time").to_owned());
+            .push(text!("none, but messages between nodes can be delayed for any time").to_owned());
     }
     clauses
 }
@@ -165,7 +165,7 @@ fn starting_states(setting: &Setting, script: &Script) -> Vec<String> {
     } else if setting.has_skew() && store.quorum.register {
         clauses.push(text!("the slowest and the fastest clock take part"));
     } else if setting.has_skew() {
-        clauses.push(text!("the slowest or the fastest clock has stamped the old value"));
+        clauses.push(text!("the old value has the timestamp of the slowest or the fastest clock"));
     } else if orders_by_clocks(store) {
         clauses.push(text!("the clocks agree"));
     }
@@ -185,8 +185,8 @@ fn left_out(setting: &Setting, script: &Script, question: Question) -> Vec<Strin
     let store = &setting.store;
     let latest_wins = store.versions.order == Order::LastWriteWins && !store.quorum.register;
     let all = [
-        (true, text!("further operations, and requests of one client that overlap")),
-        (true, text!("changes of the settings or of the members")),
+        (true, text!("more operations, and overlapping requests by one client")),
+        (true, text!("changes of settings or membership")),
         (true, text!("delays between a client and its coordinator")),
         (
             !setting.has_own_nodes && setting.nodes(script) == setting.cluster.n,

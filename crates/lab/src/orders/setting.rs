@@ -138,7 +138,8 @@ impl Setting {
     pub fn with_faults(self, faults: Faults) -> Result<Self, String> {
         if self.is_sloppy() && faults.timeouts > 0 {
             let reason = text!(
-                "Timeouts are not tried with a sloppy quorum: suspicions would change meanwhile."
+                "Model checking does not support timeouts with a sloppy quorum, because suspicions \
+                 would change during them."
             );
             return Err(reason.to_owned());
         }

@@ -39,13 +39,16 @@ pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) 
             _ => text!("A message from {from} reaches {to}: {kind}.", kind = kind_name(kind)),
         },
         Move::Duplicate(Sent { from, to, kind, .. }) => {
-            text!("A copy of a message from {from} reaches {to}: {kind}.", kind = kind_name(kind))
+            text!(
+                "A duplicate of a message from {from} reaches {to}: {kind}.",
+                kind = kind_name(kind)
+            )
         }
         Move::Lose(Sent { from, to, kind, .. }) => {
             text!("A message from {from} to {to} is lost: {kind}.", kind = kind_name(kind))
         }
-        Move::Crash { node, is_wiped: false } => text!("{node} crashes and starts again."),
-        Move::Crash { node, is_wiped: true } => text!("{node} loses its disk and starts again."),
-        Move::Timeout => text!("Nothing arrives, until everybody gives up.").to_owned(),
+        Move::Crash { node, is_wiped: false } => text!("{node} crashes and restarts."),
+        Move::Crash { node, is_wiped: true } => text!("{node} loses its disk and restarts."),
+        Move::Timeout => text!("No message arrives until all requests time out.").to_owned(),
     }
 }

@@ -16,7 +16,7 @@ pub enum LinkError {
     #[error(
         "{}",
         text!(
-            "this link is damaged: a part of it is missing or was changed, so its run can't be shown"
+            "this link is damaged: part of it is missing or was changed, so its run can't be shown"
         )
     )]
     Damaged,
@@ -24,7 +24,7 @@ pub enum LinkError {
     #[error(
         "{}",
         text!(
-            "this link is of format {found}, but this version of Ringside reads format {LINK_FORMAT}: open it with the version that made it"
+            "this link has format {found}, but this version of Ringside reads format {LINK_FORMAT}: open it with the version that made it"
         )
     )]
     Format {
@@ -35,7 +35,7 @@ pub enum LinkError {
     #[error(
         "{}",
         text!(
-            "the run is too long for a link, which can have {most} characters: save it as a scenario file instead"
+            "the run is too long for a link, which can have up to {most} characters: save it as a scenario file instead"
         )
     )]
     TooLong {
@@ -89,22 +89,22 @@ impl Reason for CommandError {
                 "regions.count",
                 count!(
                     centres as u64,
-                    "there is # data centre, and it is the only region",
-                    "there are # data centres, and they are the regions"
+                    "there is # data centre, so there must be one region",
+                    "there are # data centres, so there must be as many regions"
                 ),
             ),
             Self::PlanInThePast { at, now } => {
                 let [at, now] = [at, now].map(|instant| number(&instant.to_string()));
-                ("plan.at", text!("{at} is not ahead: the clock stands at {now}"))
+                ("plan.at", text!("{at} is not in the future: the time is now {now}"))
             }
             Self::NothingToRetry(person) => {
                 ("retry", text!("{who} has made no request yet", who = person.name()))
             }
             Self::ScheduleFull => {
-                ("plan", text!("{MOST_EVENTS} are planned already, and that is the most"))
+                ("plan", text!("at most {MOST_EVENTS} commands can be scheduled"))
             }
             Self::NotPlanned(number) => {
-                ("cancel", text!("nothing is planned under the number {number}, or no longer"))
+                ("cancel", text!("there is no scheduled command with the number {number}"))
             }
         };
         format!("{field}: {reason}")

@@ -28,13 +28,13 @@ pub fn between<T: PartialOrd + Display + Copy>(
         return Ok(());
     }
     let (low, high) = (bounds.start(), bounds.end());
-    Err(ScenarioError::new(path, text!("{value} is out of bounds: it takes {low} to {high}")))
+    Err(ScenarioError::new(path, text!("{value} is out of bounds: use {low} to {high}")))
 }
 
 /// Checks that a duration is neither zero nor too long.
 pub(crate) fn positive(path: &str, duration: Duration) -> Check {
     if duration == Duration::ZERO {
-        return Err(ScenarioError::new(path, text!("must be longer than no time at all")));
+        return Err(ScenarioError::new(path, text!("must be longer than zero")));
     }
     not_too_long(path, duration)
 }
@@ -54,7 +54,7 @@ pub(crate) fn not_too_long(path: &str, duration: Duration) -> Check {
 /// Names the field at `path`, with the bounds.
 pub fn short(path: &str, text: &str, most: usize) -> Check {
     if text.len() > most {
-        let reason = text!("{length} bytes long, but {most} is the most", length = text.len());
+        let reason = text!("{length} bytes long, but the maximum is {most}", length = text.len());
         return Err(ScenarioError::new(path, reason));
     }
     Ok(())

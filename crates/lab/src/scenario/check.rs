@@ -64,8 +64,10 @@ impl Scenario {
         let slo = self.slo.check();
         slo.map_err(|error| ScenarioError::new(error.path, error.reason.reason()).within("slo"))?;
         if self.events.len() > MOST_EVENTS {
-            let reason =
-                text!("{count} entries, but {MOST_EVENTS} is the most", count = self.events.len());
+            let reason = text!(
+                "{count} entries, but the maximum is {MOST_EVENTS}",
+                count = self.events.len()
+            );
             return Err(ScenarioError::new("events", reason));
         }
         // Commands in the order of their times: later ones may name the nodes that have joined before.

@@ -77,7 +77,7 @@ impl de::Visitor<'_> for SkewText {
     type Value = Skew;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(text!("a duration with its sign and unit, as \"-250ms\""))
+        f.write_str(text!("a duration with a sign and a unit, such as \"-250ms\""))
     }
 
     fn visit_str<E: de::Error>(self, text: &str) -> Result<Skew, E> {

@@ -15,7 +15,7 @@ use super::{Clock, LatencyModel, Legs, Load, Service, legs};
 use crate::scenario::ScenarioError;
 use crate::words::{
     Person, client_name, client_text, coordinator_words, few_links, joined, levels_words,
-    update_order,
+    operation_name, update_order,
 };
 
 /// A command of the user or of a scenario's schedule. Commands are data: a run is a scenario, a seed and
@@ -386,11 +386,11 @@ impl Command {
                     Some(node) => client_name(ClientId::at(*node)),
                     None => text!("you").to_owned(),
                 };
-                text!("let {client} know what you have read of {key}", key = client_text(key))
+                text!("tell {client} which versions of {key} you have read", key = client_text(key))
             }
             Self::InformPeople { key } => {
                 let [first, second] = Person::PLAYED.map(Person::name);
-                text!("let {first} and {second} know the value of {key}", key = client_text(key))
+                text!("tell {first} and {second} the value of {key}", key = client_text(key))
             }
             Self::Quorum { n, r, w } => text!("set N, R, W to {n}, {r}, {w}"),
             Self::Levels { read, write } => text!(
@@ -398,19 +398,22 @@ impl Command {
                 levels = levels_words(Levels { read: *read, write: *write })
             ),
             Self::Load(load) if load.on => {
-                text!("put {rate} operations a second on", rate = number(&load.rate.to_string()))
+                text!(
+                    "start a workload of {rate} operations a second",
+                    rate = number(&load.rate.to_string())
+                )
             }
-            Self::Load(_) => text!("take the load off").to_owned(),
-            Self::Service(_) => text!("change how long nodes take for a message").to_owned(),
+            Self::Load(_) => text!("stop the workload").to_owned(),
+            Self::Service(_) => text!("change the nodes\u{2019} service time").to_owned(),
             Self::Coordinator(choice) => {
-                text!("let clients ask {node}", node = coordinator_words(*choice))
+                text!("send requests to {node}", node = coordinator_words(*choice))
             }
-            Self::Settings(_) => text!("change the settings of the store").to_owned(),
-            Self::Latency(_) | Self::Legs(_) => text!("change how long messages take").to_owned(),
-            Self::Regions(_) => text!("change which nodes are far from which").to_owned(),
+            Self::Settings(_) => text!("change the store\u{2019}s settings").to_owned(),
+            Self::Latency(_) | Self::Legs(_) => text!("change the network latency").to_owned(),
+            Self::Regions(_) => text!("change the regions").to_owned(),
             Self::Loss(share) => text!("lose {share:.1}% of messages", share = share * 100.0),
             Self::Duplication(share) => {
-                text!("double {share:.1}% of messages", share = share * 100.0)
+                text!("duplicate {share:.1}% of messages", share = share * 100.0)
             }
             Self::Reordering(share) => {
                 text!("reorder {share:.1}% of messages", share = share * 100.0)
@@ -423,13 +426,13 @@ impl Command {
             Self::Restart(node) => text!("restart {node}"),
             Self::Wipe(node) => text!("wipe {node}"),
             Self::Pause(node) => text!("pause {node}"),
-            Self::Resume(node) => text!("let {node} go on"),
+            Self::Resume(node) => text!("resume {node}"),
             Self::Slow { node, by: Duration::ZERO } => {
-                text!("let {node} be as fast as the others")
+                text!("restore the speed of {node}")
             }
-            Self::Slow { node, by } => text!("slow {node} down by {by} a message"),
+            Self::Slow { node, by } => text!("slow {node} down by {by} per message"),
             Self::Clock(Clock { node, skew, .. }) => {
-                text!("set the wall clock of {node} off by {skew}")
+                text!("skew the wall clock of {node} by {skew}")
             }
             Self::Join(node) => text!("let {node} join"),
             Self::Leave(node) => text!("let {node} leave"),
@@ -437,15 +440,15 @@ impl Command {
             Self::Partition(side) => {
                 text!("cut {nodes} off from the others", nodes = joined(side))
             }
-            Self::Isolate(node) => text!("cut {node} off from everybody"),
-            Self::Heal => text!("make every link whole").to_owned(),
+            Self::Isolate(node) => text!("isolate {node}"),
+            Self::Heal => text!("heal the network").to_owned(),
             Self::Cut(links) => text!("cut {links}", links = few_links(&pairs(links))),
-            Self::Mend(links) => text!("mend {links}", links = few_links(&pairs(links))),
+            Self::Mend(links) => text!("heal {links}", links = few_links(&pairs(links))),
             Self::Clog(DirectedLink { from, to }) => text!("clog {from} to {to}"),
             Self::Unclog(DirectedLink { from, to }) => text!("unclog {from} to {to}"),
             Self::SlowLink { from, to, by } => text!("slow {from} to {to} by {by}"),
             Self::LossyLink { from, to, share: None } => {
-                text!("let {from} to {to} lose no more than it did")
+                text!("stop the extra loss from {from} to {to}")
             }
             Self::LossyLink { from, to, share: Some(share) } => {
                 text!("lose {share:.1}% from {from} to {to}", share = share * 100.0)
@@ -456,8 +459,8 @@ impl Command {
             Self::Drop(MessageId(id)) => text!("drop message {id}"),
             Self::Duplicate(MessageId(id)) => text!("duplicate message {id}"),
             Self::Delay { message: MessageId(id), by } => text!("delay message {id} by {by}"),
-            Self::Plan(planned) => text!("plan to {order}", order = planned.command.words()),
-            Self::Cancel(number) => text!("cancel plan {number}"),
+            Self::Plan(planned) => text!("schedule: {order}", order = planned.command.words()),
+            Self::Cancel(number) => text!("cancel scheduled command {number}"),
         }
     }
 }
@@ -473,8 +476,10 @@ fn asked(request: UserRequest<'_>) -> String {
         Some(value) if request.operation.is_update() => {
             update_order(request.operation, &client_text(value), &key)
         }
-        Some(value) => format!("{} {key} = {}", request.operation, client_text(value)),
-        None => format!("{} {key}", request.operation),
+        Some(value) => {
+            format!("{} {key} = {}", operation_name(request.operation), client_text(value))
+        }
+        None => format!("{} {key}", operation_name(request.operation)),
     };
     let order = match request.through {
         Some(node) => text!("{order} through {node}"),
@@ -488,7 +493,7 @@ fn check_asked(asked: &UserRequest<'_>, nodes: u16) -> Check {
     match (asked.operation, asked.value) {
         (Operation::Get | Operation::Delete, None) => {}
         (Operation::Get | Operation::Delete, Some(_)) => {
-            return Err(ScenarioError::new("value", text!("a get or a delete has no value")));
+            return Err(ScenarioError::new("value", text!("a get or a delete takes no value")));
         }
         (_, Some(value)) => short("value", value, LONGEST_VALUE)?,
         (operation, None) => {
@@ -522,7 +527,7 @@ fn check_replicas(n: u16, nodes: u16) -> Check {
 
 fn check_join(node: NodeId, nodes: u16) -> Check {
     if node.0 >= MAX_NODES {
-        return Err(ScenarioError::new("", text!("{MAX_NODES} nodes is the most")));
+        return Err(ScenarioError::new("", text!("the maximum is {MAX_NODES} nodes")));
     }
     if node.0 <= nodes {
         return Ok(());

@@ -22,7 +22,7 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
     // Text that was pasted may begin with the byte order mark of its file.
     let text = plain_json(text.strip_prefix('\u{feff}').unwrap_or(text));
     if text.trim().is_empty() {
-        return Err(ScenarioError::new("", text!("there is no text in it")));
+        return Err(ScenarioError::new("", text!("it is empty")));
     }
     serde_json::from_str(&text).map_err(|error| {
         let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
@@ -35,14 +35,14 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
         let reason = if rest.starts_with(CURLY_QUOTES) || has_curly_end(before.unwrap_or(line)) {
             text!("not JSON: replace the curly quotation marks with straight ones (\")").to_owned()
         } else if rest.starts_with('\'') {
-            text!("not JSON: texts and names stand in double quotation marks, not in single ones")
+            text!("not JSON: strings and field names need double quotes, not single quotes")
                 .to_owned()
         } else if rest.starts_with('#') {
             text!("not JSON: a comment begins with //, not with #").to_owned()
         } else if rest.starts_with("/*") {
-            text!("not JSON: this comment never ends").to_owned()
+            text!("not JSON: this comment is never closed").to_owned()
         } else if reason == "key must be a string" {
-            text!("not JSON: the name of a field stands in double quotation marks").to_owned()
+            text!("not JSON: a field name needs double quotes").to_owned()
         } else if reason == "trailing characters" {
             text!("not JSON: there is more text after the end of the first value").to_owned()
         } else if error.is_eof() {
@@ -143,7 +143,7 @@ pub fn repeated_fields(text: &str) -> Vec<String> {
                 if let Some(first) = objects.last_mut().and_then(|names| names.insert(string, line))
                 {
                     let name = shortened(&String::from_utf8_lossy(string), 60);
-                    warnings.push(text!("line {line}: the field {name} appears twice, so the one in line {first} is ignored"));
+                    warnings.push(text!("line {line}: the field {name} appears twice, so its value on line {first} is ignored"));
                 }
             }
             _ => {}
@@ -175,10 +175,10 @@ mod tests {
             ("{\"a\": \u{201c}b\u{201d}}", "line 1, column 7: not JSON: replace the curly"),
             ("{\u{201e}a\u{201c}: 1}", "replace the curly"),
             ("{\"a\": \"b\u{201d},\n\"c\": 1}", "replace the curly"),
-            ("{'a': 1}", "not in single ones"),
-            ("{a: 1}", "the name of a field stands in double"),
+            ("{'a': 1}", "not single quotes"),
+            ("{a: 1}", "a field name needs double"),
             ("{\n# why\n}", "line 2, column 1: not JSON: a comment begins with //"),
-            ("{\"a\": /* why", "never ends"),
+            ("{\"a\": /* why", "never closed"),
             ("[,]", "expected value"),
         ] {
             let error = read_json(text).expect_err(text).to_string();
@@ -189,7 +189,7 @@ mod tests {
     #[test]
     fn only_a_field_of_the_same_object_is_repeated() {
         let text = "{\"a\": {\"b\": 1},\n\"b\": [{\"a\": \":\"}, {\"a\": 2}],\n\"a\": 3}";
-        let expected = "line 3: the field \"a\" appears twice, so the one in line 1 is ignored";
+        let expected = "line 3: the field \"a\" appears twice, so its value on line 1 is ignored";
         assert_eq!(repeated_fields(text), [expected]);
     }
 

@@ -38,7 +38,7 @@ impl Scenario {
             if self.keys[..index].iter().any(|other| other.key == placed.key) {
                 return Err(within(ScenarioError::new(
                     "key",
-                    text!("{at} is there twice", at = placed.key),
+                    text!("{at} appears twice", at = placed.key),
                 )));
             }
         }

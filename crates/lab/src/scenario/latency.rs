@@ -123,7 +123,7 @@ impl LatencyModel {
 
 fn mixture(parts: &[Part]) -> Result<Latency, ScenarioError> {
     if parts.len() > MOST_PARTS {
-        let reason = text!("{count} parts, but {MOST_PARTS} is the most", count = parts.len());
+        let reason = text!("{count} parts, but the maximum is {MOST_PARTS}", count = parts.len());
         return Err(ScenarioError::new("", reason));
     }
     let part = |(index, part): (usize, &Part)| {

@@ -158,7 +158,7 @@ impl<'de> Visitor<'de> for NameOrModels {
     type Value = Legs;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(text!("the name of a preset, as \"LNKD-DISK\", or the legs w, a, r and s"))
+        f.write_str(text!("the name of a preset, such as \"LNKD-DISK\", or the legs w, a, r and s"))
     }
 
     fn visit_str<E: de::Error>(self, name: &str) -> Result<Legs, E> {

@@ -34,11 +34,11 @@ pub(super) fn check_link(link: DirectedLink, nodes: u16) -> Check {
 pub(super) fn check_links(links: &[DirectedLink], nodes: u16) -> Check {
     if links.is_empty() {
         let link = r#"{"from": "A", "to": "B"}"#;
-        return Err(ScenarioError::new("", text!("name at least one link, as {link}")));
+        return Err(ScenarioError::new("", text!("name at least one link, such as {link}")));
     }
     let most = usize::from(MAX_NODES) * usize::from(MAX_NODES);
     if links.len() > most {
-        let reason = text!("{count} links, but {most} is the most", count = links.len());
+        let reason = text!("{count} links, but the maximum is {most}", count = links.len());
         return Err(ScenarioError::new("", reason));
     }
     let mut links = links.iter().enumerate();
@@ -60,7 +60,7 @@ pub(super) fn check_swizzle(isolated: &[NodeId], every: Duration, nodes: u16) ->
         }
     }
     if nodes < 2 {
-        let reason = text!("a node that is alone can't be isolated");
+        let reason = text!("the only node of a cluster can't be isolated");
         return Err(ScenarioError::new("nodes", reason));
     }
     Ok(())

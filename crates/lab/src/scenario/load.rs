@@ -105,8 +105,10 @@ impl Load {
     /// Names the value that is impossible.
     pub fn check(&self) -> Check {
         if !(self.rate > 0.0 && self.rate <= MOST_RATE) {
-            let reason =
-                text!("{rate} is out of bounds: above 0, at most {MOST_RATE}", rate = self.rate);
+            let reason = text!(
+                "{rate} is out of bounds: use a rate above 0 and up to {MOST_RATE}",
+                rate = self.rate
+            );
             return Err(ScenarioError::new("rate", reason));
         }
         between("read_share", self.read_share, 0.0..=1.0)?;
@@ -118,7 +120,7 @@ impl Load {
         between("insert_share", self.insert_share, 0.0..=1.0)?;
         let total = self.modify_share + self.insert_share;
         if total > 1.0 {
-            let reason = text!("with modify_share it makes {total}, but 1 is the most");
+            let reason = text!("together with modify_share it makes {total}, but the maximum is 1");
             return Err(ScenarioError::new("insert_share", reason));
         }
         between("keys", self.keys, 1..=Popularity::MOST_KEYS)?;

@@ -35,14 +35,14 @@ pub(super) fn check(names: &Names) -> Check {
     let mut taken: Vec<&str> = Vec::new();
     for (field, list, most, longest) in lists {
         if list.len() > most {
-            let reason = text!("{number} entries, but {most} is the most", number = list.len());
+            let reason = text!("{number} entries, but the maximum is {most}", number = list.len());
             return Err(ScenarioError::new(field, reason));
         }
         for (index, name) in list.iter().enumerate() {
             let place = format!("{field}[{index}]");
             check_name(name, longest).map_err(|error| error.within(&place))?;
             if taken.contains(&name.as_str()) {
-                return Err(ScenarioError::new(place, text!("{at} is there twice", at = name)));
+                return Err(ScenarioError::new(place, text!("{at} appears twice", at = name)));
             }
             taken.push(name);
         }

@@ -32,7 +32,7 @@ impl Cluster {
         let Some(placement) = &self.placement else { return Ok(()) };
         let centres = placement.replicas.len();
         if centres == 0 {
-            let reason = text!("name the replicas of one data centre at least");
+            let reason = text!("give the replicas of at least one data centre");
             return Err(ScenarioError::new("placement.replicas", reason));
         }
         for (centre, &replicas) in (0..).zip(&placement.replicas) {
@@ -42,7 +42,7 @@ impl Cluster {
         }
         self.check_replicas(self.n)?;
         if placement.racks.len() > usize::from(MAX_NODES) {
-            let reason = text!("a cluster has {MAX_NODES} nodes at most");
+            let reason = text!("a cluster can have at most {MAX_NODES} nodes");
             return Err(ScenarioError::new("placement.racks", reason));
         }
         if regions.map_or(1, |regions| usize::from(regions.count)) != centres {

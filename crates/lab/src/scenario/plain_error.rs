@@ -26,20 +26,22 @@ pub(super) fn plain_reason(reason: &str) -> String {
 /// Returns the reason why a text is no name or no time, which the store gives in English, in the language of the reader.
 fn reason_of_text(reason: &str) -> Option<String> {
     let written = |after| reason.strip_suffix(after);
-    if let Some(name) = written(" is no node's name: nodes are called A, B, C and so on") {
-        return Some(text!("{name} is no node's name: nodes are called A, B, C and so on"));
+    if let Some(name) = written(" is not a node name: nodes are called A, B, C and so on") {
+        return Some(text!("{name} is not a node name: nodes are called A, B, C and so on"));
     }
     if let Some(written) = written(" is too long") {
         return Some(text!("{written} is too long"));
     }
-    if let Some(written) = written(" is below zero, but a duration is zero or more") {
-        return Some(text!("{written} is below zero, but a duration is zero or more"));
+    if let Some(written) = written(" is negative, but a duration must be zero or more") {
+        return Some(text!("{written} is negative, but a duration must be zero or more"));
     }
     let written = written(
-        " is no duration: write a number and a unit (us, ms, s, min, h, d), as in \"250ms\"",
+        " is not a valid duration: write a number and a unit (us, ms, s, min, h, d), as in \
+         \"250ms\"",
     )?;
     Some(text!(
-        "{written} is no duration: write a number and a unit (us, ms, s, min, h, d), as in \"250ms\""
+        "{written} is not a valid duration: write a number and a unit (us, ms, s, min, h, d), as in \
+         \"250ms\""
     ))
 }
 
@@ -49,7 +51,7 @@ fn plain_value(found: &str) -> &str {
     match found {
         "map" => text!("an object"),
         "sequence" => text!("a list"),
-        "unit variant" => text!("a name alone"),
+        "unit variant" => text!("a name without a value"),
         _ => value.map_or(found, |value| value.trim_end_matches('`')),
     }
 }
@@ -64,13 +66,13 @@ fn plain_type(expected: &str) -> String {
         "i32" | "i64" => text!("a whole number").to_owned(),
         "f64" => text!("a number").to_owned(),
         "struct" | "map" => text!("an object with fields").to_owned(),
-        "newtype" => text!("an object that gives the name a value").to_owned(),
+        "newtype" => text!("an object with this name as its field").to_owned(),
         _ => match expected {
             "a sequence" => text!("a list"),
             "a boolean" => text!("true or false"),
-            "a string" => text!("a text"),
-            "a duration with its unit, as \"250ms\"" => {
-                text!("a duration with its unit, as \"250ms\"")
+            "a string" => text!("a string"),
+            "a duration with a unit, such as \"250ms\"" => {
+                text!("a duration with a unit, such as \"250ms\"")
             }
             "string or map" => text!("a name, or an object with one field"),
             other => other,

@@ -25,7 +25,7 @@ impl Planned {
     pub(super) fn check(&self, nodes: u16) -> Check {
         not_too_long("at", self.at)?;
         if matches!(*self.command, Command::Plan(_) | Command::Cancel(_)) {
-            let reason = text!("plans are made and cancelled at once, not later");
+            let reason = text!("a plan cannot schedule or cancel another plan");
             return Err(ScenarioError::new("do", reason));
         }
         self.command.check(nodes).map_err(|error| error.within("do"))
@@ -65,11 +65,11 @@ impl<'de> Deserialize<'de> for Planned {
         let (at, inner) = <(Duration, Vec<u8>)>::deserialize(deserializer)?;
         let (kind, _) = postcard::take_from_bytes::<u32>(&inner).map_err(de::Error::custom)?;
         if kind == PLAN {
-            return Err(de::Error::custom("a plan can't hold another one"));
+            return Err(de::Error::custom("a plan can't contain another plan"));
         }
         let (command, rest) = postcard::take_from_bytes(&inner).map_err(de::Error::custom)?;
         if !rest.is_empty() {
-            return Err(de::Error::custom("a plan is longer than what is planned"));
+            return Err(de::Error::custom("a plan has extra data after its command"));
         }
         Ok(Self { at, command: Box::new(command) })
     }

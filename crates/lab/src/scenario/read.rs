@@ -112,7 +112,7 @@ pub fn deserialize<T: DeserializeOwned>(value: &Value) -> Result<T, ScenarioErro
                 .rsplit_once('.')
                 .filter(|_| text.as_bytes().get(error.column()) == Some(&b','));
             let reason =
-                text!("this takes exactly one field; a second command needs an event of its own");
+                text!("this takes exactly one field; a second command needs its own event");
             return ScenarioError::new(choice.map_or(&*path, |(choice, _)| choice), reason);
         }
         ScenarioError::new(path, plain_reason(reason))
@@ -134,20 +134,23 @@ pub fn set(scenario: &mut Value, path: &str, text: &str) -> Result<(), ScenarioE
     for name in path.split('.') {
         let error = |reason: &str| ScenarioError::new(path, reason);
         if name.is_empty() {
-            return Err(error("a path is made of names with a dot between them, as cluster.r"));
+            return Err(error("a path is a list of names separated by dots, such as cluster.r"));
         }
         place = match place {
             Value::Object(fields) => fields.entry(name).or_insert(Value::Null),
             Value::Array(items) => {
-                let index: usize = name.parse().map_err(|_| error("an array takes a number"))?;
-                items.get_mut(index).ok_or_else(|| error("the array is shorter than that"))?
+                let index: usize =
+                    name.parse().map_err(|_| error("an array needs a number as its index"))?;
+                items
+                    .get_mut(index)
+                    .ok_or_else(|| error("the index is past the end of the array"))?
             }
             Value::Null => {
                 *place = Value::Object(serde_json::Map::new());
                 let Value::Object(fields) = place else { continue };
                 fields.entry(name).or_insert(Value::Null)
             }
-            _ => return Err(error(&format!("{name:?} can't be inside a plain value"))),
+            _ => return Err(error(&format!("{name:?} is inside a value that has no fields"))),
         };
     }
     *place = serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.to_owned()));

@@ -64,14 +64,14 @@ impl PlacedTokens {
         between("ring", self.ring, 1..=MOST_POSITIONS)?;
         let given = self.at.len();
         if given < usize::from(nodes) || given > usize::from(MAX_NODES) {
-            let reason = text!("{given} positions, but it takes {nodes} to {MAX_NODES}");
+            let reason = text!("{given} positions, but it needs {nodes} to {MAX_NODES}");
             return Err(ScenarioError::new("at", reason));
         }
         for (index, at) in self.at.iter().enumerate() {
             let place = format!("at[{index}]");
             between(&place, *at, 0..=self.ring - 1)?;
             if self.at[..index].contains(at) {
-                return Err(ScenarioError::new(place, text!("{at} is there twice")));
+                return Err(ScenarioError::new(place, text!("{at} appears twice")));
             }
         }
         Ok(())
@@ -115,7 +115,7 @@ impl<'de> Visitor<'de> for NumberOrPlaced {
     type Value = Tokens;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(text!("a number of random tokens, or the fields ring and at of placed ones"))
+        f.write_str(text!("a number of random tokens, or an object with the fields ring and at"))
     }
 
     fn visit_u64<E: de::Error>(self, tokens: u64) -> Result<Tokens, E> {
@@ -179,14 +179,14 @@ mod tests {
     fn impossible_tokens_are_refused_with_their_place() {
         let placed = |at: &[u32]| json!({"ring": 1000, "at": at});
         for (tokens, expected) in [
-            (json!(0), "cluster.tokens: 0 is out of bounds: it takes 1 to 256"),
+            (json!(0), "cluster.tokens: 0 is out of bounds: use 1 to 256"),
             (json!(70_000), "cluster.tokens: expected a number of random tokens"),
             (json!([8]), "cluster.tokens: expected a number of random tokens"),
             (json!({"ring": 1000}), "cluster.tokens: missing field `at`"),
             (json!({"ring": 0, "at": [0, 0, 0, 0, 0]}), "cluster.tokens.ring: 0 is out of bounds"),
-            (placed(&[1, 2, 3, 4]), "cluster.tokens.at: 4 positions, but it takes 5 to 100"),
+            (placed(&[1, 2, 3, 4]), "cluster.tokens.at: 4 positions, but it needs 5 to 100"),
             (placed(&[1, 2, 3, 4, 1000]), "cluster.tokens.at[4]: 1000 is out of bounds"),
-            (placed(&[1, 2, 3, 2, 5]), "cluster.tokens.at[3]: 2 is there twice"),
+            (placed(&[1, 2, 3, 2, 5]), "cluster.tokens.at[3]: 2 appears twice"),
         ] {
             let refusal = ring(tokens.clone()).expect_err("impossible");
             assert!(refusal.contains(expected), "{tokens}: {refusal}");

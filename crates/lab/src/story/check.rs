@@ -21,7 +21,7 @@ impl Story {
         let error = |path: &str, reason: String| Err(ScenarioError::new(path, reason));
         if self.steps.is_empty() || self.steps.len() > MOST_STEPS {
             let count = self.steps.len();
-            return error("steps", text!("{count} entries, but it takes 1 to {MOST_STEPS}"));
+            return error("steps", text!("{count} entries, but it needs 1 to {MOST_STEPS}"));
         }
         for (index, step) in self.steps.iter().enumerate() {
             step.check(nodes).map_err(|error| error.within(format!("steps[{index}]")))?;

@@ -37,8 +37,13 @@ pub fn scenario() -> Scenario {
         max: Duration::from_ms(max),
     };
     Scenario {
-        title: label!("A write, and a read at once").english().to_owned(),
-        description: label!("A client writes through A, and another one reads through E as soon as the write counts. They go on until you write or read yourself.").english().to_owned(),
+        title: label!("A write, then an immediate read").english().to_owned(),
+        description: label!(
+            "A client writes through A, and another client reads through E as soon as the write \
+             succeeds. They continue until you write or read yourself."
+        )
+        .english()
+        .to_owned(),
         seed: SEED,
         cluster: Cluster { nodes: 5, r: 1, ..Cluster::default() },
         network: Network { latency: between(2, 80), ..Network::default() },

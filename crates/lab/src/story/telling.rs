@@ -60,9 +60,7 @@ pub struct Untold {
 impl fmt::Display for Untold {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (step, condition) = (self.step + 1, self.condition);
-        f.write_str(&text!(
-            "the moment of step {step} ({condition}) did not come within the scenario"
-        ))
+        f.write_str(&text!("step {step} ({condition}) did not happen before the scenario ended"))
     }
 }
 

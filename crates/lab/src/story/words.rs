@@ -32,14 +32,14 @@ impl Moment {
         let read = |of| subject(of, text!("a read"));
         let write = |of| subject(of, text!("a write"));
         match self {
-            Self::At(at) => text!("it is {at}"),
+            Self::At(at) => text!("the time is {at}"),
             Self::Begins(of) => text!("{operation} begins", operation = any(of)),
             Self::Succeeds(of) => text!("{operation} succeeds", operation = any(of)),
             Self::Fails(of) => text!("{operation} fails", operation = any(of)),
             Self::StaleRead(of) => text!("{read} is stale", read = read(of)),
             Self::BackwardRead(of) => text!("{read} goes back in time", read = read(of)),
             Self::MissedWrite(of) => {
-                text!("{read} lacks its client\u{2019}s own write", read = read(of))
+                text!("{read} misses its client\u{2019}s own write", read = read(of))
             }
             Self::Conflict(of) => text!("{read} returns siblings", read = read(of)),
             Self::NotFound(of) => text!("{read} finds nothing", read = read(of)),
@@ -47,7 +47,10 @@ impl Moment {
                 text!("{write} is acknowledged and then lost", write = write(of))
             }
             Self::Overwritten(of) => {
-                text!("{write} is overwritten by one that had read the same", write = write(of))
+                text!(
+                    "{write} is overwritten by a client that had read the same version",
+                    write = write(of)
+                )
             }
             Self::Alert(_) => text!("an alert begins or ends").to_owned(),
             Self::Changed(change) => changed(*change).to_owned(),
@@ -57,7 +60,7 @@ impl Moment {
             }
             Self::HintDelivered(of) => event(of, text!("delivers a hint"), text!("to" in "node")),
             Self::HintsExpired(of) => {
-                event(of, text!("drops hints that are too old"), text!("for" in "node"))
+                event(of, text!("drops expired hints"), text!("for" in "node"))
             }
             Self::ReadRepair(of) => {
                 event(of, text!("is repaired by a read"), text!("by" in "node"))
@@ -85,7 +88,7 @@ impl Moment {
             Self::TombstoneDropped(of) => {
                 event(of, text!("drops a tombstone"), text!("of" in "node"))
             }
-            Self::Truncated(of) => event(of, text!("cuts a clock"), text!("of" in "node")),
+            Self::Truncated(of) => event(of, text!("truncates a clock"), text!("of" in "node")),
             Self::MailboxFull(of) => event(
                 of,
                 text!("refuses a message because its mailbox is full"),
@@ -99,7 +102,7 @@ impl Moment {
 fn subject(of: &OfOperation, usual: &str) -> String {
     let mut words = match of.operation {
         Some(Operation::Get) => text!("a read"),
-        Some(Operation::Put) => text!("a put"),
+        Some(Operation::Put) => text!("a write"),
         Some(Operation::Delete) => text!("a delete"),
         Some(Operation::Add) => text!("an add"),
         Some(Operation::Subtract) => text!("a subtraction"),
@@ -134,15 +137,15 @@ fn event(of: &OfNode, does: &str, towards: &str) -> String {
 fn changed(change: Change) -> &'static str {
     match change {
         Change::Crash => text!("a node crashes"),
-        Change::Restart => text!("a node starts again"),
+        Change::Restart => text!("a node restarts"),
         Change::Wipe => text!("a node loses its disk"),
         Change::Pause => text!("a node is paused"),
         Change::Resume => text!("a node is resumed"),
         Change::Cut => text!("links are cut"),
-        Change::Heal => text!("links are mended"),
+        Change::Heal => text!("links are healed"),
         Change::Quorum => text!("N, R or W changes"),
-        Change::Settings => text!("the settings of the store change"),
-        Change::Load => text!("the load changes"),
+        Change::Settings => text!("the store\u{2019}s settings change"),
+        Change::Load => text!("the workload changes"),
         Change::Latency => text!("the latency changes"),
         Change::Clock => text!("a wall clock is set"),
         Change::Join => text!("a node is asked to join"),

@@ -90,8 +90,8 @@ impl FrameDiff {
         );
         self.add(
             !whole.is_empty(),
-            || text!("{links} mended", links = linked(&whole)),
-            || text!("{links} whole", links = linked(&whole)),
+            || text!("{links} healed", links = linked(&whole)),
+            || text!("{links} not cut", links = linked(&whole)),
         );
         let [clogged, now_clogged] = [from.clogs.len() as u64, to.clogs.len() as u64];
         self.add(
@@ -120,11 +120,15 @@ impl FrameDiff {
             let rate = number(&to.load.rate.to_string());
             self.add(
                 differs,
-                || text!("the load is now at {rate} operations a second"),
-                || text!("the load was at {rate} operations a second"),
+                || text!("the workload is now {rate} operations a second"),
+                || text!("the workload was {rate} operations a second"),
             );
         } else {
-            self.add(differs, || text!("the load is now off"), || text!("the load was off"));
+            self.add(
+                differs,
+                || text!("the workload is now off"),
+                || text!("the workload was off"),
+            );
         }
     }
 
@@ -133,7 +137,7 @@ impl FrameDiff {
         self.add(
             delays(from) != delays(to),
             || text!("the delays between nodes were changed"),
-            || text!("the delays between nodes were others"),
+            || text!("the delays between nodes were different"),
         );
         let differ = |from: f64, to: f64| from.to_bits() != to.to_bits();
         let share = percent(to.loss);
@@ -151,8 +155,8 @@ impl FrameDiff {
         let share = percent(to.reordering);
         self.add(
             differ(from.reordering, to.reordering),
-            || text!("{share} of messages between nodes take a second delay now"),
-            || text!("{share} of messages between nodes took a second delay"),
+            || text!("{share} of messages between nodes are delayed a second time now"),
+            || text!("{share} of messages between nodes were delayed a second time"),
         );
     }
 
@@ -169,8 +173,8 @@ impl FrameDiff {
         );
         self.add(
             from.service != to.service,
-            || text!("the time that nodes take for a message changed"),
-            || text!("the time that nodes take for a message differed"),
+            || text!("the nodes\u{2019} service time changed"),
+            || text!("the nodes\u{2019} service time differed"),
         );
         let differs = from.chaos.to_bits() != to.chaos.to_bits();
         if to.chaos > 0.0 {
@@ -246,13 +250,13 @@ fn differences(from: &NodeFrame, to: &NodeFrame, back: bool) -> Vec<&'static str
     let (came, was) = if to.paused {
         (text!("paused" in "node"), text!("paused" in "node"))
     } else {
-        (text!("went on after a pause"), text!("not paused"))
+        (text!("resumed after a pause"), text!("not paused"))
     };
     add(from.paused != to.paused, came, was);
     let (came, was) = if to.slow_by > Duration::ZERO {
         (text!("slow now"), text!("slow" in "node"))
     } else {
-        (text!("as fast as the others again"), text!("not slow"))
+        (text!("back at full speed"), text!("not slow"))
     };
     add(from.slow_by != to.slow_by, came, was);
     let (came, was) = match to.status {

@@ -9,7 +9,7 @@ use ringside_store::{Instant, Key, Operation, RequestId, Response, Settings, Val
 use serde::Serialize;
 
 use super::answered::{Answered, Judge, Meter};
-use crate::words::{capital, client_name, read_result};
+use crate::words::{capital, client_name, operation_name, read_result};
 
 /// The most operations of one side that wait for the other side. Operations that only one side has, as after
 /// a command by hand, wait forever.
@@ -238,7 +238,7 @@ fn words(outcome: &Outcome) -> String {
         }
         Outcome::Answered(Response::Unavailable { .. }) => text!("no quorum").to_owned(),
         Outcome::Silence => text!("no answer in time").to_owned(),
-        Outcome::Refused => text!("no node took the request").to_owned(),
+        Outcome::Refused => text!("no node accepted the request").to_owned(),
     }
 }
 
@@ -249,7 +249,7 @@ fn difference(request: RequestId, ends: &[End; 2]) -> Difference {
     Difference {
         request,
         invoked: *at,
-        words: format!("{who}: {operation} {key}"),
+        words: format!("{who}: {} {key}", operation_name(*operation)),
         answers: [words(&a.outcome), words(&b.outcome)],
         took_ms: [a.took_us as f64 / 1e3, b.took_us as f64 / 1e3],
         told_both: Instant::from_us(at.as_us() + a.took_us.max(b.took_us)),

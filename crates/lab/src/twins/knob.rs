@@ -146,6 +146,8 @@ impl Knob {
             Self::N(count) | Self::R(count) | Self::W(count) => count.to_string(),
             Self::Loss(share) => format!("{}%", (share * 1e4).round() / 1e2),
             Self::Latency(Some(preset)) => preset.name().to_owned(),
+            // Released addresses spell this value differently from its label.
+            Self::Coordinator(CoordinatorChoice::Apart) => "no replica".to_owned(),
             _ => self.choice().map(Label::english).unwrap_or_default().to_owned(),
         }
     }
@@ -180,7 +182,7 @@ impl Knob {
             Self::Coordinator(CoordinatorChoice::Any) => label!("any node"),
             Self::Coordinator(CoordinatorChoice::Fixed) => label!("always the same"),
             Self::Coordinator(CoordinatorChoice::Fastest) => label!("the fastest"),
-            Self::Coordinator(CoordinatorChoice::Apart) => label!("no replica"),
+            Self::Coordinator(CoordinatorChoice::Apart) => label!("not a replica"),
             Self::Hints(on)
             | Self::AntiEntropy(on)
             | Self::Gossip(on)

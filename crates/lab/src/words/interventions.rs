@@ -12,18 +12,18 @@ use super::{joined, levels_words, list, setting_changes};
 pub fn intervention_words(intervention: &Intervention) -> String {
     match intervention {
         Intervention::Crash(node) => text!("{node} crashed: its memory is lost, its disk stays"),
-        Intervention::Restart(node) => text!("{node} is back on its disk"),
+        Intervention::Restart(node) => text!("{node} restarted from its disk"),
         Intervention::Wipe(node) => text!("{node} stopped and lost its disk"),
         Intervention::Pause(node) => {
             text!("{node} is paused: it keeps its memory and handles nothing")
         }
-        Intervention::Resume(node) => text!("{node} goes on"),
+        Intervention::Resume(node) => text!("{node} resumed"),
         Intervention::Slow { node, by: Duration::ZERO } => {
-            text!("{node} is as fast as the others")
+            text!("{node} is back at full speed")
         }
         Intervention::Slow { node, by } => text!("{node} takes {by} longer for each message"),
         Intervention::Clock { node, skew } if *skew == ClockSkew::default() => {
-            text!("{node}'s wall clock is right")
+            text!("{node}'s wall clock is correct")
         }
         Intervention::Clock { node, skew: ClockSkew { skew_us, drift_ppm } } => text!(
             "{node}'s wall clock is off by {skew} and drifts by {drift_ppm} parts per million",
@@ -31,48 +31,48 @@ pub fn intervention_words(intervention: &Intervention) -> String {
         ),
         Intervention::Join(node) => text!("{node} is told to join the cluster"),
         Intervention::Leave(node) => text!("{node} is told to leave the cluster"),
-        Intervention::Remove { node, by } => text!("{by} is told that {node} is gone for good"),
+        Intervention::Remove { node, by } => text!("{by} is told that {node} is gone permanently"),
         Intervention::Cut(links) => {
             text!("the network was cut: {links} blocked", links = few_links(links))
         }
         Intervention::Heal => text!("the network healed: no link is blocked").to_owned(),
         Intervention::Mend(links) => {
-            text!("the network was mended: {links} free again", links = few_links(links))
+            text!("{links} healed", links = few_links(links))
         }
         Intervention::Clog { from, to } => {
             text!("the link from {from} to {to} is clogged: messages wait")
         }
         Intervention::Unclog { from, to, released } => count!(
             released.len() as u64,
-            "the link from {from} to {to} is free: # message had waited",
-            "the link from {from} to {to} is free: # messages had waited"
+            "the link from {from} to {to} is unclogged: # message had waited",
+            "the link from {from} to {to} is unclogged: # messages had waited"
         ),
         Intervention::SlowLink { from, to, by: Duration::ZERO } => {
-            text!("the link from {from} to {to} is as fast as it was")
+            text!("the link from {from} to {to} is back at its normal speed")
         }
         Intervention::SlowLink { from, to, by } => {
             text!("the link from {from} to {to} takes {by} longer")
         }
         Intervention::LossyLink { from, to, share: None } => {
-            text!("the link from {from} to {to} loses no more than it did")
+            text!("the link from {from} to {to} is back at its normal loss rate")
         }
         Intervention::LossyLink { from, to, share: Some(share) } => {
             let share = share * 100.0;
             text!("the link from {from} to {to} loses {share:.1}% of its messages")
         }
         Intervention::Swizzle { nodes, every } => text!(
-            "a swizzle begins: {nodes} are cut off one by one, {every} apart, then healed",
+            "a swizzle begins: {nodes} are isolated one by one, {every} apart, and then reconnected",
             nodes = joined(nodes)
         ),
-        Intervention::HoldHints => text!("hints wait until their delivery is asked for").to_owned(),
+        Intervention::HoldHints => text!("hints are delivered only on request").to_owned(),
         Intervention::DeliverHints => text!("the nodes are told to deliver their hints").to_owned(),
         Intervention::Sync(node, peer) => {
             text!("{node} is told to compare its Merkle trees with those of {peer}")
         }
-        Intervention::Hold(MessageId(id)) => text!("message {id} is held where it is"),
-        Intervention::Release(MessageId(id), _) => text!("message {id} goes on"),
+        Intervention::Hold(MessageId(id)) => text!("message {id} is held"),
+        Intervention::Release(MessageId(id), _) => text!("message {id} is released"),
         Intervention::Duplicate { message: MessageId(id), copy: MessageId(copy) } => {
-            text!("message {id} goes out a second time, as message {copy}")
+            text!("message {id} is duplicated as message {copy}")
         }
         Intervention::Delay { message: MessageId(id), by, .. } => {
             text!("message {id} takes {by} longer")
@@ -83,10 +83,10 @@ pub fn intervention_words(intervention: &Intervention) -> String {
         Intervention::Legs(legs) => legs_words(legs),
         Intervention::Regions(Some(Regions { count, apart })) if *count > 1 => {
             text!(
-                "the nodes are in {count} regions, and a message from one to another takes {apart} longer"
+                "the nodes are in {count} regions, and a message between regions takes {apart} longer"
             )
         }
-        Intervention::Regions(_) => text!("all nodes are near each other").to_owned(),
+        Intervention::Regions(_) => text!("all nodes are in one region").to_owned(),
         Intervention::Loss(share) => {
             text!("{share:.1}% of messages between nodes are lost now", share = share * 100.0)
         }
@@ -95,16 +95,14 @@ pub fn intervention_words(intervention: &Intervention) -> String {
         }
         Intervention::Reordering(share) => {
             text!(
-                "{share:.1}% of messages between nodes take a second delay now",
+                "{share:.1}% of messages between nodes are delayed a second time now",
                 share = share * 100.0
             )
         }
         Intervention::Chaos(dial) if *dial > 0.0 => {
             text!("chaos is at {dial}: faults strike at random", dial = number(&dial.to_string()))
         }
-        Intervention::Chaos(_) => {
-            text!("chaos is off, and the faults that it brought end").to_owned()
-        }
+        Intervention::Chaos(_) => text!("chaos is off, and its faults end").to_owned(),
         Intervention::Quorum(quorum) => {
             let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
             text!("N, R, W are now {n}, {r}, {w}")
@@ -112,27 +110,27 @@ pub fn intervention_words(intervention: &Intervention) -> String {
         Intervention::Levels { levels, .. } => {
             text!("the consistency levels are now: {levels}", levels = levels_words(*levels))
         }
-        Intervention::Load(None) => text!("the load is off").to_owned(),
+        Intervention::Load(None) => text!("the workload is off").to_owned(),
         Intervention::Load(Some(load)) => text!(
-            "the load is on: {rate} operations a second, {reads:.0}% of them gets",
+            "the workload is on: {rate} operations a second, {reads:.0}% of them reads",
             rate = number(&load.rate.to_string()),
             reads = load.read_share * 100.0
         ),
         Intervention::Service(Service { time: Some(time), mailbox, .. }) => text!(
-            "a node takes {ms:.1} ms for a message on average, and {mailbox} may wait",
+            "a node takes {ms:.1} ms per message on average, and can queue {mailbox}",
             ms = time.mean_us() / 1e3
         ),
-        Intervention::Service(_) => text!("nodes take no time for a message").to_owned(),
+        Intervention::Service(_) => text!("nodes handle messages instantly").to_owned(),
         Intervention::Coordinator(choice) => {
             text!("clients ask {node}", node = coordinator_words(*choice))
         }
         Intervention::Settings(settings) => settings_words(settings),
         Intervention::Planned { at, what } => {
-            text!("planned for {at}: {what}", at = number(&at.to_string()))
+            text!("scheduled for {at}: {what}", at = number(&at.to_string()))
         }
-        Intervention::Cancelled(what) => text!("no longer planned: {what}"),
+        Intervention::Cancelled(what) => text!("no longer scheduled: {what}"),
         Intervention::Refused(reason) => {
-            text!("the schedule could not go on as written: {reason}")
+            text!("a scheduled command was refused: {reason}")
         }
     }
 }
@@ -143,8 +141,8 @@ pub(crate) fn coordinator_words(choice: CoordinatorChoice) -> &'static str {
         CoordinatorChoice::Replica => text!("one of the key's replicas"),
         CoordinatorChoice::Any => text!("any node" in "clients ask"),
         CoordinatorChoice::Fixed => text!("one node each, always the same"),
-        CoordinatorChoice::Fastest => text!("the replica that answered first the last time"),
-        CoordinatorChoice::Apart => text!("a node without a copy of the key"),
+        CoordinatorChoice::Fastest => text!("the replica that answered first last time"),
+        CoordinatorChoice::Apart => text!("a node that is not a replica of the key"),
     }
 }
 
@@ -168,7 +166,7 @@ fn legs_words(legs: &Legs) -> String {
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     if parts.is_empty() {
-        return text!("messages of writes and reads take as long as all others").to_owned();
+        return text!("read and write messages take as long as all other messages").to_owned();
     }
     text!("between nodes: {times}", times = joined(&parts))
 }
@@ -176,7 +174,7 @@ fn legs_words(legs: &Legs) -> String {
 fn average(latency: &Latency) -> String {
     match latency.mean_us() / 1e3 {
         ms if ms.is_finite() => text!("{ms:.1} ms on average"),
-        _ => text!("a time without a finite average").to_owned(),
+        _ => text!("a delay without a finite average").to_owned(),
     }
 }
 

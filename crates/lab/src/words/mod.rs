@@ -4,6 +4,7 @@
 //! Names are written for the middle of a sentence, and [`capital`] capitalises them:
 //!
 //! - [`kind_name`]: a kind of message, `acknowledgement`
+//! - [`operation_name`]: a kind of operation, `write`
 //! - [`loss_reason`]: why a message was lost, `the link is cut`
 //! - [`client_name`]: a client, `the client at A`
 //! - [`endpoint_name`]: a sender or receiver, `A`, `Ann` or `client 3`
@@ -36,7 +37,8 @@ pub use interventions::intervention_words;
 pub(crate) use interventions::{coordinator_words, few_links, signed};
 pub use people::Person;
 pub use phrases::{
-    client_name, client_text, endpoint_name, kind_name, levels_words, loss_reason, setting_changes,
+    client_name, client_text, endpoint_name, kind_name, levels_words, loss_reason, operation_name,
+    setting_changes,
 };
 pub(crate) use phrases::{hint_refusal_reason, read_result, update_clause, update_order};
 pub use reasons::Reason;

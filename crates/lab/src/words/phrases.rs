@@ -51,7 +51,19 @@ pub fn kind_name(kind: MessageKind) -> &'static str {
         MessageKind::TreeKeys => text!("key list"),
         MessageKind::TreeVersions => text!("versions"),
         MessageKind::StreamRequest => text!("stream request"),
-        MessageKind::StreamPart => text!("stream part"),
+        MessageKind::StreamPart => text!("stream batch"),
+    }
+}
+
+/// Returns the name of a kind of operation. Files spell a read `get` and a write `put`.
+pub fn operation_name(operation: Operation) -> &'static str {
+    match operation {
+        Operation::Get => text!("read" in "operation"),
+        Operation::Put => text!("write" in "operation"),
+        Operation::Delete => text!("delete" in "operation"),
+        Operation::Add => text!("add" in "operation"),
+        Operation::Subtract => text!("subtract" in "operation"),
+        Operation::Remove => text!("remove" in "operation"),
     }
 }
 
@@ -59,7 +71,7 @@ pub fn kind_name(kind: MessageKind) -> &'static str {
 pub fn loss_reason(loss: Loss) -> &'static str {
     match loss {
         Loss::Cut => text!("the link is cut"),
-        Loss::Chance => text!("the channel lost it"),
+        Loss::Chance => text!("the network lost it"),
         Loss::Down => text!("the receiver is stopped"),
         Loss::Dropped => text!("it was dropped on purpose"),
         Loss::Full => text!("the receiver's mailbox is full"),
@@ -79,8 +91,8 @@ pub fn levels_words(levels: Levels) -> String {
 /// Returns the reason of a refused hint, as a clause whose subject is the refusing node.
 pub(crate) fn hint_refusal_reason(refusal: HintRefusal) -> &'static str {
     match refusal {
-        HintRefusal::Full => text!("it keeps as many for it as it may"),
-        HintRefusal::Window => text!("it has been away for longer than the window"),
+        HintRefusal::Full => text!("it already keeps the maximum number of hints for that replica"),
+        HintRefusal::Window => text!("the replica has been down for longer than the hint window"),
     }
 }
 

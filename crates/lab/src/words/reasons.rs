@@ -29,14 +29,16 @@ impl Reason for QuorumError {
 impl Reason for SettingsBound {
     fn reason(&self) -> String {
         let reason = match self {
-            Self::Period => text!("must be 1ms at least, and 1000d at most"),
-            Self::Time => text!("must be 1000d at most"),
-            Self::Count => text!("must be 1 at least"),
-            Self::CountOrNone => text!("must be 1 at least, or null for any number"),
-            Self::ClockEntries => text!("must be 1 at least: a clock names its own writer"),
-            Self::Quantile => text!("is a quantile: 0 at least and below 1"),
-            Self::Depth => text!("must be 12 at most"),
-            Self::Threshold => text!("must be 0.1 at least, and 100 at most"),
+            Self::Period => text!("must be from 1ms to 1000d"),
+            Self::Time => text!("must be at most 1000d"),
+            Self::Count => text!("must be at least 1"),
+            Self::CountOrNone => text!("must be at least 1, or null for no limit"),
+            Self::ClockEntries => {
+                text!("must be at least 1, because a clock includes its own writer")
+            }
+            Self::Quantile => text!("must be a quantile: at least 0 and below 1"),
+            Self::Depth => text!("must be at most 12"),
+            Self::Threshold => text!("must be from 0.1 to 100"),
         };
         reason.to_owned()
     }
@@ -69,8 +71,8 @@ impl Reason for ClusterError {
     fn reason(&self) -> String {
         match self {
             Self::UnknownNode(node) => text!("there is no node {node}"),
-            Self::IsDown(node) => text!("node {node} is stopped already"),
-            Self::IsUp(node) => text!("node {node} runs already"),
+            Self::IsDown(node) => text!("node {node} is already stopped"),
+            Self::IsUp(node) => text!("node {node} is already running"),
             Self::IsPaused(node) => text!("node {node} is paused"),
             Self::NotPaused(node) => text!("node {node} is not paused"),
             Self::TooFewNodes { n, nodes } => {
@@ -89,7 +91,7 @@ impl Reason for ClusterError {
                 text!("{one} and {other} are not replicas of any common key")
             }
             Self::SelfLink(node) => text!("node {node} has no link to itself"),
-            Self::IsClogged(from, to) => text!("the link from {from} to {to} is clogged already"),
+            Self::IsClogged(from, to) => text!("the link from {from} to {to} is already clogged"),
             Self::NotClogged(from, to) => text!("the link from {from} to {to} is not clogged"),
             Self::NotInFlight(MessageId(id)) => text!("message {id} is not in flight"),
             Self::NotHeld(MessageId(id)) => text!("message {id} is not held"),
@@ -97,24 +99,26 @@ impl Reason for ClusterError {
                 text!("message {id} waits at a clogged link: unclog the link")
             }
             Self::ClientMessage(MessageId(id)) => {
-                text!("message {id} is between a client and a node, where nothing arrives twice")
+                text!("message {id} is a request or a reply, which the network never duplicates")
             }
             Self::WrongType(error) => error.reason(),
             Self::NoSwizzle => {
-                text!("a swizzle needs nodes: name some, each of them once").to_owned()
+                text!("a swizzle needs at least one node, and no node twice").to_owned()
             }
             Self::GossipOff => {
                 text!("membership spreads by gossip, which is off: turn it on first").to_owned()
             }
-            Self::TooManyNodes => text!("{MAX_NODES} nodes is the most"),
+            Self::TooManyNodes => text!("the maximum is {MAX_NODES} nodes"),
             Self::NotNext { node, next } => {
                 text!("node {node} can't join yet: the next free name is {next}")
             }
-            Self::IsMember(node) => text!("node {node} is in the cluster already"),
+            Self::IsMember(node) => text!("node {node} is already in the cluster"),
             Self::NotMember(node) => text!("node {node} is not in the cluster"),
-            Self::LastNode(node) => text!("node {node} is the last one and has to stay"),
+            Self::LastNode(node) => text!("node {node} is the last node, so it must stay"),
             Self::SelfRemoval(node) => {
-                text!("node {node} can't remove itself: let it leave, or tell another node")
+                text!(
+                    "node {node} can't remove itself: let it leave, or ask another node to remove it"
+                )
             }
             Self::NoRemover => text!("no other running node can remove it").to_owned(),
         }
@@ -143,7 +147,7 @@ impl Reason for PopularityError {
     fn reason(&self) -> String {
         const MAX_KEYS: u32 = Popularity::MOST_KEYS;
         match self {
-            Self::Keys(keys) => text!("{keys} keys, but it takes 1 to {MAX_KEYS}"),
+            Self::Keys(keys) => text!("{keys} keys, but it needs 1 to {MAX_KEYS}"),
             Self::Exponent(value) => text!("exponent is {value}, but must be from 0 to 10"),
             Self::Share(value) => text!("a share is {value}, but must be from 0 to 1"),
         }
@@ -203,29 +207,29 @@ impl Reason for SloFault {
     fn reason(&self) -> String {
         const OBJECTIVES_MAX: usize = Slo::OBJECTIVES_MAX;
         match self {
-            Self::Window(window) => text!("{window} ms is not from a minute to 30 days"),
-            Self::TooMany(count) => text!("{count} are more than {OBJECTIVES_MAX}"),
-            Self::NoBudget => text!("must be above 0, or no error has a budget").to_owned(),
-            Self::Quantile(quantile) => text!("{quantile} is not above 0 and below 1"),
+            Self::Window(window) => text!("{window} ms is not between a minute and 30 days"),
+            Self::TooMany(count) => text!("{count} SLOs, but the maximum is {OBJECTIVES_MAX}"),
+            Self::NoBudget => text!("must be above 0, or there is no error budget").to_owned(),
+            Self::Quantile(quantile) => text!("{quantile} must be above 0 and below 1"),
             Self::NotAShare(limit) => out_of_bounds(*limit, text!("a share from 0 to below 1")),
             Self::NotATime(limit) => out_of_bounds(*limit, text!("milliseconds from 0 to 30 days")),
             Self::Duration { ms, window_ms } => {
-                text!("{ms} ms is not above 0 and within the window of {window_ms} ms")
+                text!("{ms} ms must be above 0 and within the window of {window_ms} ms")
             }
         }
     }
 }
 
 fn out_of_bounds(limit: f64, bounds: &str) -> String {
-    text!("{limit} is out of bounds: it takes {bounds}")
+    text!("{limit} is out of bounds: use {bounds}")
 }
 
 impl Reason for Exhausted {
     fn reason(&self) -> String {
         match self {
-            Self::Steps { limit } => text!("the search used up its {limit} steps"),
+            Self::Steps { limit } => text!("the search reached its limit of {limit} steps"),
             Self::Memory { limit_bytes } => {
-                text!("the search used up its {limit_bytes} bytes of memory")
+                text!("the search reached its memory limit of {limit_bytes} bytes")
             }
         }
     }

@@ -82,17 +82,17 @@ pub fn runbook_words(entry: RunbookEntry) -> &'static str {
     match entry {
         RunbookEntry::LaggingReplicas => text!("replicas that lag behind"),
         RunbookEntry::Network => text!("delays, losses and cut links"),
-        RunbookEntry::AntiEntropyBacklog => text!("what anti-entropy has still to repair"),
-        RunbookEntry::Load => text!("operations a second, and messages that wait at nodes"),
+        RunbookEntry::AntiEntropyBacklog => text!("the repair backlog of anti-entropy"),
+        RunbookEntry::Load => text!("operations a second, and queued messages"),
         RunbookEntry::NodesDown => text!("nodes that are down"),
-        RunbookEntry::WriteLoad => text!("the write load, against W"),
-        RunbookEntry::HintQueues => text!("hints that wait for their replicas"),
+        RunbookEntry::WriteLoad => text!("the write rate, and W"),
+        RunbookEntry::HintQueues => text!("undelivered hints"),
         RunbookEntry::MerkleDifferences => text!("differences that Merkle exchanges find"),
         RunbookEntry::RepairThrottle => text!("whether repair is throttled"),
         RunbookEntry::Partitions => text!("cut links"),
-        RunbookEntry::StuckReplica => text!("a stuck replica, to be taken out of rotation"),
-        RunbookEntry::LostDisks => text!("lost disks, against the copies that W guarantees"),
-        RunbookEntry::Clocks => text!("clocks that differ, where the last write wins"),
+        RunbookEntry::StuckReplica => text!("a stuck replica that should be taken out of rotation"),
+        RunbookEntry::LostDisks => text!("lost disks, compared with W"),
+        RunbookEntry::Clocks => text!("clock skew, under last write wins"),
     }
 }
 
@@ -104,7 +104,10 @@ pub fn alert_end(end: &AlertEnd) -> String {
         (Lasting::Within { ms }, _) => {
             let (phrase, needed) = (phrase(indicator), time(ms / compression));
             let lasted = time(above_ms);
-            text!("{phrase} was above {limit} for {lasted} within the window, less than {needed}")
+            text!(
+                "{phrase} was above {limit} for {lasted} within the window, which is less than \
+                 {needed}"
+            )
         }
         (_, Some(value)) if indicator == Indicator::StaleReadRate && value > rule.above => {
             text!("the window has too few reads for a rate").to_owned()
@@ -118,7 +121,7 @@ pub fn alert_end(end: &AlertEnd) -> String {
             }
         }
         (_, None) if has_events => {
-            text!("no write converged, and those that are pending have just been acknowledged")
+            text!("no write converged, and the pending writes were only just acknowledged")
                 .to_owned()
         }
         (lasting, None) => no_events(indicator, lasting).to_owned(),
@@ -248,7 +251,7 @@ mod tests {
         for (end, words) in [
             (
                 within,
-                "p95 of staleness age was above 500 ms for 4 min within the window, less than 5 min",
+                "p95 of staleness age was above 500 ms for 4 min within the window, which is less than 5 min",
             ),
             (
                 end(age, 500.0, running, Some(0.0)),
@@ -260,7 +263,7 @@ mod tests {
             (pending, "no write converged or was pending within the window"),
             (
                 AlertEnd { has_events: true, ..pending },
-                "no write converged, and those that are pending have just been acknowledged",
+                "no write converged, and the pending writes were only just acknowledged",
             ),
         ] {
             assert_eq!(alert_end(&end), words);

@@ -219,9 +219,9 @@ fn a_witness_explains_the_violation_in_words() {
     };
     assert_eq!(
         why("two-views", "cart"),
-        "The write of old (A1) through A was over before the write of new (A2) through A began, so old \
-         (A1) came before new (A2); the write of new (A2) through A was over before the read of old (A1) \
-         through D began, so new (A2) came before old (A1)."
+        "The write of old (A1) through A ended before the write of new (A2) through A began, so \
+         old (A1) came before new (A2); the write of new (A2) through A ended before the read \
+         of old (A1) through D began, so new (A2) came before old (A1)."
     );
     assert_eq!(
         why("merged-cart", "cart"),
@@ -230,15 +230,16 @@ fn a_witness_explains_the_violation_in_words() {
     );
     assert_eq!(
         why("resurrection", "cart"),
-        "No order explains these three operations: the furthest is the write of milk (A1) through A, the \
-         delete through A, which leaves nothing, and the read of milk (A1) through A cannot come next."
+        "No order explains these three operations: the longest valid order is the write of milk \
+         (A1) through A, the delete through A, which leaves nothing, and the read of milk (A1) \
+         through A cannot come next."
     );
     let dropped = verdict("dropped-update", &[], "cart");
     let session = dropped.sessions.iter().find(|it| it.guarantee == RYW).expect("it has a verdict");
     assert_eq!(
         session.witness.as_ref().expect("it is broken").why,
-        "The write of milk, bread (C1) through C was over before the read of milk (A1) through C began, \
-         which shows neither that write nor what came after it."
+        "The write of milk, bread (C1) through C ended before the read of milk (A1) through C \
+         began, which returned neither that write nor a newer one."
     );
 }
 

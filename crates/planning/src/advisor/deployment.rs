@@ -104,7 +104,7 @@ impl Deployment {
         let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
         scenario.title = format!("N = {n}, R = {r}, W = {w}");
         label!(
-            "The measured latencies, nothing else: do the reads and writes do what was predicted?"
+            "A run with only the measured latencies. Do its reads and writes match the prediction?"
         )
         .english()
         .clone_into(&mut scenario.description);

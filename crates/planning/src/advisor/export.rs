@@ -51,7 +51,7 @@ impl Advice {
     pub fn json(&self) -> Value {
         let rows: Vec<JsonRow<'_>> = self.rows.iter().map(JsonRow::from).collect();
         json!({
-            "objective": self.objective.to_string(),
+            "objective": format!("{:#}", self.objective),
             "write_every": self.write_every,
             "down": self.down,
             "reads_to": self.reads_to,

@@ -19,7 +19,9 @@ const TWO_COPIES: Part = Part::Copies { least: 2 };
 /// - `95% fresh after 500ms`: of the reads that begin this long after a write, so many return it
 /// - `stale <= 0.1%`: of all reads, no more miss the last write
 /// - `read p99.9 <= 20ms`, `write p99 <= 50ms`: a percentile of a latency
-/// - `copies >= 2`: so many replicas have a write when it is acknowledged
+/// - `replicas >= 2`: this many replicas have a write when it is acknowledged
+///
+/// The alternate format, `{:#}`, spells the last part `copies >= 2`, as released JSON does.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Objective(pub(super) Vec<Part>);
 
@@ -167,7 +169,8 @@ impl fmt::Display for Part {
             Self::Stale { percent } => write!(f, "stale <= {percent}%"),
             Self::Read { percentile, within } => write!(f, "read p{percentile} <= {within}"),
             Self::Write { percentile, within } => write!(f, "write p{percentile} <= {within}"),
-            Self::Copies { least } => write!(f, "copies >= {least}"),
+            Self::Copies { least } if f.alternate() => write!(f, "copies >= {least}"),
+            Self::Copies { least } => write!(f, "replicas >= {least}"),
         }
     }
 }
@@ -182,7 +185,8 @@ mod tests {
     fn the_slo_of_a_scenario_becomes_an_objective() {
         let (objective, left_out) = Objective::of_slo(&Slo::default());
         let text = objective.expect("three parts").to_string();
-        assert_eq!(text, "95% fresh after 500ms, stale <= 0.1%, copies >= 2");
+        assert_eq!(text, "95% fresh after 500ms, stale <= 0.1%, replicas >= 2");
+        assert!(format!("{:#}", Objective::default()).ends_with("copies >= 2"));
         assert_eq!(left_out, [Indicator::Convergence { quantile: 0.999 }]);
         assert_eq!(Objective::of_slo(&Slo { objectives: vec![], ..Slo::default() }).0, None);
     }

@@ -59,8 +59,8 @@ fn error(part: &str, reason: String) -> ObjectiveError {
 
 fn forms() -> String {
     text!(
-        "a part is one of \"95% fresh after 500ms\", \"stale <= 0.1%\", \"read p99.9 <= 20ms\", \"write p99 <= 50ms\" and \
-         \"copies >= 2\""
+        "each part must look like \"95% fresh after 500ms\", \"stale <= 0.1%\", \"read p99.9 <= \
+         20ms\", \"write p99 <= 50ms\" or \"replicas >= 2\""
     )
     .to_owned()
 }
@@ -78,7 +78,7 @@ fn with_points(text: &str) -> Result<String, ObjectiveError> {
         if is_decimal && fraction.len() == 3 && whole != "0" && !rest.trim_start().starts_with('%')
         {
             let reason = text!(
-                "this may be a fraction or thousands: write it with a decimal point, or without a comma"
+                "this comma may separate decimals or thousands: write a decimal point, or leave the comma out"
             );
             return Err(error(&format!("{whole},{fraction}"), reason.to_owned()));
         }
@@ -120,7 +120,8 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
         words.len() < before
     };
     let [is_fresh, is_stale, of_copies] =
-        [&["fresh", "consistent"][..], &["stale"], &["copies", "copy"]].map(&mut take);
+        [&["fresh", "consistent"][..], &["stale"], &["replicas", "replica", "copies", "copy"]]
+            .map(&mut take);
     let [of_reads, of_writes] = [["read", "reads"], ["write", "writes"]].map(|it| take(&it));
     let (is_most, is_least, is_at_once) =
         (take(&AT_MOST), take(&AT_LEAST), take(&["once", "immediately"]));
@@ -134,7 +135,7 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
             let (share, after) = if other.ends_with('%') { (other, one) } else { (one, other) };
             let (percent, after) = (percent(share)?, duration(after)?);
             if percent <= 0.0 {
-                return Err(text!("a share of fresh reads is above 0%").to_owned());
+                return Err(text!("the share of fresh reads must be above 0%").to_owned());
             }
             vec![Part::Fresh { percent, after }]
         }
@@ -167,7 +168,7 @@ fn percent(text: &str) -> Result<f64, String> {
     let digits =
         text.strip_suffix('%').filter(|it| it.chars().all(|it| it.is_ascii_digit() || it == '.'));
     digits.and_then(|it| it.parse().ok()).filter(|percent| *percent <= 100.0).ok_or_else(|| {
-        text!("\"{text}\" is no share: write a number from 0 to 100 with a percent sign")
+        text!("\"{text}\" is not a percentage: write a number from 0 to 100 with a percent sign")
     })
 }
 
@@ -177,7 +178,7 @@ fn percentile(text: &str) -> Result<f64, String> {
         .filter(|it| *it > 0.0 && *it <= MOST_PERCENTILE)
         .ok_or_else(|| {
             text!(
-                "\"{text}\" is no percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}"
+                "\"{text}\" is not a percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}"
             )
         })
 }
@@ -207,7 +208,8 @@ mod tests {
                 "write p99 <= 2s, read p99.9 <= 1ms",
             ),
             ("95th percentile < 5ms", "read p95 <= 5ms, write p95 <= 5ms"),
-            ("at least 2 copies & >= 90% fresh at once", "copies >= 2, 90% fresh after 0s"),
+            ("at least 2 copies & >= 90% fresh at once", "replicas >= 2, 90% fresh after 0s"),
+            ("replicas >= 3", "replicas >= 3"),
         ] {
             assert_eq!(
                 typed.parse::<Objective>().map(|it| it.to_string()),
@@ -220,19 +222,19 @@ mod tests {
     #[test]
     fn a_part_at_fault_is_named_with_the_reason() {
         for (text, words) in [
-            ("", "\"\": a part is one of"),
-            ("stale <= 1%, quick", "\"quick\": a part is one of"),
-            ("stale <= 1", "\"stale <= 1\": \"1\" is no share"),
-            ("stale <= 101%", "\"101%\" is no share"),
-            ("stale <= -1%", "\"-1%\" is no share"),
-            ("read p99 <= 1,500ms", "\"1,500\": this may be a fraction or thousands"),
-            ("copies > 1", "a part is one of"),
-            ("0% fresh after 1s", "a share of fresh reads is above 0%"),
-            ("95% fresh after 500", "\"500\" is no duration"),
-            ("read p100 <= 1s", "\"p100\" is no percentile"),
-            ("read 99 <= 1s", "\"99\" is no percentile"),
-            ("write p1e1 <= 1s", "\"p1e1\" is no percentile"),
-            ("write p99 >= 1s", "a part is one of"),
+            ("", "\"\": each part must look like"),
+            ("stale <= 1%, quick", "\"quick\": each part must look like"),
+            ("stale <= 1", "\"stale <= 1\": \"1\" is not a percentage"),
+            ("stale <= 101%", "\"101%\" is not a percentage"),
+            ("stale <= -1%", "\"-1%\" is not a percentage"),
+            ("read p99 <= 1,500ms", "\"1,500\": this comma may separate decimals or thousands"),
+            ("copies > 1", "each part must look like"),
+            ("0% fresh after 1s", "the share of fresh reads must be above 0%"),
+            ("95% fresh after 500", "\"500\" is not a valid duration"),
+            ("read p100 <= 1s", "\"p100\" is not a percentile"),
+            ("read 99 <= 1s", "\"99\" is not a percentile"),
+            ("write p1e1 <= 1s", "\"p1e1\" is not a percentile"),
+            ("write p99 >= 1s", "each part must look like"),
         ] {
             let error = text.parse::<Objective>().expect_err(text).to_string();
             assert!(error.contains(words), "{error} does not say {words}");

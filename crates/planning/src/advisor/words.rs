@@ -8,7 +8,7 @@ use ringside_lab::words::{duration, length, percent, span};
 impl Advice {
     /// Returns the sentence on what no prediction has.
     pub fn left_out() -> &'static str {
-        text!("Not in these numbers: more load, failures but a silent replica, and repair.")
+        text!("Not modelled: extra load, repair, and failures other than an unresponsive replica.")
     }
 }
 
@@ -48,7 +48,7 @@ impl Row {
         );
         let Some((visible_ms, fresh)) = known else { return stale };
         let fresh = text!(
-            "{time} after a write, {fresh} return it.",
+            "{fresh} of reads see a write {time} after it succeeds.",
             time = time(visible_ms),
             fresh = percent(fresh)
         );
@@ -57,13 +57,11 @@ impl Row {
 
     fn unnoticed(&self) -> String {
         match self.facts.reads_survive.min(self.facts.writes_survive) {
-            0 => {
-                text!("No replica can fail unnoticed: reads or writes need all of them.").to_owned()
-            }
+            0 => text!("No replica may fail, because reads or writes need all of them.").to_owned(),
             nodes => count!(
                 nodes,
-                "# node can fail and nobody notices: reads and writes go on.",
-                "# nodes can fail and nobody notices: reads and writes go on."
+                "Reads and writes continue if # node fails.",
+                "Reads and writes continue if # nodes fail."
             ),
         }
     }
@@ -71,13 +69,13 @@ impl Row {
     fn durability(&self) -> String {
         match self.copies() - 1 {
             0 => text!(
-                "An acknowledged write can be lost with a single disk, until the other copies have arrived."
+                "One failed disk can lose an acknowledged write, until the write reaches the other replicas."
             )
             .to_owned(),
             disks => count!(
                 disks,
-                "# disk can be lost without the loss of any acknowledged write.",
-                "# disks can be lost without the loss of any acknowledged write."
+                "No acknowledged write is lost if # disk fails.",
+                "No acknowledged write is lost if # disks fail."
             ),
         }
     }
@@ -91,8 +89,8 @@ impl Row {
             ),
             None => count!(
                 n,
-                "All nodes together hold each key once.",
-                "All nodes together hold each key # times."
+                "The cluster stores each key once.",
+                "The cluster stores each key # times."
             ),
         }
     }

@@ -16,10 +16,7 @@ const BINARY: [(&[u8], Label); 8] = [
         label!("it is a zip archive or a workbook: unpack it, or export the sheet as CSV"),
     ),
     (b"\xd0\xcf\x11\xe0", label!("it is a workbook: export the sheet as CSV")),
-    (
-        b"JEPSEN",
-        label!("it is a test of Jepsen in binary form: the history is in history.edn beside it"),
-    ),
+    (b"JEPSEN", label!("it is a binary Jepsen test: use history.edn from the same folder")),
     (b"%PDF-", label!("it is a PDF document")),
 ];
 
@@ -42,7 +39,7 @@ pub enum NotText {
     },
 }
 
-const ZEROES: NotText = NotText::Binary(label!("it has zero bytes"));
+const ZEROES: NotText = NotText::Binary(label!("it contains NUL bytes"));
 
 /// Decodes a text in UTF-8 or UTF-16, without its byte order mark, and without copying what is UTF-8 already.
 ///
@@ -84,7 +81,7 @@ fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, NotText> {
     let text = char::decode_utf16(pairs.iter().map(|pair| unit(*pair))).collect::<Result<_, _>>();
     text.ok()
         .filter(|_| rest.is_empty())
-        .ok_or(NotText::Binary(label!("its beginning is that of UTF-16, but the rest is not")))
+        .ok_or(NotText::Binary(label!("it begins like UTF-16, but the rest is not UTF-16")))
 }
 
 #[cfg(test)]
@@ -113,10 +110,10 @@ mod tests {
         for (bytes, words) in [
             (&b"\x1f\x8b\x08\0\0"[..], "compressed (gzip): unpack it"),
             (b"PK\x03\x04\x14\0", "export the sheet as CSV"),
-            (b"\x7fELF\x02\x01\x01\0\0\0", "zero bytes"),
-            (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "zero bytes"),
+            (b"\x7fELF\x02\x01\x01\0\0\0", "contains NUL bytes"),
+            (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "contains NUL bytes"),
             (b"\xff\xfe{\0}", "UTF-16"),
-            (b"{\0\x00\xd8", "zero bytes"),
+            (b"{\0\x00\xd8", "contains NUL bytes"),
         ] {
             let error = decode(bytes).expect_err("no text").to_string();
             assert!(error.starts_with("this is not a text file: "), "{error}");

@@ -51,7 +51,7 @@ pub(super) fn chosen(names: &[String], width: usize, wanted: &str) -> Result<Vec
     let several = || wanted.split(',').map(|part| find(part.trim())).collect();
     find(wanted).map(|column| vec![column]).or_else(several).ok_or_else(|| {
         let reason = text!(
-            "there is no column {wanted} in it, but {names}",
+            "there is no column {wanted}; the file has {names}",
             names = headers(names, 0..width)
         );
         Unread::new(reason)
@@ -61,7 +61,7 @@ pub(super) fn chosen(names: &[String], width: usize, wanted: &str) -> Result<Vec
 /// Asks which of some columns has the times.
 pub(super) fn ask(names: &[String], columns: &[usize]) -> Unread {
     let reason =
-        text!("the times may be in {names}", names = headers(names, columns.iter().copied()));
+        text!("the latencies could be in {names}", names = headers(names, columns.iter().copied()));
     confirm(names, columns, reason)
 }
 

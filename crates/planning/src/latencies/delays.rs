@@ -124,11 +124,11 @@ mod tests {
             (json!({"w": constants, "x": 1}), "x: unknown field `x`: the legs are"),
             (
                 legs(json!({"exponential": {"mean": 5}})),
-                "w.exponential.mean: expected a duration with its unit, as \"250ms\", but found 5",
+                "w.exponential.mean: expected a duration with a unit, such as \"250ms\", but found 5",
             ),
             (legs(json!({"constant": {"ms": "1"}})), "w.constant.ms: expected a number, but found"),
             (legs(json!({"pareto": {"scale": "1ms", "shape": 0}})), "w.pareto: shape is 0"),
-            (json!("SSD"), "\"SSD\" is no preset"),
+            (json!("SSD"), "\"SSD\" is not a preset"),
         ] {
             let error = read_delays(value).expect_err("impossible legs").to_string();
             assert!(error.starts_with(words), "{error:?} is not {words:?}");

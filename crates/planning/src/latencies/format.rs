@@ -72,9 +72,9 @@ impl Format {
     pub fn name(self) -> &'static str {
         match self {
             Self::Hdr => text!("HdrHistogram log"),
-            Self::Nodetool => text!("percentiles of nodetool"),
+            Self::Nodetool => text!("nodetool percentiles"),
             Self::Prometheus => text!("Prometheus metrics"),
-            Self::Ycsb => text!("raw data of YCSB"),
+            Self::Ycsb => text!("raw YCSB data"),
             Self::Json => "JSON",
             Self::Delays => text!("table of one-way delays"),
             Self::Percentiles => text!("table of percentiles"),
@@ -118,7 +118,7 @@ impl Format {
             return Ok(only);
         }
         let names: Vec<&str> = fitting.iter().map(|it| it.name()).collect();
-        let reason = text!("several formats fit it: {names}", names = list(&names));
+        let reason = text!("it matches several formats: {names}", names = list(&names));
         let choices = fitting.iter().map(|it| it.id().to_owned()).collect();
         Err(Unread { choices, ..Unread::asking(Setting::Format, reason) })
     }
@@ -188,12 +188,13 @@ fn read_value(name: &str, text: &str, options: &Options) -> Result<Latencies, Un
         return prometheus::read_api(name, &json, options);
     }
     let found = if json.get("network").is_some() {
-        text!("the network of a scenario")
+        text!("a scenario\u{2019}s network")
     } else {
         text!("one-way delays as JSON")
     };
     let legs = read_delays(json).map_err(with_line)?;
-    let unit = options.unit.map(|_| text!("its times are read in their own units").to_owned());
+    let unit =
+        options.unit.map(|_| text!("its times are read in the units that they give").to_owned());
     let notes = unit.into_iter().chain(repeated_fields(text)).map(Into::into);
     Ok(Latencies::of_legs(found.to_owned(), legs, notes.collect()))
 }

@@ -46,7 +46,7 @@ impl Decoder {
 
     /// Adds a histogram to the sum of those with the same buckets.
     pub(super) fn add(&mut self, base64: &str, sums: &mut Vec<Counts>) -> Result<(), String> {
-        let damaged = || text!("its histogram is damaged or cut off").to_owned();
+        let damaged = || text!("its histogram is damaged or incomplete").to_owned();
         let plain =
             stream(base64, &mut self.packed)?.and_then(|stream| self.inflater.unpack(stream));
         let (layout, size, counts) = plain.and_then(header).ok_or_else(damaged)?;
@@ -74,7 +74,7 @@ fn stream<'buffer>(
     let cookie = take(&mut packed).map(u32::from_be_bytes);
     let version = cookie.unwrap_or_default() & VERSION;
     if DOUBLE.iter().any(|double| cookie == Some(*double)) {
-        let reason = text!("its histogram is of fractions (DoubleHistogram), which are not read");
+        let reason = text!("it has a DoubleHistogram, which is not supported");
         return Err(reason.to_owned());
     }
     let stream =
@@ -306,8 +306,8 @@ mod tests {
         };
         for (cookie, words) in [
             (0x0c72_124f_u32, "DoubleHistogram"),
-            (0x1c84_9314, "damaged or cut off"),
-            (7, "damaged or cut off"),
+            (0x1c84_9314, "damaged or incomplete"),
+            (7, "damaged or incomplete"),
         ] {
             let error = refused(&[cookie.to_be_bytes(), [0; 4]].concat());
             assert!(error.contains(words), "{cookie:x}: {error}");

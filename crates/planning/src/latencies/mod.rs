@@ -108,15 +108,21 @@ pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, Un
     let format = options.format.map_or_else(|| Format::of(&text, options), Ok)?;
     let mut latencies = format.read(name, &text, options)?;
     if (options.from_s.is_some() || options.to_s.is_some()) && !format.has_intervals() {
-        latencies.notes.push(text!("all of it is read: it has no intervals").to_owned().into());
-    }
-    if options.tag.is_some() && matches!(latencies.content, Content::Legs(_)) {
-        latencies.notes.push(text!("all of it is read: it has no tags").to_owned().into());
-    }
-    if options.column.is_some() && !matches!(format, Format::Percentiles | Format::Operations) {
         latencies
             .notes
-            .push(text!("all of it is read: it has no columns to choose from").to_owned().into());
+            .push(text!("the whole file is read, because it has no intervals").to_owned().into());
+    }
+    if options.tag.is_some() && matches!(latencies.content, Content::Legs(_)) {
+        latencies
+            .notes
+            .push(text!("the whole file is read, because it has no tags").to_owned().into());
+    }
+    if options.column.is_some() && !matches!(format, Format::Percentiles | Format::Operations) {
+        latencies.notes.push(
+            text!("the whole file is read, because it has no columns to choose from")
+                .to_owned()
+                .into(),
+        );
     }
     let doubt = unit::doubt(&latencies.content);
     latencies.notes.extend(doubt);
@@ -137,7 +143,7 @@ impl Latencies {
         let (Content::Measured(series), Content::Measured(more)) =
             (&mut self.content, other.content)
         else {
-            return Err(text!("one-way delays are complete: no other file can be added").to_owned());
+            return Err(text!("one-way delays cannot be combined with another file").to_owned());
         };
         let mut apart = reading::uses(series);
         apart.extend(reading::uses(&more));
@@ -147,7 +153,7 @@ impl Latencies {
         let together = reading::uses(series);
         if together.len() != apart.len() {
             let uses = together.join("; ");
-            self.notes.push(text!("of these files together, only this is used: {uses}").into());
+            self.notes.push(text!("from these files together, only this is used: {uses}").into());
         }
         self.found = format!("{}; {}", self.found, other.found);
         self.is_cassandra |= other.is_cassandra;

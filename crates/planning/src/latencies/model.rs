@@ -118,15 +118,17 @@ impl Latencies {
             notes.extend(whole.reduce_to_one_replica(setup, reads_to)?);
         } else if setup.level.is_some() {
             notes.push(
-                text!("the level is not used: a replica's own work does not depend on it")
-                    .to_owned()
-                    .into(),
+                text!(
+                    "the level is ignored, because a replica's local latency does not depend on it"
+                )
+                .to_owned()
+                .into(),
             );
         }
         if setup.reads_to.is_none() {
             notes.push(Note::on(Setting::ReadsTo, match reads_to {
-                ReadsTo::All => text!("reads are assumed to ask all replicas, as Riak's do, and to take the first answers"),
-                ReadsTo::Quorum => text!("reads are assumed to ask only as many replicas as they need, as Cassandra's do"),
+                ReadsTo::All => text!("reads are assumed to ask all replicas and take the first answers, as in Riak"),
+                ReadsTo::Quorum => text!("reads are assumed to ask only as many replicas as they need, as in Cassandra"),
             }));
         }
         let all = splitting::models(whole.as_ref(), local.as_ref(), setup.rtt)?;
@@ -134,7 +136,7 @@ impl Latencies {
             all.iter().flat_map(|it| &it.measured).map(|it| it.known_to).fold(1.0, f64::min);
         if known_to < GREATEST - 1e-9 {
             notes.push(
-                text!("it knows no quantile above {quantile}", quantile = percent(known_to)).into(),
+                text!("it has no percentile above {quantile}", quantile = percent(known_to)).into(),
             );
         }
         Ok(Models { all, reads_to, notes })
@@ -174,25 +176,27 @@ impl RoundTrips {
         let mut notes = Vec::new();
         if setup.place == Some(Place::Client) {
             let reason = text!(
-                "the times of a client include its way to the coordinator: the time of a round trip in the network is needed as well"
+                "client-side latencies include the trip to the coordinator, so the network round trip is needed too"
             );
             let rtt = setup.rtt.ok_or_else(|| Unread::asking(Setting::RoundTrip, reason))?;
             *self = self.shifted(-rtt.as_ms());
             notes.push(
                 text!(
-                    "{rtt} of each time are the client's way, and are not in the predicted times"
+                    "the client's round trip of {rtt} is subtracted, and is not in the predicted \
+                     latencies"
                 )
                 .into(),
             );
         } else if setup.place.is_none() {
             let words = text!(
-                "its times are taken for those of a coordinator; a client's also have its way there"
+                "its latencies are assumed to be measured at the coordinator, not at the client"
             );
             notes.push(Note::on(Setting::Place, words));
         }
         let Some(MeasuredLevel { mut reads, writes }) = setup.level else {
             let words = text!(
-                "these are the times of whole operations: if they wait for several replicas, those of one replica differ"
+                "these are latencies of whole operations, which differ from one replica's latency \
+                 if they wait for several replicas"
             );
             notes.push(Note::on(Setting::Level, words));
             return Ok(notes);
@@ -229,9 +233,11 @@ fn alike(series: &[Series]) -> Option<String> {
     let has = |whats: [What; 2]| series.iter().any(|it| whats.contains(&it.what));
     let words = match (has([What::Read, What::LocalRead]), has([What::Write, What::LocalWrite])) {
         (true, true) => return None,
-        (true, false) => text!("it has no writes: they are assumed to take as long as reads"),
-        (false, true) => text!("it has no reads: they are assumed to take as long as writes"),
-        (false, false) => text!("it names no operations: reads and writes are assumed to be alike"),
+        (true, false) => text!("it has no writes, so they are assumed to take as long as reads"),
+        (false, true) => text!("it has no reads, so they are assumed to take as long as writes"),
+        (false, false) => {
+            text!("it names no operations, so reads and writes are assumed to take equally long")
+        }
     };
     Some(words.to_owned())
 }

@@ -89,7 +89,7 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     }
     if series.is_empty() {
         return Err(Unread::new(text!(
-            "all of its latencies are zero: the node has served no requests lately, so run nodetool under load"
+            "all of its latencies are zero: the node has served no requests recently, so run nodetool under load"
         )));
     }
     let count = count!(tables.len() as u64, "# table", "# tables");
@@ -131,9 +131,7 @@ fn tables(text: &str) -> Result<Vec<Table>, Unread> {
         }
     }
     let Some(table) = tables.last_mut() else {
-        return Err(Unread::new(text!(
-            "there is no table in it whose header begins with Percentile"
-        )));
+        return Err(Unread::new(text!("it has no table whose header begins with Percentile")));
     };
     table.end().map_err(|error| Unread::at(last, &error))?;
     number_repeated(&mut tables);
@@ -200,15 +198,15 @@ impl Table {
     fn no_row(&self) -> String {
         count!(
             self.columns.len() as u64,
-            "this is no row of the table: it has a percentile, and a number for # column",
-            "this is no row of the table: it has a percentile, and a number for each of # columns"
+            "this is not a table row: expected a percentile and # number",
+            "this is not a table row: expected a percentile and # numbers"
         )
     }
 
     /// Ends the table, unless it lacks rows or cells.
     fn end(&mut self) -> Result<(), String> {
         self.is_whole = self.row.is_some_and(|(_, cells)| cells == self.columns.len());
-        if self.is_whole { Ok(()) } else { Err(text!("the table is cut off").to_owned()) }
+        if self.is_whole { Ok(()) } else { Err(text!("the table is incomplete").to_owned()) }
     }
 }
 
@@ -323,14 +321,14 @@ Max             3.00         464228.84          74975.55               258      
             PROXY.replace("98%                    943.13", "98%                    545.79");
         let idle = "Percentile Read Latency\n(micros)\n50% 0.00\n99% 0.00\nMax NaN";
         for (text, words) in [
-            ("proxy histograms\n", "there is no table in it"),
-            (&PROXY[..PROXY.len() - 30], "line 10: the table is cut off"),
-            (&falling, "Read Latency falls from one percentile to the next, at p98"),
+            ("proxy histograms\n", "it has no table"),
+            (&PROXY[..PROXY.len() - 30], "line 10: the table is incomplete"),
+            (&falling, "Read Latency decreases at p98"),
             (
                 &PROXY.replace("75% ", "3/4 "),
-                "line 5: this is no row of the table: it has a percentile",
+                "line 5: this is not a table row: expected a percentile",
             ),
-            (&PROXY.replace("654.95", ""), "line 6: this is no row of the table"),
+            (&PROXY.replace("654.95", ""), "line 6: this is not a table row"),
             (idle, "all of its latencies are zero"),
         ] {
             let error = series(text).expect_err(words);

@@ -129,8 +129,9 @@ fn check_rows(
         return Ok(());
     };
     let reason = text!(
-        "this may be a histogram or a series over time, with counts or latencies in {other}, but a prediction needs \
-         each measured time or percentiles; if each row is one operation, name the column of its time",
+        "this may be a histogram or a time series, with counts or latencies in {other}, but a \
+         prediction needs each measured latency or percentiles; if each row is one operation, name \
+         its latency column",
         other = sheet::quoted(&columns::name(names, other))
     );
     Err(columns::confirm(names, &[times, other], reason))

@@ -250,8 +250,10 @@ fn long_cells<'a>(
         };
         let Some(share) = percentiles::share(label).or_else(plain).filter(|share| *share <= 1.0)
         else {
-            let error =
-                text!("{cell} is no percentile, such as 99 or p99.9", cell = sheet::quoted(label));
+            let error = text!(
+                "{cell} is not a percentile, such as 99 or p99.9",
+                cell = sheet::quoted(label)
+            );
             return Err(Unread::at(row.line, &error));
         };
         for (column, cell) in row.filled().filter(|(column, _)| *column != labels) {

@@ -70,20 +70,22 @@ impl Percentiles {
         if let Some(pair) = all.windows(2).find(is_twice) {
             let percentile = (pair[1].0 * 1e8).round() / 1e6;
             return Err(text!(
-                "{name} has p{percentile} twice, with different times: keep the rows and columns of one measurement"
+                "{name} has p{percentile} twice, with different times: keep only one measurement"
             ));
         }
         if let Some(pair) = all.windows(2).find(|pair| pair[0].1 > pair[1].1) {
             let percentile = (pair[1].0 * 1e8).round() / 1e6;
-            return Err(text!("{name} falls from one percentile to the next, at p{percentile}"));
+            return Err(text!(
+                "{name} decreases at p{percentile}, but percentiles must not decrease"
+            ));
         }
         if all[0].1 < 0.0 || least_ms < 0.0 || top_ms.is_infinite() {
-            return Err(text!("{name} has a time that is below zero or has no end"));
+            return Err(text!("{name} has a negative or infinite time"));
         }
         all.dedup_by(|later, earlier| later.0.total_cmp(&earlier.0).is_eq());
         if all.len() < 2 {
             return Err(text!(
-                "{name} has a single percentile: add others, such as p50, p95 and p99"
+                "{name} has only one percentile: add others, such as p50, p95 and p99"
             ));
         }
         Ok(Distribution::of_percentiles(least_ms, &all, greatest_ms.max(top_ms), width))
@@ -115,7 +117,7 @@ mod tests {
             [Some((9.0, 9.0)), None]
         );
         assert_eq!(of(&[(0.5, 0.0), (0.99, f64::NAN)]), Ok(None));
-        assert!(of(&[(0.5, 2.0), (0.99, 1.0)]).is_err_and(|it| it.ends_with("at p99")));
-        assert!(of(&[(0.99, 1.0), (1.0, 2.0)]).is_err_and(|it| it.contains("a single percentile")));
+        assert!(of(&[(0.5, 2.0), (0.99, 1.0)]).is_err_and(|it| it.contains("decreases at p99,")));
+        assert!(of(&[(0.99, 1.0), (1.0, 2.0)]).is_err_and(|it| it.contains("only one percentile")));
     }
 }

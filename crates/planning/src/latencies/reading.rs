@@ -85,7 +85,7 @@ impl Reading {
     ) -> Result<Latencies, Unread> {
         let mut is_named_by_file = false;
         match &mut series[..] {
-            [] => return Err(Unread::new(text!("there are no measurements in it"))),
+            [] => return Err(Unread::new(text!("it contains no measurements"))),
             [one] if one.what == What::Unknown => {
                 one.what = What::of(file);
                 is_named_by_file = one.what != What::Unknown;
@@ -99,7 +99,7 @@ impl Reading {
         self.left_out.splice(0..0, series::unused(&series));
         let mut uses = uses(&series);
         if is_named_by_file {
-            uses = vec![text!("{uses}, going by the name of the file", uses = uses.concat())];
+            uses = vec![text!("{uses}, based on the file name", uses = uses.concat())];
         }
         let found = self.line(format, uses);
         Ok(Latencies {
@@ -128,7 +128,7 @@ impl Reading {
         }
         parts.extend(uses);
         if !self.summed.is_empty() {
-            parts.push(text!("added up over all values of {labels}", labels = list(&self.summed)));
+            parts.push(text!("summed over all values of {labels}", labels = list(&self.summed)));
         }
         let left_out = distinct(self.left_out.iter().map(String::as_str));
         parts.push(if left_out.is_empty() {
@@ -146,7 +146,7 @@ impl UnitSource {
             Self::Cells => text!("from the cells"),
             Self::Header => text!("from the header"),
             Self::Metric => text!("from the metric"),
-            Self::Format => text!("usual for this program"),
+            Self::Format => text!("the default for this tool"),
             Self::User => text!("as given"),
             Self::Assumed => text!("assumed"),
         }
@@ -161,14 +161,14 @@ pub(super) fn uses(series: &[Series]) -> Vec<String> {
         let names = first_few(&distinct(of_kind().map(|one| &*one.name)), LISTED);
         let names = match of_kind().count() {
             0 => return None,
-            2.. if what != What::Unknown => text!("{names}, added up"),
+            2.. if what != What::Unknown => text!("{names}, summed"),
             _ => names,
         };
         Some(match what {
             What::Read => text!("reads: {names}"),
             What::Write => text!("writes: {names}"),
-            What::LocalRead => text!("reads within a replica: {names}"),
-            What::LocalWrite => text!("writes within a replica: {names}"),
+            What::LocalRead => text!("local reads: {names}"),
+            What::LocalWrite => text!("local writes: {names}"),
             What::Unknown => text!("operations of any kind: {names}"),
         })
     };

@@ -45,9 +45,9 @@ impl<'text> Selection<'text> {
         }
         match (names.is_empty(), all.is_empty()) {
             (false, _) => Ok(Self { names: Some(names) }),
-            (true, true) => Err(Unread::new(text!("there are no tags in it").to_owned())),
+            (true, true) => Err(Unread::new(text!("it contains no tags").to_owned())),
             (true, false) => Err(Unread::new(text!(
-                "there is no tag {tag} in it, but {names}",
+                "there is no tag {tag}; the file has {names}",
                 names = first_few(&all, LISTED)
             ))),
         }
@@ -70,11 +70,11 @@ pub(super) fn choose<'a>(names: impl Iterator<Item = &'a str>) -> Unread {
     let choices = distinct(names);
     if let [name] = &choices[..] {
         return Unread::new(text!(
-            "it has {name} twice, and these times can't be added up: give one of them"
+            "it has {name} twice, and the two can't be combined: keep only one"
         ));
     }
     let names = if choices.len() > LISTED { first_few(&choices, LISTED) } else { list(&choices) };
-    let reason = text!("it has {names}: choose one of them as its tag");
+    let reason = text!("it has {names}: choose one of them as the tag");
     Unread { choices, ..Unread::asking(Setting::Tag, reason) }
 }
 
@@ -107,7 +107,7 @@ mod tests {
         assert_eq!(selected(Some("read")), Ok(vec!["read"]));
         assert_eq!(selected(Some("rt")), Ok(vec!["read-rt", "write-rt"]));
         let error = selected(Some("scan")).expect_err("no such tag").to_string();
-        assert_eq!(error, "there is no tag scan in it, but read, read-rt, write-rt, reads");
+        assert_eq!(error, "there is no tag scan; the file has read, read-rt, write-rt, reads");
         assert!(selected(Some("")).is_err());
     }
 }

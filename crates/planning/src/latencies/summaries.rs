@@ -14,58 +14,59 @@ const KINDS: [(&[&[&str]], Label); 11] = [
             &[" operations;", "current ops/sec"],
         ],
         label!(
-            "this is the status or the summary of YCSB, which has too few percentiles: run it with -p measurementtype=hdrhistogram \
-             -p hdrhistogram.fileoutput=true, and give READ.hdr and UPDATE.hdr"
+            "this is YCSB's status or summary, which has too few percentiles: run it with -p \
+             measurementtype=hdrhistogram -p hdrhistogram.fileoutput=true, and use READ.hdr and \
+             UPDATE.hdr"
         ),
     ),
     (
         &[&["atency 99th percentile"], &["total ops", "op/s", ".99"]],
         label!(
-            "these are the results of cassandra-stress, rounded to tenths of a millisecond: run it with -log \
-             hdrfile=stress.hdr, and give that file"
+            "these are cassandra-stress results, rounded to tenths of a millisecond: run it with \
+             -log hdrfile=stress.hdr, and use that file"
         ),
     ),
     (
         &[&["ops/s", "rows/s", "99.9th"], &["c-o fixed latency"], &["raw latency :"]],
         label!(
-            "these are the results of scylla-bench: run it with -hdr-latency-file bench.hdr, and give that file"
+            "these are scylla-bench results: run it with -hdr-latency-file bench.hdr, and use that file"
         ),
     ),
     (
         &[&["Thread Stats", "Stdev"]],
         label!(
-            "this is the output of wrk or wrk2: run it with --latency, and give only the lines of its latency distribution"
+            "this is wrk or wrk2 output: run it with --latency, and keep only the lines of its latency distribution"
         ),
     ),
     (
         &[&["Latencies", "[", "mean, 50"]],
         label!(
-            "this is a report of vegeta: write its percentiles into a table with the header percentile,read ms,write ms"
+            "this is a vegeta report: copy its percentiles into a table with the header percentile,read ms,write ms"
         ),
     ),
     (
         &[&["metric_name,timestamp,metric_value"], &["http_req_duration", "avg="]],
         label!(
-            "this is the output of k6: copy the rows of http_req_duration from its CSV into a table with the header \
-             operation,latency_ms"
+            "this is k6 output: copy the http_req_duration rows from its CSV into a table with the \
+             header operation,latency_ms"
         ),
     ),
     (
         &[&["SUMMARY STATS"], &["CYCLE LATENCY"], &["RESPONSE TIMES", "ms"]],
         label!(
-            "this is a report of latte: write its percentiles into a table with the header percentile,read ms,write ms"
+            "this is a latte report: copy its percentiles into a table with the header percentile,read ms,write ms"
         ),
     ),
     (
         &[&["type=TIMER", "name="]],
         label!(
-            "these are the timers of NoSQLBench: run it with --log-histograms nb.hlog, and give that file"
+            "these are NoSQLBench timers: run it with --log-histograms nb.hlog, and use that file"
         ),
     ),
     (
         &[&["node_get_fsm_time_"], &["node_put_fsm_time_"]],
         label!(
-            "these are the statistics of Riak, for its last minute: give a log of a benchmark, or write \
+            "these are Riak's statistics for the last minute: use a benchmark log, or copy \
              node_get_fsm_time and node_put_fsm_time (50, 95, 99, 100) into a table with the header \
              percentile,read us,write us"
         ),
@@ -73,14 +74,14 @@ const KINDS: [(&[&[&str]], Label); 11] = [
     (
         &[&["Local read latency:"], &["Read Latency:", "ms"]],
         label!(
-            "this is from nodetool tablestats, which has means only: give the output of nodetool proxyhistograms"
+            "this is from nodetool tablestats, which has only means: use the output of nodetool proxyhistograms"
         ),
     ),
     (
         &[&["Offset", "Read Latency"], &["Read Latency (microseconds)"]],
         label!(
-            "this is from a nodetool before Cassandra 2.1: write its percentiles into a table with the header \
-             percentile,read us,write us"
+            "this is from a nodetool before Cassandra 2.1: copy its percentiles into a table with \
+             the header percentile,read us,write us"
         ),
     ),
 ];

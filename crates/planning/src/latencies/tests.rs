@@ -20,11 +20,11 @@ fn a_format_is_known_by_its_content_in_any_encoding() {
             "Prometheus metrics, 1 histogram, milliseconds (from the metric); reads: read_ms; nothing is left out",
         ),
         ("w,ars\r\n1,2\r\n", DELAYS),
-        (scenario, "the network of a scenario"),
+        (scenario, "a scenario\u{2019}s network"),
         (legs, "one-way delays as JSON"),
         (
             "READ,1700000000000,5\r\n",
-            "raw data of YCSB, 1 measurement, microseconds (usual for this program); reads: READ; nothing is left out",
+            "raw YCSB data, 1 measurement, microseconds (the default for this tool); reads: READ; nothing is left out",
         ),
     ] {
         let with_mark = format!("\u{feff}{text}");
@@ -39,13 +39,13 @@ fn a_format_is_known_by_its_content_in_any_encoding() {
 #[test]
 fn files_without_latencies_are_refused() {
     for (text, words) in [
-        ("", "there are no delays in it"),
-        (" \n", "there are no delays in it"),
+        ("", "it contains no delays"),
+        (" \n", "it contains no delays"),
         ("[]", "expected an object with the legs w, a, r and s"),
         ("{\"a\"", "line 1, column "),
         ("{\n\"w\": {\"constant\": 4},\n\"a\": {}, \"r\": {}, \"s\": {}}", "line 2: w.constant: "),
         ("{\"w\": {\"constant\": \"1ms\"}}", "leg a is missing"),
-        ("hello", "line 1: `hello` is neither a time"),
+        ("hello", "line 1: `hello` is not a time"),
     ] {
         let error = read_text(text).expect_err("no latencies");
         assert!(error.starts_with(words), "{text:?}: {error:?} is not {words:?}");
@@ -70,7 +70,11 @@ fn two_files_complete_each_other() {
 fn options_without_an_effect_are_mentioned() {
     let options = Options { tag: Some("a".to_owned()), ..Options::default() };
     let latencies = read("x", b"ms\n1", &options).expect("a table");
-    assert!(latencies.notes[1].words.starts_with("all of it is read"), "{:?}", latencies.notes);
+    assert!(
+        latencies.notes[1].words.starts_with("the whole file is read"),
+        "{:?}",
+        latencies.notes
+    );
 }
 
 /// Returns each series of a text with its operations and the upper end of a quantile, in microseconds.
@@ -156,11 +160,11 @@ fn summaries_are_named_with_what_to_give_in_their_place() {
             "measurementtype=hdrhistogram",
         ),
         ("Results:\nLatency 99th percentile   :   14.1 ms", "hdrfile"),
-        ("{\"node_get_fsm_time_99\": 5630}", "statistics of Riak"),
-        ("node_put_fsm_time_mean : 1713", "statistics of Riak"),
+        ("{\"node_get_fsm_time_99\": 5630}", "Riak's statistics"),
+        ("node_put_fsm_time_mean : 1713", "Riak's statistics"),
         ("Keyspace : shop\n\tRead Latency: 0.4 ms", "nodetool proxyhistograms"),
-        ("latency_ms,frequency\n1,500", "`frequency` is a column of a summary"),
-        ("time,read_avg_ms\n1,2", "`read_avg_ms` is a column of a summary"),
+        ("latency_ms,frequency\n1,500", "`frequency` is a summary column"),
+        ("time,read_avg_ms\n1,2", "`read_avg_ms` is a summary column"),
     ] {
         let error = read_text(text).expect_err(text);
         assert!(error.contains(words), "{error}");
@@ -173,7 +177,7 @@ fn a_comment_or_a_description_may_have_the_words_of_a_summary() {
     let scenario = scenario.replace("A healthy cluster", "Read Latency: 5 ms");
     for (text, found) in [
         ("# Read Latency: one way, in ms\nw,ars\n1.5,0.2", DELAYS),
-        (&scenario, "the network of a scenario"),
+        (&scenario, "a scenario\u{2019}s network"),
     ] {
         assert!(text.contains("Read Latency:"));
         assert_eq!(read_text(text).map(|it| it.found), Ok(found.to_owned()));

@@ -109,7 +109,7 @@ impl Options {
             (None, None) => Err(Unread::asking(
                 Setting::Unit,
                 text!(
-                    "the file does not name the unit of its times, half of which are below {median}",
+                    "the file does not name the unit of its times; their median is {median}",
                     median = rounded(raw.map_or(0.0, Distribution::median_ms), 4)
                 ),
             )),
@@ -141,7 +141,7 @@ pub(super) fn doubt(content: &Content) -> Option<Note> {
     } else {
         length(duration(usual_ms))
     };
-    let words = text!("a usual time in it is {time}: is the unit right?");
+    let words = text!("a typical time in it is {time}: is the unit right?");
     Some(Note { is_doubt: true, ..Note::on(Setting::Unit, words) })
 }
 

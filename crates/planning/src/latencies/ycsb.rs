@@ -52,7 +52,7 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
             if is_other || !line.contains(char::is_alphanumeric) {
                 continue;
             }
-            let error = text!("this is no measurement, such as READ,1700000000123,345");
+            let error = text!("this is not a measurement, such as READ,1700000000123,345");
             return Err(Unread::at(number, error));
         };
         is_begun = true;
@@ -133,8 +133,8 @@ mod tests {
         let latencies = read("x", &raw(), &Options::default()).expect("raw data");
         assert_eq!(
             latencies.found,
-            "raw data of YCSB, 2\u{202f}000 measurements, microseconds (usual for this program); reads: READ; \
-             writes: UPDATE; nothing is left out"
+            "raw YCSB data, 2\u{202f}000 measurements, microseconds (the default for this tool); \
+             reads: READ; writes: UPDATE; nothing is left out"
         );
         let Content::Measured(series) = latencies.content else { panic!("they were measured") };
         assert_eq!([series[0].what, series[1].what], [What::Read, What::Write]);
@@ -169,7 +169,7 @@ mod tests {
     fn a_line_at_fault_is_named() {
         let text = raw().replace("READ,1700000000020,3\n", "READ,1700000000020\n");
         let error = read("x", &text, &Options::default()).expect_err("a cut line").to_string();
-        assert_eq!(error, "line 5: this is no measurement, such as READ,1700000000123,345");
+        assert_eq!(error, "line 5: this is not a measurement, such as READ,1700000000123,345");
         let unit = Options { unit: Some(Unit::Milliseconds), ..Options::default() };
         let error = read("x", &raw(), &unit).expect_err("another unit").to_string();
         assert_eq!(error, "its times are in microseconds, not in milliseconds");

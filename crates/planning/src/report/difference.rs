@@ -13,8 +13,8 @@ pub(super) fn blocks(sides: &[Side<'_>], answers: &ComparedAnswers) -> Vec<Block
         && one != other
     {
         let text = format!(
-            "The runs have different seeds ({one} and {other}), so that their clients send different requests. Give both the \
-             same one to compare them operation by operation."
+            "The runs have different seeds ({one} and {other}), so their clients send different \
+             requests. Give both the same seed to compare them operation by operation."
         );
         blocks.push(Block::Text(text));
         return blocks;
@@ -29,12 +29,12 @@ pub(super) fn blocks(sides: &[Side<'_>], answers: &ComparedAnswers) -> Vec<Block
         ),
     }));
     if let Some(difference) = first_answer {
-        blocks.extend(table("The first with different answers", sides, difference));
+        blocks.extend(table("The first operation with different answers", sides, difference));
     }
     let is_earlier =
         |it: &&Difference| first_answer.as_ref().is_none_or(|answer| answer.request != it.request);
     if let Some(difference) = first.as_ref().filter(is_earlier) {
-        blocks.extend(table("The first with different latencies", sides, difference));
+        blocks.extend(table("The first operation with different latencies", sides, difference));
     }
     blocks
 }

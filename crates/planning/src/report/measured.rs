@@ -17,11 +17,11 @@ const ROWS: [Row; 23] = [
     ("staleness age, p50", |it| time(it.measured.staleness.age_ms.p50)),
     ("staleness age, p95", |it| time(it.measured.staleness.age_ms.p95)),
     ("staleness age, p99", |it| time(it.measured.staleness.age_ms.p99)),
-    ("staleness age, highest", |it| time(it.measured.staleness.age_ms.max)),
+    ("staleness age, max", |it| time(it.measured.staleness.age_ms.max)),
     ("version lag, mean", |it| {
         it.measured.staleness.version_lag.mean.map_or(NOTHING.to_owned(), |lag| rounded(lag, 3))
     }),
-    ("version lag, highest", |it| {
+    ("version lag, max", |it| {
         it.measured.staleness.version_lag.max.map_or(NOTHING.to_owned(), thousands)
     }),
     ("convergence, p50", |it| time(it.measured.convergence_ms.p50)),
@@ -31,13 +31,13 @@ const ROWS: [Row; 23] = [
     ("acknowledged writes that were lost", |it| thousands(it.measured.convergence_ms.lost)),
     ("reads that returned siblings", |it| thousands(it.measured.conflicts.reads)),
     ("reads that went back in time", |it| thousands(it.measured.sessions.monotonic_reads)),
-    ("reads without their client\u{2019}s own write", |it| {
+    ("reads that missed their client\u{2019}s own write", |it| {
         thousands(it.measured.sessions.read_your_writes)
     }),
-    ("repair debt, now", |it| thousands(it.measured.debt.pairs)),
-    ("repair debt, highest", |it| thousands(it.measured.debt.most)),
+    ("repair backlog, now", |it| thousands(it.measured.debt.pairs)),
+    ("repair backlog, max", |it| thousands(it.measured.debt.most)),
     ("hints, now", |it| thousands(it.measured.hint_queue.held)),
-    ("hints, highest", |it| thousands(it.measured.hint_queue.most)),
+    ("hints, max", |it| thousands(it.measured.hint_queue.most)),
     ("messages sent", |it| thousands(it.counts.messages.sent.values().sum())),
     ("messages lost", |it| thousands(it.counts.messages.dropped.values().sum())),
 ];

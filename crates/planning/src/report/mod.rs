@@ -93,8 +93,9 @@ fn document(subject: &Subject<'_>) -> Document {
         }
     };
     let mut blocks = vec![Block::Text(
-        "A report by Ringside, which runs a Dynamo-style replicated store in a simulator. Times are virtual. Ranges in \
-         brackets are 95% confidence intervals, as if the reads of a run were independent of each other."
+        "A report by Ringside, which runs a Dynamo-style replicated store in a simulator. Times are \
+         virtual. Ranges in brackets are 95% confidence intervals, which assume that reads are \
+         independent."
             .to_owned(),
     )];
     blocks.extend(settings::blocks(&sides));

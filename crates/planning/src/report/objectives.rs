@@ -19,7 +19,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("Service level objectives")];
     let heads = ["objective", "target", "value", "error budget left", "standing"];
     match listed(sides, &heads, usize::MAX, objectives) {
-        None => blocks.push(Block::Text("There are no objectives.".to_owned())),
+        None => blocks.push(Block::Text("This scenario has no SLOs.".to_owned())),
         Some((table, _)) => {
             blocks.extend([Block::Table(table), Block::List(sides.iter().map(window).collect())]);
             let heads = ["alert", "objective", "from", "to", "limit", "worst value"];
@@ -45,13 +45,13 @@ fn board(lab: &Lab) -> Board {
 fn window(side: &Side<'_>) -> String {
     let board = board(side.lab);
     let window =
-        format!("{}: judged over the last {}.", side.name, span(duration(board.window_ms)));
+        format!("{}: evaluated over the last {}.", side.name, span(duration(board.window_ms)));
     if board.compression <= 1.0 {
         return window;
     }
     let speed = rounded(board.compression, 1);
     format!(
-        "{window} The run is shorter than the window of the objectives, so that all their durations are divided by {speed}."
+        "{window} The run is shorter than the SLO window, so all SLO durations are divided by {speed}."
     )
 }
 

@@ -43,14 +43,14 @@ const QUANTITIES: [Quantity; 4] = [
             let (stale, reads) = (sum(|it| it.stale), sum(|it| it.reads));
             (reads > 0).then(|| stale as f64 / reads as f64)
         },
-        axis: |most| Axis::shares("share of the reads that are stale", most),
+        axis: |most| Axis::shares("share of stale reads", most),
         write: percent,
     },
     Quantity {
         title: "Staleness age over time",
         name: "staleness age",
         value: |windows| highest(windows, |it| it.age_ms.max),
-        axis: |most| Axis::ms("age of the most stale read", most),
+        axis: |most| Axis::ms("age of the stalest read", most),
         write: |ms| time(Some(ms)),
     },
     Quantity {
@@ -61,10 +61,10 @@ const QUANTITIES: [Quantity; 4] = [
         write: |count| thousands(count as u64),
     },
     Quantity {
-        title: "Repair debt over time",
-        name: "repair debt",
+        title: "Repair backlog over time",
+        name: "repair backlog",
         value: |windows| highest(windows, |it| Some(it.debt as f64)),
-        axis: |most| Axis::counts("copies of keys that lack an acknowledged write", most),
+        axis: |most| Axis::counts("replicas that lack an acknowledged write", most),
         write: |count| thousands(count as u64),
     },
 ];
@@ -86,7 +86,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
         }
     }
     if !quiet.is_empty() {
-        blocks.push(Block::Text(format!("None at any time: {}.", quiet.join(", "))));
+        blocks.push(Block::Text(format!("Always zero: {}.", quiet.join(", "))));
     }
     if end_ms > 0.0 {
         blocks.push(Block::Table(table(sides, &runs, end_ms)));

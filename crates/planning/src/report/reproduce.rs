@@ -7,10 +7,10 @@ use ringside_lab::words::moment;
 /// Returns the section with the links. `base` is the address of a page of Ringside, or `None`.
 pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {
     let mut blocks = vec![
-        Block::Heading("Repeat it"),
+        Block::Heading("Reproduce it"),
         Block::Text(
-            "A link holds its whole run: the scenario, the seed and every command. It leads to the same run, byte for byte, as \
-             the digest of the journal shows."
+            "A link contains the whole run: the scenario, the seed and every command. It reproduces \
+             the run exactly, which you can verify with the digest."
                 .to_owned(),
         ),
     ];
@@ -31,8 +31,7 @@ pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {
             blocks.push(Block::Link { text, address: format!("{page}{link}") });
         } else {
             blocks.push(Block::Text(
-                "Run this command, or put what is in quotation marks behind the address of a page of Ringside:"
-                    .to_owned(),
+                "Run this command, or append the quoted text to the app's address:".to_owned(),
             ));
         }
         blocks.push(Block::Code(format!("ringside run \"{link}\"")));

@@ -27,7 +27,8 @@ const OTHERS: [&str; 4] = ["format", "title", "description", "seed"];
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("Settings"), Block::Table(in_force(sides))];
     blocks.push(Block::Text(
-        "The settings are those at the end. Mechanisms that are off are left out.".to_owned(),
+        "These are the settings at the end of the run. Mechanisms that are off are not listed."
+            .to_owned(),
     ));
     if let [first, second] = sides {
         blocks.extend(differing(first.lab, second.lab));
@@ -131,11 +132,10 @@ fn differing(first: &Lab, second: &Lab) -> Vec<Block> {
     add_differing("", &one, &other, &mut rows);
     rows.retain(|row| !OTHERS.contains(&row[0].as_str()));
     let text = match rows.len() {
-        0 => "The scenarios have the same fields.".to_owned(),
-        number => format!(
-            "The scenarios differ in {}, named as the option --set takes them:",
-            count(number as u64, "field")
-        ),
+        0 => "The scenarios have the same settings.".to_owned(),
+        number => {
+            format!("The scenarios differ in {}, named as in --set:", count(number as u64, "field"))
+        }
     };
     let left_out = rows.len().saturating_sub(MOST_FIELDS) as u64;
     rows.truncate(MOST_FIELDS);

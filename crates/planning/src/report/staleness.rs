@@ -21,16 +21,20 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let mut blocks = vec![
         Block::Heading("Staleness, predicted and measured"),
         Block::Text(
-            "PBS (Bailis et al., VLDB 2012) predicts from the delays between nodes, N, R and W alone. A read is fresh if it \
-             returns the newest write that was acknowledged before it began. Shares are predicted for the times at which the \
-             measured reads began."
+            "Probabilistically bounded staleness (PBS; Bailis et al., VLDB 2012) predicts staleness \
+             from the message delays, N, R and W alone. A read is fresh if it returns the newest \
+             write that was acknowledged before it began. The predictions are for the times at \
+             which the measured reads began."
                 .to_owned(),
         ),
         Block::Table(table(sides)),
     ];
     let notes: Vec<String> = sides.iter().flat_map(|side| notes(side, sides.len() > 1)).collect();
     if !notes.is_empty() {
-        blocks.extend([Block::Text("The prediction may be off:".to_owned()), Block::List(notes)]);
+        blocks.extend([
+            Block::Text("The prediction may be inaccurate:".to_owned()),
+            Block::List(notes),
+        ]);
     }
     blocks.extend(chart(sides).map(Block::Chart));
     blocks
@@ -128,14 +132,15 @@ fn notes(side: &Side<'_>, names_runs: bool) -> Vec<String> {
     let way = lab.scenario().network.client_latency.mean_ms().filter(|ms| *ms > 0.0);
     if let Some(way) = way.filter(|way| way.is_finite()) {
         notes.push(format!(
-            "A client also waits for the way to its coordinator and back, {} each; the predicted latencies are without it.",
+            "A client also waits for the trip to its coordinator and back, {} each way. The \
+             predicted latencies do not include it.",
             length(duration(way))
         ));
     }
     if lab.by_quorum().len() > 1 || lab.by_quorum_since() > ringside_store::Instant::ZERO {
         notes.push(
-            "Settings were changed during the run: predictions and shares of fresh reads are for the last ones, measured \
-             latencies for the whole run."
+            "The settings changed during the run. Predictions and shares of fresh reads are for the \
+             final settings; measured latencies are for the whole run."
                 .to_owned(),
         );
     }
@@ -173,12 +178,9 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
         }
         description.push(words(side));
     }
-    let across = Axis::from_zero(
-        "time from the acknowledgement of the write to the read",
-        knee_ms(sides),
-        to,
-    );
-    let up = Axis::shares_to_one("share of the reads that are fresh", least);
+    let across =
+        Axis::from_zero("time from the write's acknowledgement to the read", knee_ms(sides), to);
+    let up = Axis::shares_to_one("share of fresh reads", least);
     let plot = Box::new(Plot { points: measured, ..Plot::of_lines(across, up, lines) });
     (!plot.is_empty()).then(|| Chart {
         title: "Fresh reads by the time since the last write".to_owned(),

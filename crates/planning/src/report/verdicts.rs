@@ -20,7 +20,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let row = |status: &InvariantStatus| {
         let of_run = |list: &Vec<InvariantStatus>| {
             let found = list.iter().find(|it| it.invariant == status.invariant);
-            found.map_or("No client has asked for a key.".to_owned(), |it| {
+            found.map_or("No client used any key.".to_owned(), |it| {
                 format!("{} {}", it.finding_words(), it.promise_words())
             })
         };
@@ -44,7 +44,7 @@ fn summary(side: &Side<'_>) -> String {
     let verdicts = &side.verdicts;
     let number = |answer| verdicts.iter().filter(|it| it.linearizable == answer).count() as u64;
     format!(
-        "{}: {} judged; {} linearizable, {} not, {} unknown.",
+        "{}: {} checked; {} linearizable, {} not, {} unknown.",
         side.name,
         count(verdicts.len() as u64, "key"),
         thousands(number(Some(true))),

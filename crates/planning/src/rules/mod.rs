@@ -55,11 +55,11 @@ impl RulesFormat {
     pub fn describe(self) -> &'static str {
         match self {
             Self::Prometheus => text!("Rules that raise the alerts of this scenario."),
-            Self::OpenSlo => text!("The objectives in a format that many tools read."),
+            Self::OpenSlo => text!("The SLOs in a format that many tools read."),
             Self::Sloth => {
-                text!("The objectives for Sloth, which makes rules for Prometheus of them.")
+                text!("The SLOs for Sloth, which turns them into Prometheus rules.")
             }
-            Self::Grafana => text!("A dashboard with each objective and its error budget."),
+            Self::Grafana => text!("A dashboard with each SLO and its error budget."),
         }
     }
 

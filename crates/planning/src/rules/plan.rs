@@ -119,7 +119,7 @@ impl Plan {
         let lasting = match condition.lasting {
             Lasting::AtOnce => format!("Over {window}"),
             Lasting::Within { ms } => format!("For {} in total within {window}", time(ms)),
-            Lasting::Running { ms } => format!("For more than {} without a pause", time(ms)),
+            Lasting::Running { ms } => format!("For more than {} continuously", time(ms)),
         };
         format!("{lasting}, more than {percent}% of the {} {}.", sli.subject, sli.were_bad)
     }

@@ -49,13 +49,13 @@ impl Store {
     pub fn describe(self) -> &'static str {
         match self {
             Self::Cassandra => text!(
-                "Cassandra counts reads that found different replicas, and writes that did not reach all of them in time."
+                "Cassandra counts reads whose replicas disagreed, and writes that did not reach all replicas in time."
             ),
             Self::Scylla => text!(
-                "ScyllaDB counts reads that found different replicas, and hints for replicas that missed a write."
+                "ScyllaDB counts reads whose replicas disagreed, and hints for replicas that missed a write."
             ),
             Self::Riak => {
-                text!("Riak counts the repairs after reads, and which replicas were out of date.")
+                text!("Riak counts read repairs, and which replicas were out of date.")
             }
         }
     }
@@ -73,13 +73,15 @@ impl Store {
     pub(super) const fn source(self) -> &'static str {
         match self {
             Self::Cassandra => {
-                "The names are those of the Prometheus JMX exporter with examples/cassandra.yml. Add \
-                 \"org.apache.cassandra.metrics:type=ClientRequest,*\" and \
-                 \"org.apache.cassandra.metrics:type=Keyspace,name=*IdealCL*,*\" to the objects that it exports."
+                "The metric names come from the Prometheus JMX exporter with \
+                 examples/cassandra.yml. Add \"org.apache.cassandra.metrics:type=ClientRequest,*\" \
+                 and \"org.apache.cassandra.metrics:type=Keyspace,name=*IdealCL*,*\" to the objects \
+                 that it exports."
             }
-            Self::Scylla => "The names are those of ScyllaDB's own exporter (port 9180).",
+            Self::Scylla => "The metric names come from ScyllaDB's own exporter (port 9180).",
             Self::Riak => {
-                "The names are the fields of Riak's /stats with riak_ in front, as a JSON exporter writes them."
+                "The metric names are the fields of Riak's /stats with the prefix riak_, as a JSON \
+                 exporter writes them."
             }
         }
     }
@@ -106,23 +108,25 @@ impl Store {
             Self::Cassandra => Proxy {
                 name: "read-repairs",
                 subject: "reads",
-                were_bad: "found different replicas",
+                were_bad: "found replicas that disagreed",
                 bad: &["cassandra_readrepair_repairedblocking_count"],
                 events: &["cassandra_clientrequest_latency_seconds_count{clientrequest=\"Read\"}"],
-                misses: "Missed: a read at ONE, and one whose replicas all lag, because nothing differs then; how stale \
-                         the answer would have been. Counted though fresh: a read whose newest replica answered, and \
-                         was returned. Tables with read_repair = 'NONE' count in reconcileread instead.",
+                misses: "This metric misses reads at ONE and reads whose replicas are all stale, \
+                     because nothing differs then. It does not show how stale an answer was. It \
+                     also counts fresh reads that saw one stale replica. Tables with read_repair = \
+                     'NONE' are counted in reconcileread instead.",
             },
             Self::Scylla => Proxy {
                 name: "read-repairs",
                 subject: "reads",
-                were_bad: "found different replicas",
+                were_bad: "found replicas that disagreed",
                 bad: &[SCYLLA_REPAIRS],
                 events: &[SCYLLA_READS],
-                misses: "Missed: a read at ONE, and one whose replicas all lag, because nothing differs then; how stale \
-                         the answer would have been. Counted though fresh: a read whose newest replica answered, and \
-                         was returned. The counter of repairs is absent until it is above 0, so increase and rate \
-                         miss its first burst; the rules of ringside export prometheus count it.",
+                misses: "This metric misses reads at ONE and reads whose replicas are all stale, \
+                     because nothing differs then. It does not show how stale an answer was. It \
+                     also counts fresh reads that saw one stale replica. The repair counter is \
+                     absent until it is above 0, so increase and rate miss its first burst; the \
+                     rules from ringside export prometheus count it.",
             },
             Self::Riak => Proxy {
                 name: "read-repairs",
@@ -130,9 +134,9 @@ impl Store {
                 were_bad: "repaired a replica",
                 bad: &["riak_read_repairs_total"],
                 events: &["riak_node_gets_total"],
-                misses: "Missed: how stale the answer was. Counted though fresh: Riak compares the answers of all N \
-                         replicas, also of those that came after its reply, so a repair says that some replica lagged, \
-                         and not that a client saw it.",
+                misses: "This metric does not show how stale an answer was. It also counts fresh reads: \
+                     Riak compares the answers of all N replicas, including late ones, so a repair \
+                     shows that some replica was stale, not that a client saw it.",
             },
         }
     }
@@ -148,9 +152,9 @@ impl Store {
                     "cassandra_keyspace_writefailedidealcl_count",
                     "cassandra_keyspace_idealclwritelatency_seconds_count",
                 ],
-                misses: "Needs ideal_consistency_level: ALL in cassandra.yaml (4.0 and later; it is off by default). \
-                         The limit is write_request_timeout, whatever that of the objective is. Missed: when hints and \
-                         repairs deliver the rest.",
+                misses: "Needs ideal_consistency_level: ALL in cassandra.yaml (4.0 and later; it is off \
+                     by default). The limit is write_request_timeout, not the SLO's limit. This \
+                     metric does not show when hints and repairs deliver the write.",
             },
             Self::Scylla => Proxy {
                 name: "hints",
@@ -158,21 +162,23 @@ impl Store {
                 were_bad: "left a hint for a replica",
                 bad: &["scylla_hints_manager_written"],
                 events: &["scylla_storage_proxy_coordinator_write_latency_count"],
-                misses: "A write leaves one hint for each replica that was down or did not answer within the write \
-                         timeout, whatever the limit of the objective is. Missed: when the hints are delivered, and all \
-                         writes for a node that has been down for longer than max_hint_window_in_ms.",
+                misses: "A write leaves one hint for each replica that was down or did not answer \
+                     within the write timeout, whatever the SLO's limit is. This metric does not \
+                     show when hints are delivered, and misses all writes for a node that has been \
+                     down for longer than max_hint_window_in_ms.",
             },
             Self::Riak => Proxy {
                 name: "replicas-behind",
                 subject: "reads",
-                were_bad: "found a primary replica behind",
+                were_bad: "found a stale primary replica",
                 bad: &[
                     "riak_read_repairs_primary_outofdate_count",
                     "riak_read_repairs_primary_notfound_count",
                 ],
                 events: &["riak_node_gets_total"],
-                misses: "A write that has not converged shows only when its key is read, and its age does not show at \
-                         all. Missed: what active anti-entropy finds (riak admin aae-status).",
+                misses: "A write that has not converged is counted only when its key is read, and its \
+                     age is not shown. This metric misses what active anti-entropy finds (riak \
+                     admin aae-status).",
             },
         }
     }
@@ -191,7 +197,7 @@ mod tests {
                 Indicator::Convergence { quantile: 0.999 },
             ] {
                 let sli = store.proxy(indicator).expect("it has one");
-                assert!(sli.misses.is_some_and(|misses| misses.contains("Missed: ")));
+                assert!(sli.misses.is_some_and(|misses| misses.contains("This metric ")));
                 let metrics = sli.bad.counters.iter().chain(&sli.events.counters);
                 assert!(metrics.map(|(_, metric)| metric).all(|it| it.starts_with(store.id())));
             }

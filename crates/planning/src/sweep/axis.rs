@@ -37,15 +37,19 @@ impl FromStr for Axis {
         let error = |reason: String| Err(AxisError(reason));
         let Some((field, items)) = text.split_once('=') else {
             return error(
-                "a varied field is FIELD=VALUES, as cluster.r=1..3 or network.loss=0,0.1".into(),
+                "write FIELD=VALUES, such as cluster.r=1..3 or network.loss=0,0.1".into(),
             );
         };
         let field = field.trim().to_owned();
         if field == "seed" {
-            return error("each combination has all seeds: --seeds says how many".into());
+            return error(
+                "the seed cannot be varied here: use --seeds to run each combination with several \
+                 seeds"
+                    .into(),
+            );
         }
         if field.is_empty() {
-            return error("the field's name is missing before the =".into());
+            return error("the field name is missing before the =".into());
         }
         let mut values: Vec<String> = Vec::new();
         for item in items_of(items)? {
@@ -64,7 +68,7 @@ impl FromStr for Axis {
         let mut sorted: Vec<&String> = values.iter().collect();
         sorted.sort();
         if let Some([twice, _]) = sorted.array_windows().find(|[one, next]| one == next) {
-            return error(format!("{twice} is there twice"));
+            return error(format!("{twice} appears twice"));
         }
         Ok(Self { field, values })
     }
@@ -91,7 +95,7 @@ fn items_of(text: &str) -> Result<Vec<&str>, AxisError> {
     }
     items.push(text[start..].trim());
     if items.contains(&"") {
-        return Err(AxisError("a value is missing: values have a comma between them".into()));
+        return Err(AxisError("a value is missing: separate values with commas".into()));
     }
     Ok(items)
 }
@@ -108,14 +112,14 @@ fn range(item: &str) -> Result<Option<(i64, i64, usize)>, AxisError> {
         [Some(first), Some(last), Some(step)] => (first, last, step),
         _ => {
             return Err(AxisError(format!(
-                "{item} is no range: it takes whole numbers, as 1..3 or 1..9..2; other values are \
-                 listed, as 0,0.01,0.1"
+                "{item} is not a valid range: use whole numbers, such as 1..3 or 1..9..2, or list \
+                 the values, such as 0,0.01,0.1"
             )));
         }
     };
     let step = usize::try_from(step).ok().filter(|step| *step > 0);
     let Some(step) = step else {
-        return Err(AxisError(format!("{item}: the step is at least 1")));
+        return Err(AxisError(format!("{item}: the step must be at least 1")));
     };
     if first > last {
         return Err(AxisError(format!("{item} is empty: {first} is above {last}")));
@@ -156,12 +160,12 @@ mod tests {
             ("a=", "a value is missing"),
             ("a=1,,2", "a value is missing"),
             ("a=3..1", "3..1 is empty"),
-            ("a=1..x", "1..x is no range"),
-            ("a=0.1..0.5", "0.1..0.5 is no range"),
-            ("a=1..2..3..4", "is no range"),
-            ("a=1..9..0", "the step is at least 1"),
-            ("a=1..9..-1", "the step is at least 1"),
-            ("a=1..3,2", "2 is there twice"),
+            ("a=1..x", "1..x is not a valid range"),
+            ("a=0.1..0.5", "0.1..0.5 is not a valid range"),
+            ("a=1..2..3..4", "is not a valid range"),
+            ("a=1..9..0", "the step must be at least 1"),
+            ("a=1..9..-1", "the step must be at least 1"),
+            ("a=1..3,2", "2 appears twice"),
             ("a=1..9223372036854775807", "more than 100000 values"),
             ("a=-9223372036854775808..0..2", "more than 100000 values"),
             ("seed=1..3", "--seeds"),

@@ -83,7 +83,7 @@ impl Grid {
         let settings =
             fields.zip(self.values(combination)).map(|(it, value)| format!("{it}={value}"));
         let words = settings.collect::<Vec<_>>().join(" ");
-        if words.is_empty() { "the scenario as it is".into() } else { words }
+        if words.is_empty() { "the unchanged scenario".into() } else { words }
     }
 
     /// Sets the fields of a scenario in its JSON form to the values of a combination.
@@ -129,7 +129,7 @@ mod tests {
     #[test]
     fn a_grid_without_fields_has_one_combination() {
         let grid = grid(&[]).expect("a grid");
-        assert_eq!((grid.combinations(), grid.words(0)), (1, "the scenario as it is".into()));
+        assert_eq!((grid.combinations(), grid.words(0)), (1, "the unchanged scenario".into()));
     }
 
     #[test]

@@ -39,10 +39,10 @@ impl FromStr for Shard {
             .split_once('/')
             .and_then(|(part, of)| Some((part.trim().parse().ok()?, of.trim().parse().ok()?)));
         match numbers {
-            None => Err("a part is its number and how many there are, as 1/4".into()),
-            Some((_, 0)) => Err("there is at least one part".into()),
+            None => Err("write the shard's number and the number of shards, such as 1/4".into()),
+            Some((_, 0)) => Err("there must be at least one shard".into()),
             Some((part, of)) if part == 0 || part > of => {
-                Err(format!("the parts are 1/{of} to {of}/{of}"))
+                Err(format!("the shards are 1/{of} to {of}/{of}"))
             }
             Some((part, of)) => Ok(Self { part, of }),
         }
@@ -147,20 +147,20 @@ impl Cells {
         };
         let (combination, seed) = (cell.combination, cell.seed);
         let number = sweep.number(combination, seed).ok_or_else(|| {
-            format!("combination {combination} with seed {seed} is not of this sweep")
+            format!("combination {combination} with seed {seed} does not belong to this sweep")
         })?;
         if sweep.predicts(number) != cell.predicted.is_some() {
-            return Err(format!("{}: its prediction is amiss", sweep.words(number)));
+            return Err(format!("{}: its prediction is invalid", sweep.words(number)));
         }
         match self.find(number).or_else(|| new.find(number)) {
             // Another version of the program may write the same results in another way.
             Some((_, known)) if known == line || parse(known).as_ref() == Some(&*cell) => Ok(()),
             Some((other, _)) => {
                 let of = match [other, header].map(program_of) {
-                    [one, two] if one != two => format!(", of ringside {one} and {two}"),
+                    [one, two] if one != two => format!(", from ringside {one} and {two}"),
                     _ => String::new(),
                 };
-                Err(format!("{} is there twice, with other results{of}", sweep.words(number)))
+                Err(format!("{} appears twice, with different results{of}", sweep.words(number)))
             }
             None => {
                 let lines = new.lines.entry(header.to_owned()).or_default();
@@ -273,7 +273,7 @@ fn program_of(header: &str) -> String {
 fn check_header(sweep: &Sweep, line: &str) -> Result<(), String> {
     let other = Sweep::from_header(line)?;
     match sweep.difference(&other) {
-        Some(what) => Err(format!("of another sweep: {what} differs")),
+        Some(what) => Err(format!("it belongs to another sweep: {what} differs")),
         None => Ok(()),
     }
 }

@@ -118,20 +118,22 @@ impl fmt::Display for PlanError {
                 write!(f, "{}: {}", first.combination, first.reason)?;
                 match (all, count) {
                     (true, _) => f.write_str("; no combination is possible"),
-                    (false, 1) => f.write_str("; --skip-impossible leaves this combination out"),
+                    (false, 1) => f.write_str("; --skip-impossible skips this combination"),
                     (false, count) => write!(
                         f,
-                        "; so are {} more combinations impossible, and --skip-impossible leaves \
-                         them all out",
+                        "; {} more combinations are impossible too, and --skip-impossible skips \
+                         them all",
                         count - 1
                     ),
                 }
             }
             Self::Scenario(error) => error.fmt(f),
-            Self::Seeds => {
-                f.write_str("there is one seed at least, and none past the largest number")
+            Self::Seeds => f.write_str(
+                "there must be at least one seed, and the last seed must fit in 64 bits",
+            ),
+            Self::TooMany => {
+                write!(f, "the combinations and seeds make more than {MOST_CELLS} runs")
             }
-            Self::TooMany => write!(f, "combinations times seeds are more than {MOST_CELLS} runs"),
         }
     }
 }
@@ -192,9 +194,15 @@ impl Sweep {
         let format = serde_json::from_str::<Value>(line).ok();
         let format = format.as_ref().and_then(|it| it.get("sweep_format")).and_then(Value::as_u64);
         match format {
-            None => return Err("no part of a sweep: its first line is no sweep's".into()),
+            None => {
+                return Err(
+                    "this is not a sweep's shard file: its first line is not a sweep header".into(),
+                );
+            }
             Some(format) if format != u64::from(FORMAT) => {
-                return Err(format!("of format {format}, but this program reads format {FORMAT}"));
+                return Err(format!(
+                    "it has format {format}, but this program reads format {FORMAT}"
+                ));
             }
             Some(_) => {}
         }

@@ -43,7 +43,10 @@ impl Predicted {
         };
         let mut caveats = model_parameters.caveats;
         if lab.scenario().events.iter().any(|event| event.command.request().is_none()) {
-            caveats.push("The schedule acts on the run; the model has it as it begins.".into());
+            caveats.push(
+                "Scheduled events change the run, but the model uses only the initial settings."
+                    .into(),
+            );
         }
         // Each combination has the same seed, so that differences come from the settings.
         let Ok(mut prediction) = Prediction::new(model_parameters.wars, &[], 1) else {

@@ -84,7 +84,7 @@ pub const PRESETS: [Preset; 5] = [
     },
     Preset {
         name: "ycsb-d",
-        title: label!("YCSB D: 95% reads of the latest, 5% new keys"),
+        title: label!("YCSB D: 95% reads of recent keys, 5% new keys"),
         properties: "readproportion=0.95\nupdateproportion=0\ninsertproportion=0.05\nrequestdistribution=latest",
     },
     Preset {
@@ -178,7 +178,7 @@ impl WorkloadError {
 /// Limits a number to the greatest that is possible here, and notes that.
 fn limited(name: &str, value: f64, most: f64, notes: &mut Vec<String>) -> f64 {
     if value > most {
-        notes.push(text!("{name} is {value}, and {most} is the most here."));
+        notes.push(text!("{name} is {value}, but the maximum here is {most}."));
     }
     value.min(most)
 }

@@ -60,21 +60,23 @@ pub(super) fn read(
     let queries = profile.map_or_else(|| queries(text), |it| queries(it).map_err(in_profile))?;
     let Some(Mix { line, command }) = last_mix(text) else {
         let reason = text!(
-            "the profile does not say how often each query runs: give its command, or add that in a comment, such as \
-             # cassandra-stress user profile=this.yaml ops(insert=1,simple1=9)"
+            "the profile does not say how often each query runs: give its command line, or add it \
+             as a comment, such as # cassandra-stress user profile=this.yaml \
+             ops(insert=1,simple1=9)"
         );
         return Err(WorkloadError { line: None, reason: reason.to_owned() });
     };
     let error = |reason: String| WorkloadError::at(line, reason);
-    let (ops, rest) = ratios(&command)
-        .ok_or_else(|| error(text!("the ratios in this command have no end").to_owned()))?;
+    let (ops, rest) = ratios(&command).ok_or_else(|| {
+        error(text!("the list of ratios in this command is not closed").to_owned())
+    })?;
     let [mut reads, mut writes, mut deletes] = [0.0; 3];
     for part in ops.split(',') {
         let (operation, ratio) = part.split_once('=').unwrap_or((part, ""));
         let (operation, ratio) = (operation.trim(), ratio.trim());
         let weight = ratio.parse().ok().filter(|it: &f64| it.is_finite() && *it >= 0.0);
         let weight = weight.ok_or_else(|| {
-            error(text!("{part} is no ratio, as in insert=1", part = part.trim()))
+            error(text!("{part} is not a ratio, such as insert=1", part = part.trim()))
         })?;
         match statement(operation, &queries, line)? {
             Statement::Read => reads += weight,
@@ -86,7 +88,7 @@ pub(super) fn read(
     if all == 0.0 {
         return Err(error(text!("no operation has a share above 0").to_owned()));
     }
-    let mut notes = vec![text!("The mix is that of line {line}: {ops}.")];
+    let mut notes = vec![text!("The mix comes from line {line}: {ops}.")];
     let mut load = Load {
         on: true,
         read_share: reads / all,
@@ -123,7 +125,7 @@ fn statement(
         "delete" => Ok(Statement::Delete),
         _ => {
             let reason = text!(
-                "the query {operation} is neither SELECT, INSERT, UPDATE nor DELETE, but {cql:.40}"
+                "the query {operation} must be a SELECT, INSERT, UPDATE or DELETE, but is {cql:.40}"
             );
             Err(WorkloadError::at(*line, reason))
         }
@@ -148,7 +150,7 @@ fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
             is_inside = text.starts_with("queries:");
             let rest = text.split_once(':').map_or("", |(_, rest)| rest).trim();
             if is_inside && !rest.is_empty() && !rest.starts_with('#') {
-                let reason = text!("queries are read only with each name on a line of its own");
+                let reason = text!("write each query name on its own line");
                 return Err(WorkloadError::at(line, reason));
             }
             continue;
@@ -166,7 +168,7 @@ fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
                 queries.insert(name, Query { line, cql: None });
             }
             _ if indent == column => {
-                let reason = text!("queries are read only with each name on a line of its own");
+                let reason = text!("write each query name on its own line");
                 return Err(WorkloadError::at(line, reason));
             }
             _ => {
@@ -261,7 +263,7 @@ fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Gi
                 load.keys = limited(name, keys, Popularity::MOST_KEYS.into(), notes) as u32;
                 given.keys = true;
                 if name == "dist" && keys > 1.0 && !value.to_lowercase().starts_with("uniform") {
-                    notes.push(text!("All keys are equally popular here, in place of {value}."));
+                    notes.push(text!("All keys are equally popular here, instead of {value}."));
                 }
             }
             "user" | "mixed" | "read" | "write" | "profile" | "-rate" | "-pop" => {}
@@ -269,7 +271,7 @@ fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Gi
         }
     }
     if !without_effect.is_empty() {
-        notes.push(text!("Without effect here: {names}.", names = without_effect.join(", ")));
+        notes.push(text!("Ignored here: {names}.", names = without_effect.join(", ")));
     }
     Ok(given)
 }

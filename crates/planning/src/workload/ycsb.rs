@@ -43,12 +43,12 @@ impl<'text> Properties<'text> {
                 continue;
             }
             if text.ends_with('\\') {
-                let reason = text!("a property that goes on in the next line is not read");
+                let reason = text!("a property cannot continue on the next line");
                 return Err(WorkloadError::at(line, reason));
             }
             // Java ends a name with an equals sign, a colon or a space.
             let Some((name, value)) = text.split_once(['=', ':', ' ', '\t']) else {
-                let reason = text!("{text} is no property, as in readproportion=0.5");
+                let reason = text!("{text} is not a property, such as readproportion=0.5");
                 return Err(WorkloadError::at(line, reason));
             };
             let value = value.trim_start();
@@ -63,7 +63,7 @@ impl<'text> Properties<'text> {
         let Some(&(line, value)) = self.0.get(name) else { return Ok(missing) };
         let number = value.parse().ok().filter(|it: &f64| it.is_finite() && *it >= 0.0);
         number.ok_or_else(|| {
-            let reason = text!("{name} takes a number of 0 or more, not {value}");
+            let reason = text!("{name} must be a number of 0 or more, not {value}");
             WorkloadError::at(line, reason)
         })
     }
@@ -72,7 +72,7 @@ impl<'text> Properties<'text> {
         let share = self.number(name, missing)?;
         match self.0.get(name) {
             Some((line, _)) if share > 1.0 => {
-                let reason = text!("{name} is a share: it takes 0 to 1, not {share}");
+                let reason = text!("{name} must be from 0 to 1, not {share}");
                 Err(WorkloadError::at(*line, reason))
             }
             _ => Ok(share),
@@ -86,7 +86,7 @@ impl<'text> Properties<'text> {
             .get("workload")
             .filter(|(_, class)| !class.ends_with("CoreWorkload") && *class != "core")
         {
-            return Err(WorkloadError::at(*line, text!("{value} is no core workload of YCSB")));
+            return Err(WorkloadError::at(*line, text!("{value} is not a YCSB core workload")));
         }
         if self.number("scanproportion", 0.0)? > 0.0 {
             return Err(no_scans(self.0.get("scanproportion").map(|it| it.0)));
@@ -104,16 +104,18 @@ impl<'text> Properties<'text> {
             // Forks of YCSB have further operations, which change nothing while their share is zero.
             let is_share = lower.ends_with("proportion") && !lower.contains('.');
             if meant.is_some() || (is_share && self.number(name, 0.0) != Ok(0.0)) {
-                let reason = text!("{name} is no property of YCSB\u{2019}s core workload");
-                let reason =
-                    meant.map_or_else(|| reason.clone(), |meant| text!("{reason}, but {meant} is"));
+                let reason = text!("{name} is not a property of YCSB\u{2019}s core workload");
+                let reason = meant.map_or_else(
+                    || reason.clone(),
+                    |meant| text!("{reason}; did you mean {meant}?"),
+                );
                 return Err(WorkloadError::at(line, reason));
             }
             names.push(name);
         }
         if names.len() == self.0.len() {
             let reason =
-                text!("it has no property of a workload, such as readproportion=0.5").to_owned();
+                text!("it has no workload property, such as readproportion=0.5").to_owned();
             return Err(WorkloadError { line: None, reason });
         }
         Ok(names)
@@ -133,7 +135,7 @@ impl<'text> Properties<'text> {
             },
             _ => {
                 let reason = text!(
-                    "the distribution {name} is not available: uniform, zipfian, latest and hotspot are"
+                    "the distribution {name} is not supported: use uniform, zipfian, latest or hotspot"
                 );
                 return Err(WorkloadError::at(line, reason));
             }
@@ -151,7 +153,7 @@ pub(super) fn has_property(text: &str) -> bool {
 /// Returns the refusal of scans, which are on a line or in a preset.
 pub(super) fn no_scans(line: Option<u32>) -> WorkloadError {
     let reason = text!(
-        "scans read ranges of keys, and this store finds single keys only: a hash places them on the ring"
+        "scans are not supported, because this store hashes its keys and can only read single keys"
     );
     WorkloadError { line, reason: reason.to_owned() }
 }
@@ -199,7 +201,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
     }
     notes.extend(differences(&load, given));
     if !without_effect.is_empty() {
-        notes.push(text!("Without effect here: {names}.", names = without_effect.join(", ")));
+        notes.push(text!("Ignored here: {names}.", names = without_effect.join(", ")));
     }
     Ok(Workload { name: name.to_owned(), load, notes, given })
 }
@@ -209,7 +211,7 @@ fn differences(load: &Load, given: Given) -> Vec<String> {
     let empty = if load.read_share < 1.0 {
         text!("All keys are empty at first: a read finds nothing until its key is written.")
     } else {
-        text!("Nothing writes: all keys stay empty, and every read finds nothing.")
+        text!("The workload has no writes, so all keys stay empty and every read finds nothing.")
     };
     let mut notes = vec![empty.to_owned()];
     if let (true, Distribution::Zipf { exponent }) = (given.keys, load.distribution)
@@ -217,8 +219,8 @@ fn differences(load: &Load, given: Given) -> Vec<String> {
     {
         let theirs = FIRST_OF_TEN_BILLION + (1.0 - FIRST_OF_TEN_BILLION) / f64::from(load.keys);
         notes.push(text!(
-            "The most popular key gets {here} of the operations, and {there} in YCSB, which draws from ten billion \
-             items and scatters them over the keys.",
+            "The most popular key gets {here} of the operations here, but {there} in YCSB, which \
+             draws from ten billion items and scatters them over the keys.",
             here = percent(popularity.share(0)),
             there = percent(theirs)
         ));

@@ -104,7 +104,7 @@ pub enum Preset {
 
 /// The error for a name that no preset has.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is no preset; there are {names}", names = Preset::ALL.map(Preset::name).join(", "))]
+#[error("{0:?} is not a preset; the presets are {names}", names = Preset::ALL.map(Preset::name).join(", "))]
 pub struct UnknownPreset(String);
 
 impl FromStr for Preset {
@@ -172,8 +172,11 @@ mod tests {
             assert_eq!(preset.name().to_lowercase().parse(), Ok(preset));
             assert_eq!(preset.legs().check(), Ok(()));
         }
-        let error = "SSD".parse::<Preset>().expect_err("no preset").to_string();
-        assert_eq!(error, "\"SSD\" is no preset; there are LNKD-SSD, LNKD-DISK, YMMR, WAN");
+        let error = "SSD".parse::<Preset>().expect_err("not a preset").to_string();
+        assert_eq!(
+            error,
+            "\"SSD\" is not a preset; the presets are LNKD-SSD, LNKD-DISK, YMMR, WAN"
+        );
     }
 
     #[test]

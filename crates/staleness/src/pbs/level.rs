@@ -40,7 +40,7 @@ pub struct Levels {
 /// The error for a name that no consistency level has.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "{name:?} is no consistency level; there are {names}",
+    "{name:?} is not a consistency level; the levels are {names}",
     name = .0,
     names = Level::LEVELS.map(Level::name).join(", ")
 )]
@@ -160,7 +160,7 @@ mod tests {
         }
         let error = "TWO".parse::<Level>().expect_err("no level").to_string();
         let names = "ONE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM";
-        assert_eq!(error, format!("\"TWO\" is no consistency level; there are {names}"));
+        assert_eq!(error, format!("\"TWO\" is not a consistency level; the levels are {names}"));
     }
 
     /// Three replicas in the local data centre, and two in another.

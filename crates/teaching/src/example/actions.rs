@@ -152,9 +152,9 @@ impl<'script> Actions<'script> {
             Statement::Deliver(names) => {
                 let nodes: Vec<NodeId> = names.iter().map(node).collect::<Result<_, _>>()?;
                 let sentence = if nodes.is_empty() {
-                    text!("All late messages go on.").to_owned()
+                    text!("All late messages are delivered.").to_owned()
                 } else {
-                    text!("The late messages to {nodes} go on.", nodes = list(&nodes))
+                    text!("The late messages to {nodes} are delivered.", nodes = list(&nodes))
                 };
                 (Command::Deliver(nodes), sentence)
             }
@@ -173,7 +173,7 @@ impl<'script> Actions<'script> {
                 if node == peer {
                     return Err(line.error(
                         second,
-                        text!("This node is in the line twice."),
+                        text!("This node appears twice in the line."),
                         "sync A B",
                     ));
                 }
@@ -223,7 +223,7 @@ impl<'script> Actions<'script> {
                         nodes = first_few(&asked, 10)
                     )
                 } else if named.contains(&node) {
-                    text!("This node is in the line twice.").to_owned()
+                    text!("This node appears twice in the line.").to_owned()
                 } else if needs_message && node == coordinator {
                     text!("This node coordinates the request, so it needs no message.").to_owned()
                 } else {
@@ -286,7 +286,7 @@ impl<'script> Actions<'script> {
                 if listed.iter().any(|(other, _)| *other == node) {
                     return Err(line.error(
                         name,
-                        text!("This name is in the line twice."),
+                        text!("This name appears twice in the line."),
                         "partition A B | C",
                     ));
                 }
@@ -343,7 +343,7 @@ fn own_quorum(lab: &Lab, line: &Line, quorum: &Number) -> Result<u16, ExampleErr
     if nearest == quorum.value {
         return Ok(nearest as u16);
     }
-    let reason = text!("R and W lie between 1 and N, which is {n}.");
+    let reason = text!("R and W must be between 1 and N, which is {n}.");
     Err(line.correct(&quorum.token, reason, &nearest.to_string()))
 }
 
@@ -357,7 +357,7 @@ fn start_fault(
     let is_up = scheduler.lab.cluster().node(node).is_some_and(|view| view.up);
     match fault {
         Fault::Crash if !is_up => {
-            Err(line.error(name, text!("This node is down already."), format!("restart {node}")))
+            Err(line.error(name, text!("This node is already down."), format!("restart {node}")))
         }
         Fault::Restart if is_up => {
             Err(line.error(name, text!("This node is not down."), format!("crash {node}")))
@@ -371,7 +371,7 @@ fn start_fault(
         Fault::Wipe => {
             scheduler.command(Command::Wipe(node))?;
             scheduler.command(Command::Restart(node))?;
-            Ok(text!("{node} loses its disk, and is back at once, empty."))
+            Ok(text!("{node} loses its disk, and restarts at once, empty."))
         }
     }
 }
@@ -379,7 +379,7 @@ fn start_fault(
 fn clock_sentence(node: NodeId, skew: Skew) -> String {
     let time = span(Duration::from_us(skew.0.unsigned_abs()));
     match skew.0.signum() {
-        0 => text!("The clock of {node} is right."),
+        0 => text!("The clock of {node} is correct."),
         1 => text!("The clock of {node} is {time} ahead."),
         _ => text!("The clock of {node} is {time} behind."),
     }

@@ -122,7 +122,7 @@ impl Cast {
             Some(known) if known.person().is_some() => return Ok(()),
             Some(_) => {
                 let reason = text!(
-                    "This is a node, but people make the requests. A person can go through a node with \u{201c}via\u{201d}."
+                    "This is a node, but only people make requests. Use \u{201c}via\u{201d} to choose the coordinator."
                 );
                 return Err(line.correct(name, reason, &first));
             }

@@ -100,7 +100,7 @@ pub(super) fn absent_feature(word: &str) -> Option<(&'static str, &'static str)>
         Some((reason, "Ann writes x = v1"))
     } else if is_among("increment decrement append counter") {
         let reason = text!(
-            "Only a counter or a set can be changed in part. Declare it with \u{201c}likes is a counter\u{201d} or \u{201c}cart is a set\u{201d}."
+            "Only a counter or a set can be updated in place. Declare it with \u{201c}likes is a counter\u{201d} or \u{201c}cart is a set\u{201d}."
         );
         Some((reason, "Ann adds 1 to likes"))
     } else {

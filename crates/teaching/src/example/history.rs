@@ -31,7 +31,7 @@ impl TextbookHistory {
             return (
                 Datum::Int(0),
                 Some(text!(
-                    "Nobody writes the 0 that is read, so the keys are taken to begin with 0."
+                    "Nobody writes the 0 that is read, so the keys are assumed to begin with 0."
                 )),
             );
         }
@@ -162,7 +162,7 @@ impl Starts {
 }
 
 fn one_value(number: u32, word: &str) -> ExampleError {
-    error(number, word, text!("All keys begin with one value."), "initially 0")
+    error(number, word, text!("All keys must begin with the same value."), "initially 0")
 }
 
 /// Returns what a line says about initial values, if it is such a line.

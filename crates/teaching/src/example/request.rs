@@ -103,7 +103,7 @@ fn key_and_value(
         words.peek(0).filter(|token| token.kind == Kind::Equals && operation != Operation::Put)
     {
         let end = words.peek(1).map_or(sign.end, |value| value.end);
-        let reason = text!("Only a write has a value. The store gives the answer of a read.");
+        let reason = text!("Only a write has a value. The store supplies the answer to a read.");
         return Err(words.line.correct(&Token { end, ..sign.clone() }, reason, ""));
     }
     Ok((key, (operation == Operation::Put).then(|| words.value()).transpose()?))
@@ -127,7 +127,7 @@ fn clause(words: &mut Words<'_>, request: &mut Request) -> Result<bool, ExampleE
     let line = words.line;
     let is_read = request.operation == Operation::Get;
     let twice = |word: &Token| {
-        line.error(word, text!("This clause is in the line twice."), "Ann reads x via A, R=2")
+        line.error(word, text!("This clause appears twice in the line."), "Ann reads x via A, R=2")
     };
     if let Some(word) = words.keyword("via through") {
         if request.via.replace(words.name()?).is_some() {
@@ -137,7 +137,7 @@ fn clause(words: &mut Words<'_>, request: &mut Request) -> Result<bool, ExampleE
         if !is_read {
             return Err(line.error(
                 word,
-                text!("Only a read has replicas that answer first."),
+                text!("Only a read can choose which replicas answer first."),
                 words.sample,
             ));
         }

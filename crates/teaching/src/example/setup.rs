@@ -54,7 +54,9 @@ impl Sizes {
                 let nearest = value.clamp(&1, &u32::from(nodes)).to_string();
                 return Err(line.correct(
                     token,
-                    text!("N, R and W lie between 1 and the number of nodes, which is {nodes}."),
+                    text!(
+                        "N, R and W must be between 1 and the number of nodes, which is {nodes}."
+                    ),
                     &nearest,
                 ));
             }
@@ -119,7 +121,7 @@ pub(super) fn scenario(
                 if scenario.keys.iter().any(|other| other.key == placed.key) {
                     return Err(parsed.line.error(
                         key,
-                        text!("An earlier line has placed this key already."),
+                        text!("An earlier line has already placed this key."),
                         "y on A B C",
                     ));
                 }
@@ -195,7 +197,7 @@ fn check_order(lines: &[Parsed]) -> Result<(), ExampleError> {
         lines[first_action(lines)..].iter().find(|parsed| parsed.statement.is_setup())
     {
         let reason =
-            text!("This line describes the beginning, so it must come before the first action.");
+            text!("This line is part of the setup, so it must come before the first action.");
         return Err(match &late.statement {
             Statement::Value { key, .. } => late.line.correct(
                 key,
@@ -219,7 +221,7 @@ fn check_order(lines: &[Parsed]) -> Result<(), ExampleError> {
             && let Some(earlier) = lines[..index].iter().find(|earlier| repeats(earlier))
         {
             return Err(parsed.error(
-                text!("Line {number} has set this already.", number = earlier.line.number),
+                text!("Line {number} has already set this.", number = earlier.line.number),
                 earlier.line.code(),
             ));
         }
@@ -282,7 +284,7 @@ impl Ring {
             {
                 return Err(line.error(
                     &at.token,
-                    text!("A position needs a line with the size of the ring."),
+                    text!("Positions need a line that gives the size of the ring."),
                     "ring 64",
                 ));
             }
@@ -347,7 +349,7 @@ impl Ring {
             }
             _ => {
                 return Err(parsed.error(
-                    text!("A position needs a line with the size of the ring."),
+                    text!("Positions need a line that gives the size of the ring."),
                     "ring 64",
                 ));
             }
@@ -357,13 +359,13 @@ impl Ring {
         for name in names {
             let node = cast.node(line, name, first_nodes)?;
             if on.contains(&node) {
-                return Err(line.correct(name, text!("This node is in the line twice."), ""));
+                return Err(line.correct(name, text!("This node appears twice in the line."), ""));
             }
             on.push(node);
         }
         if on.len() != usize::from(n) {
             return Err(parsed.error(
-                text!("N is {n}, so a key has that many replicas."),
+                text!("N is {n}, so a key needs that many replicas."),
                 format!("N={}", on.len()),
             ));
         }

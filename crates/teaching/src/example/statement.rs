@@ -437,7 +437,7 @@ fn sizes(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
         if sizes[index].replace(words.number()?).is_some() {
             return Err(words.line.error(
                 letter,
-                text!("This clause is in the line twice."),
+                text!("This clause appears twice in the line."),
                 words.sample,
             ));
         }
@@ -479,8 +479,10 @@ fn mechanisms(words: &mut Words<'_>) -> Result<Vec<Mechanism>, ExampleError> {
             if letters(&phrase.text).starts_with("antientropy")
                 || letters(&phrase.text).starts_with("merkle")
             {
-                let reason =
-                    text!("In an example, a Merkle exchange happens where a line asks for it.");
+                let reason = text!(
+                    "In an example, a Merkle exchange happens only where a \u{201c}sync\u{201d} \
+                         line asks for it."
+                );
                 return Err(words.line.error(&phrase, reason, "sync A B"));
             }
             let reason = text!(

@@ -11,16 +11,16 @@ use ringside_lab::story::{Any, Moment, OfNode, OfOperation};
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum ConditionError {
     /// There is no text.
-    #[error("a condition is missing; there are {}", conditions().join(", "))]
+    #[error("a condition is missing; the conditions are {}", conditions().join(", "))]
     Empty,
     /// There is no condition of this name.
-    #[error("there is no condition {}; there are {}", .0, conditions().join(", "))]
+    #[error("there is no condition {}; the conditions are {}", .0, conditions().join(", "))]
     Unknown(String),
     /// A time is no condition.
-    #[error("a time comes in every run: name an event")]
+    #[error("every run reaches that time: name an event instead")]
     Time,
     /// A part after the name is no filter.
-    #[error("{0:?} is no filter: write a field and its value, such as key=cart")]
+    #[error("{0:?} is not a filter: write a field and its value, such as key=cart")]
     Filter(String),
     /// A filter is impossible.
     #[error("{name}: {reason}")]
@@ -160,7 +160,9 @@ mod tests {
     #[test]
     fn errors_name_what_there_is() {
         let error = |texts: &[&str]| parse(texts).expect_err("no condition").to_string();
-        assert!(error(&["stale"]).contains("there are begins, succeeds, fails, stale-read"));
+        assert!(
+            error(&["stale"]).contains("the conditions are begins, succeeds, fails, stale-read")
+        );
         assert!(error(&[" "]).contains("a condition is missing"));
         assert!(error(&["{}"]).contains("a condition is missing"));
         assert!(error(&["stale-read", "cart"]).contains("such as key=cart"));

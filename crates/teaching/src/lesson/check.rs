@@ -67,12 +67,15 @@ impl Lesson {
         let is_plain =
             |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
         if self.name.is_empty() || !self.name.chars().all(is_plain) {
-            return error("name", text!("takes small letters, digits and hyphens").to_owned());
+            return error(
+                "name",
+                text!("may contain only lowercase letters, digits and hyphens").to_owned(),
+            );
         }
         between("minutes", self.minutes, 1..=60)?;
         if self.runs.is_empty() || self.runs.len() > MOST {
             let number = self.runs.len();
-            return error("runs", text!("{number} entries, but it takes 1 to {most}", most = MOST));
+            return error("runs", text!("{number} entries, but it needs 1 to {most}", most = MOST));
         }
         for (index, run) in self.runs.iter().enumerate() {
             let within = |error: ScenarioError| error.within(format!("runs[{index}]"));
@@ -120,7 +123,7 @@ impl Lesson {
                                 right.join(" and ")
                             };
                             let reason = format!(
-                                "the text explains {}, but the run makes {made} right",
+                                "the text explains {}, but in the run the correct choice is {made}",
                                 question.explains
                             );
                             report.flaws.push(Flaw::new(place, reason));
@@ -168,7 +171,7 @@ impl Lesson {
                 flaws.push(Flaw::new("challenge", reason));
             }
             if !passes && grading.passed() {
-                flaws.push(Flaw::new("challenge", "it is met without doing anything"));
+                flaws.push(Flaw::new("challenge", "it is solved without any action"));
             }
             Ok::<(), ScenarioError>(())
         };
@@ -225,7 +228,7 @@ impl super::Run {
     fn check(&self) -> Result<(), ScenarioError> {
         if self.questions.len() > MOST {
             let number = self.questions.len();
-            let reason = text!("{number} entries, but {most} is the most", most = MOST);
+            let reason = text!("{number} entries, but the maximum is {most}", most = MOST);
             return Err(ScenarioError::new("questions", reason));
         }
         for (index, question) in self.questions.iter().enumerate() {
@@ -233,19 +236,22 @@ impl super::Run {
             let error = |path: &str, reason: &str| Err(within(ScenarioError::new(path, reason)));
             let before = index.checked_sub(1).map(|before| self.questions[before].after);
             if question.after == 0 || before.is_some_and(|before| before >= question.after) {
-                let reason = text!("the steps count from 1, and each question has a later one");
+                let reason = text!(
+                    "steps count from 1, and each question needs a later step than the one before"
+                );
                 return error("after", reason);
             }
             let next = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
             if question.shown_by.is_some_and(|step| step < question.after || step > next) {
-                let reason = text!("must be from the step of this question to that of the next");
+                let reason =
+                    text!("must be between this question's step and the next question's step");
                 return error("shown_by", reason);
             }
             if question.choices.len() < 2 || question.choices.len() > 6 {
-                return error("choices", text!("a question takes 2 to 6 choices"));
+                return error("choices", text!("a question needs 2 to 6 choices"));
             }
             if !question.choices.iter().any(|choice| choice.id == question.explains) {
-                return error("explains", text!("names none of the choices"));
+                return error("explains", text!("is not one of the choices"));
             }
             for (place, choice) in question.choices.iter().enumerate() {
                 let inside = |it: ScenarioError| within(it.within(format!("choices[{place}]")));
@@ -273,7 +279,7 @@ impl Challenge {
         if self.goals.is_empty() {
             return Err(ScenarioError::new(
                 "goals",
-                text!("a challenge takes at least one criterion"),
+                text!("a challenge needs at least one criterion"),
             ));
         }
         for (index, goal) in self.goals.iter().enumerate() {

@@ -197,13 +197,12 @@ impl Condition {
                 text!("in the end {node} holds {values} of {key}", values = quoted(values))
             }
             Self::Replicas { key, nodes } => {
-                text!("the copies of {key} are on {nodes}", nodes = joined(nodes))
+                text!("the replicas of {key} are {nodes}", nodes = joined(nodes))
             }
-            Self::Agreed { key } => text!("in the end all copies of {key} are equal"),
-            Self::Keeps { invariant, key } => text!(
-                "the run keeps \u{201c}{invariant}\u{201d} for {key}",
-                invariant = invariant.name()
-            ),
+            Self::Agreed { key } => text!("in the end all replicas of {key} are equal"),
+            Self::Keeps { invariant, key } => {
+                text!("\u{201c}{invariant}\u{201d} holds for {key}", invariant = invariant.name())
+            }
             Self::Figure(bounds) => bounds.words(),
             Self::Clocks { first, second, are } => match are {
                 Relation::Before => text!("{first} is before {second}"),
@@ -212,7 +211,7 @@ impl Condition {
                 Relation::Concurrent => text!("{first} is concurrent with {second}"),
             },
             Self::Quorum(Choice { n, r, w, .. }) => {
-                text!("N = {n}, R = {r} and W = {w} are as the choice says")
+                text!("N = {n}, R = {r} and W = {w} match the choice")
             }
             Self::All(all) => {
                 let words = all.iter().map(Self::words);
@@ -223,7 +222,7 @@ impl Condition {
                 words.reduce(|all, next| text!("{all}, or {next}")).unwrap_or_default()
             }
             Self::Not(condition) => {
-                text!("it is not so that {condition}", condition = condition.words())
+                text!("it is not true that {condition}", condition = condition.words())
             }
         }
     }

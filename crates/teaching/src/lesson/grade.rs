@@ -69,8 +69,8 @@ pub enum Refused {
     },
     /// The challenge begins with another run since the link was made.
     #[error("{}", text!(
-        "the challenge of \u{201c}{name}\u{201d} has changed since this link was made: it has to \
-         be solved again"
+        "the challenge of \u{201c}{name}\u{201d} has changed since this link was made: solve it \
+         again"
     ))]
     Changed {
         /// The name of the lesson.
@@ -78,7 +78,7 @@ pub enum Refused {
     },
     /// Its run has another scenario.
     #[error("{}", text!(
-        "this link has another scenario, \u{201c}{found}\u{201d}: the challenge begins with \
+        "this link has a different scenario, \u{201c}{found}\u{201d}, but the challenge uses \
          \u{201c}{wanted}\u{201d}",
         found = translated(found),
         wanted = translated(wanted)
@@ -178,7 +178,7 @@ impl Grader {
                     "\u{201c}{command}\u{201d} is not allowed here",
                     command = command.words()
                 ),
-                None => text!("Only what is allowed was used").to_owned(),
+                None => text!("Only allowed actions were used").to_owned(),
             };
             let at = other.map_or(trial.until(), |it| it.0);
             judged.push(Judged { words, met: other.is_none(), at });

@@ -152,7 +152,7 @@ impl Run {
         let mut story = if self.steps.is_empty() {
             let story = scenario.story.as_deref().cloned();
             story.ok_or_else(|| {
-                let reason = text!("the scenario has no story, so it takes steps");
+                let reason = text!("the scenario has no story, so steps are required");
                 ScenarioError::new("steps", reason)
             })?
         } else {

@@ -93,14 +93,14 @@ impl Question {
     /// Names the field that is impossible, or the step that the run did not come to.
     pub fn ask(&self, scenario: Scenario, telling: &Telling) -> Result<Trial, ScenarioError> {
         let missing = || {
-            let reason = text!("the run does not come to step {step}", step = self.after);
+            let reason = text!("the run does not reach step {step}", step = self.after);
             ScenarioError::new("after", reason)
         };
         let from = telling.steps.get(self.index()).ok_or_else(missing)?.at;
         if let Some(step) = self.shown_by.filter(|step| usize::from(*step) > telling.steps.len()) {
             return Err(ScenarioError::new(
                 "shown_by",
-                text!("the run does not come to step {step}"),
+                text!("the run does not reach step {step}"),
             ));
         }
         let next = telling.steps.get(self.index() + 1).map(|step| step.at);

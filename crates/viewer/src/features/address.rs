@@ -57,7 +57,7 @@ impl Session {
                 self.mark_address_saved();
                 if !self.address.is_too_long {
                     self.address.is_too_long = true;
-                    let text = text!("The address no longer holds all of this run: {error}.");
+                    let text = text!("The address no longer describes this whole run: {error}.");
                     self.notify(Notice::refused(text));
                 }
             }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::RequestId;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
+use ringside_lab::words::operation_name;
 use ringside_language::text;
 
 use crate::state::layout::SidePanel;
@@ -26,7 +27,11 @@ impl Feature for Explanations {
         let explanation = timeline.explain(request).ok_or_else(|| end_of(timeline, request));
         let asked = match session.run.operation(request) {
             Some(operation) => {
-                format!("{} {}", operation.operation, format::client_text(&operation.key))
+                format!(
+                    "{} {}",
+                    operation_name(operation.operation),
+                    format::client_text(&operation.key)
+                )
             }
             None => text!("that operation").to_owned(),
         };

@@ -47,7 +47,7 @@ impl Feature for Files {
 impl Session {
     /// Tells the user that a file was not opened. The reason ends the sentence.
     pub(crate) fn refuse_file(&mut self, name: &str, reason: &str) {
-        self.refuse(text!("{name} was not opened: {reason}. The run that you see is as it was."));
+        self.refuse(text!("{name} was not opened: {reason}. The current run is unchanged."));
     }
 }
 
@@ -97,6 +97,6 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
     let load = workload.over(session.lab().load());
     if session.act(Command::Load(load)).is_ok() {
         let notes = workload.notes.join(" ");
-        session.notify(Notice::done(text!("{name} is now the load. {notes}")));
+        session.notify(Notice::done(text!("{name} is now the workload. {notes}")));
     }
 }

@@ -268,7 +268,7 @@ fn caption(frame: &GossipFrame) -> Sentence {
     if !frame.beliefs.on {
         return Sentence::new(
             text!("Gossip is off, so no node notices a failure."),
-            text!("Each node believes that all others are up."),
+            text!("No node suspects any other node."),
         );
     }
     let suspicious = frame.holders(Opinion::Down);
@@ -301,7 +301,7 @@ fn caption(frame: &GossipFrame) -> Sentence {
         }
         (false, _) => Sentence::new(
             text!("All running nodes suspect {subject}."),
-            text!("Each has decided by itself, from the silence alone."),
+            text!("Each node decided on its own, because the heartbeats stopped."),
         ),
     }
 }

@@ -222,7 +222,7 @@ fn handover_caption(handover: &Handover) -> Sentence {
     Sentence::new(
         point,
         text!(
-            "With hash mod N, {share} would.",
+            "With hash mod N, {share} would move.",
             share = format::whole_percent(handover.modulo_share)
         ),
     )

@@ -103,7 +103,7 @@ impl Feature for SecondWindow {
             }
             WindowMessage::Blocked => {
                 self.sent = None;
-                session.refuse(text!("The browser does not open a second window here."));
+                session.refuse(text!("The browser has blocked the second window."));
             }
             WindowMessage::Follow => post(session, "hello", Vec::new()),
             WindowMessage::Closing => post(session, "bye", Vec::new()),

@@ -118,7 +118,7 @@ impl TwinsFrame {
             Some(CompareWith::Advised(quorum)) => {
                 [this_run(), format!("N {}, R {}, W {}", quorum.n(), quorum.r(), quorum.w())]
             }
-            None => [this_run(), text!("The other").to_owned()],
+            None => [this_run(), text!("The other run").to_owned()],
         }
     }
 }
@@ -344,7 +344,7 @@ fn caption(frame: &TwinsFrame) -> Sentence {
         ),
     };
     let Some(CompareWith::Knob(knob)) = frame.versus else {
-        return Sentence::new(text!("Two runs at the same moment."), so_far);
+        return Sentence::new(text!("Two runs at the same time."), so_far);
     };
     let setting = knob.title();
     let same = text!("Both runs get the same requests and the same delays.");

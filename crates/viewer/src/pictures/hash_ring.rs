@@ -253,7 +253,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ban
         name = format!("{name}: {position}");
     }
     scene.describe(&text!(
-        "The key {name} lies at {place} of the turn. Its replicas are {nodes}.",
+        "The key {name} is {place} of the way around the ring. Its replicas are {nodes}.",
         place = format::whole_percent(key.place),
         nodes = format::first_few(&replicas, 7)
     ));

@@ -147,7 +147,7 @@ impl Session {
             self.notify_while(Notice::done(text), overlap);
         }
         if restarts {
-            let text = text!("The challenge begins again, with the new N, R and W.");
+            let text = text!("The challenge restarts with the new N, R and W.");
             self.notify_while(Notice::done(text), Cause::Action);
         }
         if starts_time {
@@ -209,7 +209,7 @@ impl Session {
     fn refusal(&self, command: &Command, restarts: bool) -> Option<Notice> {
         if self.embedding() == Some(Embedding::ReadOnly) {
             return Some(Notice::done(text!(
-                "This run is here to be watched. Open it in Ringside to act on it."
+                "This run is read-only. Open it in Ringside to change it."
             )));
         }
         let challenge = self.challenge.as_ref()?;
@@ -262,10 +262,10 @@ impl Session {
             }
         };
         let kept = self.run.branches.name().short();
-        let mut words = text!("The run branches here. {kept} is kept: its line leads back to it.");
+        let mut words = text!("You started a new branch. Click the thin line to return to {kept}.");
         if let Some(dropped) = self.run.branches.next_to_drop() {
             words.push(' ');
-            words.push_str(&text!("{run} makes room.", run = dropped.short()));
+            words.push_str(&text!("{run} was dropped to make room.", run = dropped.short()));
         }
         self.run.branches.branch(before, self.run.timeline.now());
         self.notify(Notice::done(words));

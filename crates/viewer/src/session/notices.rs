@@ -113,8 +113,8 @@ impl Session {
     /// Tells the user that the cluster has refused a command of the schedule.
     pub(super) fn report_schedule_refusal(&mut self, Refusal { at, command, reason }: &Refusal) {
         let text = text!(
-            "The schedule was to {command} at {at}, and that was refused: {reason}. The run went on \
-             without it.",
+            "The scheduled command \u{201c}{command}\u{201d} at {at} was refused: {reason}. The run \
+             continued without it.",
             at = moment(*at)
         );
         self.notify_while(Notice::refused(text), Cause::Schedule(*at));
@@ -131,10 +131,10 @@ impl Session {
                 .to_owned()
         } else if let Some(name) = fragment.and_then(ViewParams::unknown) {
             let name = shortened(name, 40);
-            text!("The page knows no parameter \u{201c}{name}\u{201d}, and has left it out.")
+            text!("The parameter \u{201c}{name}\u{201d} is unknown, and was ignored.")
         } else if let Some(language) = environment.missing_language {
             let name = language.own_name();
-            format!("The texts in {name} did not arrive. Reload the page to try again.")
+            format!("The translations in {name} could not be loaded. Reload to try again.")
         } else {
             return;
         };

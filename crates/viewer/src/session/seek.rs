@@ -255,9 +255,9 @@ fn missed_words(landmark: Landmark) -> &'static str {
             text!("The selected operation has no further message in this direction.")
         }
         Landmark::End(_) => text!("The selected operation does not end within 10 s."),
-        Landmark::AnyEnd => text!("No operation ends in this direction, as far as 10 s ahead."),
+        Landmark::AnyEnd => text!("No operation ends in this direction within 10 s."),
         Landmark::Exchange | Landmark::ExchangeStep(_) => {
-            text!("There is none in this run so far. You are back where you were.")
+            text!("None was found in this run so far, so the time is unchanged.")
         }
     }
 }

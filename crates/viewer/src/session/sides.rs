@@ -98,7 +98,7 @@ impl Session {
         }
         if !self.lab().is_fault_unnoticed() {
             let time = format::length(self.run.timeline.now().since(from));
-            let text = text!("Time has skipped {time}, until the nodes suspected the fault.");
+            let text = text!("Time skipped {time}, until the nodes suspected the fault.");
             self.notify_while(Notice::done(text), Cause::Action);
         }
     }

@@ -85,8 +85,8 @@ impl Session {
             (Stride::Message, Some(request)) => Landmark::Message(request),
             (Stride::Message, None) => {
                 return self.notify_of_moment(text!(
-                    "No operation is selected whose messages could be followed: write or read, \
-                     or select one in the event log."
+                    "No operation is selected. Write or read, or select an operation in the event \
+                     log."
                 ));
             }
         };
@@ -173,9 +173,9 @@ impl Session {
 /// Says that there is no mark, of one kind or of any, after or before this moment.
 fn no_mark(kind: Option<MarkKind>, forward: bool) -> String {
     match (kind.map(MarkKind::name), forward) {
-        (None, true) => text!("There is no mark ahead in what this run has come to.").to_owned(),
-        (None, false) => text!("There is no mark before this.").to_owned(),
-        (Some(kind), true) => text!("There is no {kind} ahead in what this run has come to."),
-        (Some(kind), false) => text!("There is no {kind} before this."),
+        (None, true) => text!("No later marks yet.").to_owned(),
+        (None, false) => text!("No earlier marks.").to_owned(),
+        (Some(kind), true) => text!("No later {kind} yet."),
+        (Some(kind), false) => text!("No earlier {kind}."),
     }
 }

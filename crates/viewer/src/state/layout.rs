@@ -178,18 +178,18 @@ impl SidePanel {
         match self {
             Self::Request => text!("Another value or key"),
             Self::Operation => text!("Votes"),
-            Self::Promises => text!("Promises"),
-            Self::Objectives => text!("Objectives and alerts"),
+            Self::Promises => text!("Guarantees"),
+            Self::Objectives => text!("SLOs and alerts"),
             Self::Measurements => text!("Measurements"),
             Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Faults => text!("Nodes and links"),
-            Self::Load => text!("Load"),
+            Self::Load => text!("Workload"),
             Self::Network => text!("Network"),
             Self::Mechanisms => text!("Mechanisms"),
             Self::Time => text!("Speed and steps"),
             Self::Run => text!("This run"),
-            Self::Checklist => text!("To try"),
+            Self::Checklist => text!("Things to try"),
         }
     }
 }

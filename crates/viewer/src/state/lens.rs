@@ -81,7 +81,7 @@ impl Lens {
             Self::Versions => text!("The versions of the selected key, with their vector clocks"),
             Self::Merkle => text!("Anti-entropy: two replicas compare their Merkle trees"),
             Self::Gossip => {
-                text!("Each node\u{2019}s beliefs about the others, and failure detection")
+                text!("Failure detection: which nodes each node suspects")
             }
             Self::Twins => text!("Two runs side by side that differ in one setting"),
             Self::Staleness => text!("The staleness curve, charts and alerts"),

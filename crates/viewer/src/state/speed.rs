@@ -216,7 +216,7 @@ impl SpeedChoice {
     /// Formats the speed for a screen reader.
     pub fn spoken(self) -> String {
         if self.is_automatic {
-            text!("{factor} the automatic pace", factor = self.tempo.short())
+            text!("{factor} the automatic speed", factor = self.tempo.short())
         } else {
             self.fixed.spoken()
         }

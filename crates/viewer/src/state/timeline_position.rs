@@ -58,7 +58,7 @@ impl RunName {
             Some(at) => {
                 let run = self.short();
                 let at = format::seconds(at);
-                text!("{run} (forked at {at})")
+                text!("{run} (branched at {at})")
             }
             None => self.short(),
         }
@@ -158,6 +158,6 @@ mod tests {
         let furthest = Instant::from_us(20);
         assert_eq!(part_of(now, furthest).to_bits(), 0.25_f64.to_bits());
         let fork = RunName { number: 2, forked_at: Some(Instant::from_us(12_000_000)) };
-        assert_eq!([fork.long(), RunName::FIRST.long()], ["Run 2 (forked at 12.0 s)", "Run 1"]);
+        assert_eq!([fork.long(), RunName::FIRST.long()], ["Run 2 (branched at 12.0 s)", "Run 1"]);
     }
 }

@@ -249,7 +249,7 @@ mod tests {
             .collect::<Vec<_>>()
             .join("\n");
         let content = file(&raw).read().expect("raw data of YCSB");
-        assert!(content.found.starts_with("raw data of YCSB"), "{content:?}");
+        assert!(content.found.starts_with("raw YCSB data"), "{content:?}");
         assert_eq!(content.tags, ["READ"]);
         let bytes = postcard::to_allocvec(&content).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes).as_ref(), Ok(&content));

@@ -175,7 +175,9 @@ mod tests {
     #[test]
     fn an_impossible_search_is_answered_with_the_reason() {
         let (last, _) = answers(job("at 2s", 1));
-        assert!(matches!(last, FindAnswer::Impossible(reason) if reason.contains("a time")));
+        assert!(
+            matches!(last, FindAnswer::Impossible(reason) if reason.contains("name an event instead"))
+        );
         let damaged = FindJob { link: "abc".to_owned(), ..job("stale-read", 1) };
         assert!(matches!(answers(damaged).0, FindAnswer::Impossible(_)));
     }

@@ -103,7 +103,7 @@ fn a_pasted_link_is_a_history_entry_and_a_damaged_one_changes_nothing() {
     tab.back();
     assert_eq!(tab.moment(), mine);
     tab.enter("AQxxxx-this-is-no-run");
-    assert_says(tab.notice(), "The run that you see is as it was");
+    assert_says(tab.notice(), "The current run is unchanged");
     assert_eq!(tab.moment(), mine);
 }
 
@@ -121,7 +121,7 @@ fn a_damaged_link_at_the_start_opens_the_first_visit() {
 #[test]
 fn a_parameter_without_effect_is_named() {
     let tab = Browser::default().open("?scenario=partition&lense=diagram");
-    assert_says(tab.notice(), "knows no parameter \u{201c}lense\u{201d}");
+    assert_says(tab.notice(), "The parameter \u{201c}lense\u{201d}");
     let mut browser = Browser::default();
     browser.parameters = "?scenario=partition".to_owned();
     assert_says(browser.open("").notice(), "The address lacks a # before its ?");
@@ -219,7 +219,10 @@ fn a_run_that_is_too_long_for_a_link_says_so_and_stays() {
         tab.click_write();
     }
     tab.wait_ms(800);
-    assert_says(tab.notice(), "The address no longer holds all of this run: the run is too long");
+    assert_says(
+        tab.notice(),
+        "The address no longer describes this whole run: the run is too long",
+    );
     tab.send(RunMessage::CopyLink);
     assert_says(tab.notice(), "No link was copied: the run is too long");
     assert!(tab.outcome().ok);

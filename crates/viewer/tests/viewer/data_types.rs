@@ -69,7 +69,7 @@ fn a_removed_member_stays_away_and_the_view_says_why() {
         matches!(frame.result.as_ref().expect("a result").cells[..], [Cell::Removed(_)]),
         "{frame:?}"
     );
-    assert_says(tab.caption(), "blue was removed and stays away");
+    assert_says(tab.caption(), "blue was removed and does not come back");
     click(&mut tab, Message::RequestAcross(Verb::Put));
     assert_eq!(value(&tab), "{blue}");
     assert_says(tab.caption(), "so the add wins");

@@ -158,7 +158,7 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     take(tab, Offer::Read).assert_read(&["and misses its sibling"]);
     take(tab, Offer::ChangeR(1, 3));
     take(tab, Offer::Read)
-        .assert_read(&["The read gets siblings", &format!("Each replaced {parent},")]);
+        .assert_read(&["The read gets siblings", &format!("Each writer replaced {parent}")]);
     let answer = tab.view().snapshot.copies.answer.clone().expect("an answer");
     let mut siblings: Vec<String> = answer.values.into_iter().flatten().flatten().collect();
     let merged = siblings.join("+");

@@ -62,7 +62,7 @@ fn a_duplicated_message_is_one_vote() {
     tab.set_quorum(3, 2, 2);
     tab.send(Command::Duplicate(twice.id));
     tab.send(Command::Drop(dropped.id));
-    assert_says(tab.log(), "goes out a second time");
+    assert_says(tab.log(), "is duplicated");
     tab.play_for_ms(200);
     assert_eq!(tab.operation().lamps.len(), 2);
 }
@@ -116,7 +116,7 @@ fn a_refused_event_of_the_schedule_is_reported_until_the_run_goes_back() {
     let mut tab = Tab::quiet();
     tab.send(Message::Plan(Command::Restart(A), Some(Duration::from_ms(500))));
     tab.play_to(at_ms(1_000));
-    assert_says(tab.notice(), "The schedule was to restart A at 0.500");
+    assert_says(tab.notice(), "The scheduled command \u{201c}restart A\u{201d} at 0.500");
     tab.scrub_to(at_ms(100));
     assert_eq!(tab.notice(), "");
 }

@@ -216,7 +216,7 @@ fn the_hash_ring_shows_a_walk_then_a_join_and_after_a_request_the_walk_again() {
     tab.send(Message::AddNode);
     assert_says(
         tab.caption(),
-        "F joins and takes over 8 ranges: 17% of the ring gets a new owner. With hash mod N, 83% would.",
+        "F joins and takes over 8 ranges: 17% of the ring gets a new owner. With hash mod N, 83% would move.",
     );
     tab.send(HashRingMessage::ShowHandover(false));
     assert_says(tab.caption(), "hashes to a point");

@@ -123,7 +123,7 @@ fn a_lesson_does_not_wait_for_code_that_did_not_arrive() {
     tab.browser.missing = vec![Part::Navigation];
     tab.send(LessonMessage::Open("stale".to_owned()));
     tab.send(LessonMessage::Next);
-    assert_says(tab.notice(), "did not arrive");
+    assert_says(tab.notice(), "could not be loaded");
     tab.browser.missing.clear();
     assert!(go_to_challenge(&mut tab) > 0);
 }

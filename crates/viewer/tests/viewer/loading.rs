@@ -63,7 +63,7 @@ fn an_action_whose_part_does_not_arrive_says_so_and_can_be_repeated() {
     let mut tab = Tab::first_visit();
     tab.browser.missing = vec![Part::Navigation];
     tab.open_built_in("crash");
-    assert_says(tab.notice(), "did not arrive");
+    assert_says(tab.notice(), "could not be loaded");
     tab.browser.missing.clear();
     tab.send(RunMessage::CopyLink);
     assert_eq!(tab.view().origin, Origin::Own, "the dropped action is not made up for");

@@ -108,7 +108,7 @@ fn an_operation_that_no_node_accepts_says_so() {
         tab.send(Command::Crash(node));
     }
     tab.click_write();
-    assert_says(tab.outcome().words, "every node that was asked");
+    assert_says(tab.outcome().words, "every coordinator that the client tried");
 }
 
 #[test]
@@ -148,6 +148,6 @@ fn a_run_for_watching_takes_no_command() {
     browser.parameters = "?embed=1&readonly=1".to_owned();
     let mut tab = browser.open("?scenario=healthy");
     tab.click_write();
-    assert_says(tab.notice(), "This run is here to be watched.");
+    assert_says(tab.notice(), "This run is read-only.");
     assert!(tab.viewer.lab().commands().is_empty());
 }

@@ -64,5 +64,5 @@ fn the_first_window_knows_when_the_second_one_is_gone() {
     teacher.send(WindowMessage::Open);
     teacher.deliver(WindowMessage::Blocked);
     assert!(!teacher.view().snapshot.is_presented);
-    assert_says(teacher.notice(), "does not open a second window");
+    assert_says(teacher.notice(), "has blocked the second window");
 }

@@ -111,11 +111,11 @@ fn jumps_lead_from_mark_to_mark_of_a_kind() {
     }
     assert_says(jump_words(&tab), "Fault at 2.000 s");
     tab.send(TimeMessage::ToPreviousMark);
-    assert_eq!(tab.notice(), "There is no fault before this.");
+    assert_eq!(tab.notice(), "No earlier fault.");
     tab.send(TimeMessage::ToNextMark);
     assert_eq!(tab.notice(), "");
     assert_says(jump_words(&tab), "6.00 s later");
-    assert_says(jump_words(&tab), "mended");
+    assert_says(jump_words(&tab), "healed");
 }
 
 #[test]
@@ -182,10 +182,10 @@ fn commands_in_the_past_begin_one_branch_and_both_runs_can_be_continued() {
     tab.scrub_to(at_ms(1_500));
     let fork = tab.moment();
     tab.send(Command::Crash(A));
-    assert_says(tab.notice(), "Run 1 is kept");
+    assert_says(tab.notice(), "return to Run 1");
     tab.send(Command::Crash(B));
     let names: Vec<_> = tab.view().snapshot.position.runs.iter().map(|run| run.long()).collect();
-    assert_eq!(names, ["Run 1", "Run 2 (forked at 1.5 s)"]);
+    assert_eq!(names, ["Run 1", "Run 2 (branched at 1.5 s)"]);
     tab.play_to(at_ms(3_000));
     let new_end = tab.moment();
     tab.send(TimeMessage::SwitchBranch(0));

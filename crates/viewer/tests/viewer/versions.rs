@@ -89,7 +89,7 @@ fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
     let why = tab.view().time.why.clone().expect("the read is explained");
     let sentences = why.explanation.iter().flat_map(|explanation| &explanation.sentences);
     let words: String = sentences.map(|sentence| sentence.text.as_str()).collect();
-    assert_says(words, "each was written by a client that had not read the other");
+    assert_says(words, "no writer had read the other");
 }
 
 #[test]

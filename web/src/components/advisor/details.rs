@@ -38,7 +38,7 @@ pub(super) fn Details(props: &Props) -> Html {
         )
     } else {
         text!(
-            "While a write is under way a client can read an older version than before, even if it always asks the same replica."
+            "While a write is in progress, a client can read an older version than before, even if it always asks the same replica."
         )
     };
     html! {
@@ -49,7 +49,7 @@ pub(super) fn Details(props: &Props) -> Html {
                 <button type="button" onclick={on_compare}>{ text!("Compare") }</button>
             </div>
             if !row.meets() {
-                <p>{ if row.is_undecided() { text!("What decides was not measured:") } else { text!("It does not meet the objective:") } }</p>
+                <p>{ if row.is_undecided() { text!("The deciding latencies were not measured:") } else { text!("It does not meet the SLO:") } }</p>
                 <ul class="advisor-notes">
                     { for row.reasons().into_iter().map(|reason| html! { <li>{ reason }</li> }) }
                 </ul>

@@ -25,9 +25,10 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
     html! {
         <figure class="chart">
             <ChartCanvas plot={Rc::new(plot(advice, selected))} {theme} place={0}
-                summary={text!("Choices that no other one beats in everything: {choices}", choices = names.join(", "))} />
+                summary={text!("Choices that no other choice beats on every measure: {choices}", choices = names.join(", "))} />
             <figcaption>
-                { text!("Up: more stale reads. To the right: slower reads and writes. No choice beats the filled ones in everything.") }
+                { text!("Higher means more stale reads. Further right means slower reads and writes. No \
+                     choice beats a filled dot on every measure.") }
             </figcaption>
         </figure>
     }

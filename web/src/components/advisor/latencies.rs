@@ -81,8 +81,9 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
                 <input ref={input} type="file" hidden={true} aria-label={text!("Latency file")} onchange={on_file} />
                 if state.latencies.is_none() && state.file.is_none() {
                     <p class="advisor-hint">
-                        { text!("Logs of HdrHistogram, YCSB or cassandra-stress, percentiles of nodetool, metrics of Prometheus, \
-                            or a table of percentiles, operations or delays. You can also drop the file on the page. It stays in your browser.") }
+                        { text!("HdrHistogram, YCSB or cassandra-stress logs, nodetool percentiles, \
+                             Prometheus metrics, or a table of percentiles, operations or delays. \
+                             You can also drag the file onto the app. It stays in your browser.") }
                     </p>
                 }
             </div>
@@ -142,13 +143,13 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
             { for problems.map(problem) }
             { settings(runtime, state, file) }
             <details>
-                <summary>{ text!("What is assumed") }</summary>
+                <summary>{ text!("Assumptions") }</summary>
                 <ul class="advisor-notes">
                     { for notes().filter(|it| !it.is_doubt).map(item) }
                     { for assumed.map(|words| html! { <li>{ words }</li> }) }
                 </ul>
                 if splittings.len() > 1 {
-                    <p>{ text!("Nobody measured the single ways, so every figure is a range over the last {ways} of these assumptions.",
+                    <p>{ text!("The one-way delays were not measured, so every figure is a range over the last {ways} of these assumptions.",
                         ways = splittings.len()) }</p>
                 }
             </details>
@@ -174,10 +175,10 @@ fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
                 { select(Field::Format, text!("Read it as"), text!("Choose\u{2026}"), Format::ALL.map(|it| Choice::new(it.id(), it.name())).into()) }
             }
             if content.asks(Setting::Unit) || !job.unit.is_empty() {
-                { select(Field::Unit, text!("Unit of the times"), text!("Choose\u{2026}"), Unit::ALL.map(|it| Choice::new(it.symbol(), it.name())).into()) }
+                { select(Field::Unit, text!("Time unit"), text!("Choose\u{2026}"), Unit::ALL.map(|it| Choice::new(it.symbol(), it.name())).into()) }
             }
             if !columns.is_empty() {
-                { select(Field::Column, text!("Column of the times"), text!("Choose\u{2026}"), columns.iter().map(|name| Choice::new(name.clone(), name.clone())).collect()) }
+                { select(Field::Column, text!("Latency column"), text!("Choose\u{2026}"), columns.iter().map(|name| Choice::new(name.clone(), name.clone())).collect()) }
             }
             if tags.len() > 1 {
                 { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|it| Choice::new(it.clone(), it.clone())).collect()) }

@@ -57,12 +57,12 @@ fn heads(advice: &Advice) -> Vec<Head> {
     let (fresh, both) = (text!("fresh reads"), text!("a read and a write"));
     let after =
         |it: &FreshAfter| Head::new(fresh, &text!("after {time}", time = format::span_ms(it.t_ms)));
-    let mut heads = vec![Head::new("", text!("meets the objective"))];
+    let mut heads = vec![Head::new("", text!("meets the SLO"))];
     heads.extend(common_heads());
     heads.extend(advice.rows.iter().take(1).flat_map(later).map(after));
     heads.extend([
         Head::new(fresh, text!("99.9% after")),
-        Head::new(text!("under your load"), text!("stale reads")),
+        Head::new(text!("with your workload"), text!("stale reads")),
         Head::new(both, text!("messages")),
         Head::new(both, text!("bytes")),
     ]);

@@ -53,12 +53,12 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
         <div class="lens-room advisor">
             if state.latencies.is_none() {
                 <p class="sentence">
-                    { text!("Which N, R and W meet your objective, with the latencies that you measured?") }
+                    { text!("Which N, R and W meet your SLO, with the latencies that you measured?") }
                 </p>
             }
             <LatencyChoice state={Shared(state.clone())} />
             <details class="advisor-cluster">
-                <summary>{ text!("My cluster and objective: {objective}", objective = state.text(Field::Objective)) }</summary>
+                <summary>{ text!("My cluster and SLO: {objective}", objective = state.text(Field::Objective)) }</summary>
                 <Form state={Shared(state.clone())} />
             </details>
             { advice }
@@ -118,19 +118,19 @@ fn found(
 /// Describes how many choices meet the objective, and the cheapest of them.
 fn summary(advice: &Advice) -> String {
     if advice.rows.first().is_some_and(Row::is_undecided) {
-        return text!("No choice is sure to meet the objective: what decides was not measured.")
-            .to_owned();
-    }
-    let Some(best) = advice.rows.first().filter(|row| row.meets()) else {
         return text!(
-            "No choice meets the objective. The first one misses the fewest parts of it."
+            "No choice is sure to meet the SLO, because the deciding latencies were not measured."
         )
         .to_owned();
+    }
+    let Some(best) = advice.rows.first().filter(|row| row.meets()) else {
+        return text!("No choice meets the SLO. The first choice misses the fewest parts of it.")
+            .to_owned();
     };
     let (n, r, w) = (best.facts.n, best.facts.r, best.facts.w);
     count!(
         advice.met() as u64,
-        "# choice meets the objective: N = {n}, R = {r}, W = {w}.",
-        "# choices meet the objective. The cheapest is N = {n}, R = {r}, W = {w}."
+        "# choice meets the SLO: N = {n}, R = {r}, W = {w}.",
+        "# choices meet the SLO. The cheapest is N = {n}, R = {r}, W = {w}."
     )
 }

@@ -36,7 +36,7 @@ pub(crate) fn ChecklistPanel(props: &Props) -> Html {
     };
     let (done, all) = (checklist.count(), Task::ALL.len());
     html! {
-        <Panel name="checklist" title={text!("To try")}>
+        <Panel name="checklist" title={text!("Things to try")}>
             <p class="empty">{ text!("{done} of {all} done") }</p>
             // A live region must be on the page before it has something to say.
             <p class="visually-hidden" role="status">{ latest(checklist) }</p>

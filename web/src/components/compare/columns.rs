@@ -77,7 +77,7 @@ pub(crate) fn common_heads() -> [Head; 6] {
         Head::new(text!("right after a write"), text!("stale reads")),
         Head::new(down, text!("for a read")),
         Head::new(down, text!("for a write")),
-        Head::new(text!("disks that may die"), text!("and no write is lost")),
+        Head::new(text!("disks that may fail"), text!("without losing a write")),
         Head::new(slowest, text!("of reads")),
         Head::new(slowest, text!("of writes")),
     ]

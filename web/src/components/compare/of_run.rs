@@ -37,7 +37,7 @@ pub(super) fn all_columns(runtime: &Runtime, view: &View) -> Html {
             cells,
         }
     };
-    let first = Head::new(text!("a read meets"), text!("the last write"));
+    let first = Head::new(text!("a read sees"), text!("the last write"));
     let any = text!("fewest messages: one write, no faults");
     let last = [Head::new(any, text!("a stale read")), Head::new(any, text!("new, then stale"))];
     let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).chain(last).collect();
@@ -81,7 +81,7 @@ fn effect(quorum: Quorum, promise: &Promise) -> String {
     sentences.extend(promise.exceptions.iter().map(Exception::words));
     sentences.extend(QuorumFacts::new(n, r, w).ok().filter(|it| it.overlap <= 0).map(|facts| {
         text!(
-            "Replicas chosen at random miss each other with a chance of {chance}.",
+            "Random read and write quorums fail to overlap with a chance of {chance}.",
             chance = format::percent(facts.p_miss)
         )
     }));
@@ -92,15 +92,15 @@ fn effect(quorum: Quorum, promise: &Promise) -> String {
 fn legend(since: Instant) -> String {
     let since = if since > Instant::ZERO {
         text!(
-            " since {time}, when the latency, the load or a mechanism was last changed",
+            " since {time}, when the latency, the workload or a mechanism last changed",
             time = format::moment(since)
         )
     } else {
         String::new()
     };
     text!(
-        "Shares and times are predicted. A time is what the client waits, with twice the mean delay to its coordinator. \
-         The small lines were measured while a row was in force{since}."
+        "Shares and times are predicted. Times include the client\u{2019}s mean round trip to its \
+         coordinator. The small lines were measured while that row was applied{since}."
     )
 }
 
@@ -167,7 +167,7 @@ mod tests {
 
     #[test]
     fn measured_figures_name_their_beginning() {
-        assert!(legend(Instant::ZERO).ends_with("row was in force."));
+        assert!(legend(Instant::ZERO).ends_with("row was applied."));
         assert!(legend(Instant::from_us(2_500_000)).contains("since 2.500 s, when the latency"));
     }
 }

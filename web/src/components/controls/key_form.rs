@@ -107,7 +107,7 @@ fn back_to(runtime: &Runtime, key: &str) -> Html {
     };
     html! {
         <button type="button" class="quiet key-before" onclick={on_click}
-            title={text!("The key came with the selected operation. Select yours again")}>
+            title={text!("This is the selected operation\u{2019}s key. Select your own key again")}>
             <span class="visually-hidden">{ text!("Back to ") }</span>
             <span aria-hidden="true">{ "\u{21a9}\u{fe0e} " }</span>
             { client_text(key) }

@@ -65,11 +65,11 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
         };
     }));
     let switch = html! {
-        <Switch label={text!("Load")} on={load.on}
+        <Switch label={text!("Workload")} on={load.on}
             on_switch={Callback::from(change(&runtime, load, |load, on: bool| load.on = on))} />
     };
     html! {
-        <Panel name="load" title={text!("Load")} term={Term::Load} aside={switch}>
+        <Panel name="load" title={text!("Workload")} term={Term::Load} aside={switch}>
             { workloads(&runtime, load) }
             <DetentSlider label={text!("Rate")} scale={&RATE} value={load.rate}
                 on_set={Callback::from(change(&runtime, load, |load, rate: f64| load.rate = rate))} />
@@ -96,7 +96,7 @@ fn workloads(runtime: &Runtime, load: &Load) -> Html {
         }
     }));
     html! {
-        <Select label={text!("Workload")} {choices} value={present.map_or(OWN, |it| it.name)} {on_choose} />
+        <Select label={text!("Preset")} {choices} value={present.map_or(OWN, |it| it.name)} {on_choose} />
     }
 }
 

@@ -48,7 +48,7 @@ pub(super) fn TextField(props: &Props) -> Html {
                 let place: usize = text.chars().take(place).map(char::len_utf16).sum();
                 let _ = input.set_selection_range(place as u32, place as u32);
                 runtime.send(Notice::refused(text!(
-                    "{label}: {most} characters is the most, so the last {left_out} of yours were left out."
+                    "{label}: the maximum is {most} characters, so the last {left_out} were left out."
                 )));
             }
             on_text.emit(text);

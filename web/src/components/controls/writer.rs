@@ -42,7 +42,7 @@ fn words(reader: &Reader) -> String {
     if reader.is_writing {
         return format!(
             "{effect} {}",
-            text!("The last one is still on its way, and can\u{2019}t be replaced yet.")
+            text!("The last write is still on its way, and can\u{2019}t be replaced yet.")
         );
     }
     effect

@@ -77,9 +77,9 @@ fn matrix(beliefs: &Beliefs) -> Html {
     let heads: Vec<&str> =
         std::iter::once(text!("Observer")).chain(names.iter().map(String::as_str)).collect();
     let title = if listed.len() < all.end {
-        text!("Beliefs of the {number} nodes with the most errors", number = listed.len())
+        text!("The views of the {number} nodes with the most errors", number = listed.len())
     } else {
-        text!("Beliefs by observer and subject").to_owned()
+        text!("Each observer\u{2019}s view of each subject").to_owned()
     };
     text_table(&title, &heads, listed.iter().zip(&names).map(row).collect())
 }
@@ -126,9 +126,10 @@ fn caption(phi_trace: &PhiTrace) -> String {
         Detection::PhiAccrual { threshold } => {
             let mean = format::length(ringside_lab::Duration::from_us(statistics.mean_us as u64));
             text!(
-                "Silent for {silent}, and usually heard every {mean} (the mean of the last \
-                 {intervals}): phi is {latest:.1}, and the threshold {threshold}. If {subject} were \
-                 up, a silence this long would have a chance of one in 10 to the power of phi.",
+                "Silent for {silent}. A heartbeat usually arrives every {mean} (the mean of the \
+                 last {intervals}). Phi is {latest:.1}, and the threshold is {threshold}. If \
+                 {subject} were up, a silence this long would have a chance of one in 10 to the \
+                 power of phi.",
                 intervals = count!(statistics.intervals, "# interval", "# intervals"),
                 threshold = number(&threshold.to_string())
             )

@@ -20,10 +20,10 @@ pub(super) fn details(ring: &RingFrame, frame: &Frame) -> Html {
         text!("Keys"),
         text!("Owner of"),
         text!("Replica of"),
-        text!("Keys behind"),
+        text!("Stale keys"),
     ];
     let nodes = frame.nodes.iter().zip(&ring.nodes).map(|(node, shares)| node_row(node, shares));
-    let fetch_heads = [text!("To"), text!("From"), text!("Part of the ring"), text!("Done")];
+    let fetch_heads = [text!("To"), text!("From"), text!("Share of the ring"), text!("Done")];
     let mut keys: Vec<&KeyPoint> = ring.keys.iter().collect();
     sort_by_key(&mut keys, |key| std::cmp::Reverse((key.agreement, key.asked)));
     keys.truncate(MOST_ROWS);
@@ -35,7 +35,7 @@ pub(super) fn details(ring: &RingFrame, frame: &Frame) -> Html {
             if !ring.fetches.is_empty() {
                 { text_table(text!("Ranges being handed over"), &fetch_heads, ring.fetches.iter().take(MOST_ROWS).map(fetch_row).collect()) }
             }
-            { text_table(&title, &[text!("Key"), text!("Place"), text!("Replicas")], keys.into_iter().map(key_row).collect()) }
+            { text_table(&title, &[text!("Key"), text!("Position"), text!("Replicas")], keys.into_iter().map(key_row).collect()) }
         </>
     }
 }
@@ -53,7 +53,7 @@ fn node_row(node: &NodeFrame, shares: &RingNode) -> Vec<String> {
 }
 
 fn fetch_row(fetch: &FetchFrame) -> Vec<String> {
-    let from = fetch.from.map_or_else(|| text!("waits").to_owned(), |node| node.to_string());
+    let from = fetch.from.map_or_else(|| text!("waiting").to_owned(), |node| node.to_string());
     vec![
         fetch.to.to_string(),
         from,
@@ -73,7 +73,7 @@ fn agreement(key: &KeyPoint) -> String {
         Agreement::Full => text!("all replicas agree").to_owned(),
         Agreement::Behind => {
             let number = key.lacking.len() as u64;
-            count!(number, "{lacking} lacks the newest", "{lacking} lack the newest")
+            count!(number, "{lacking} is stale", "{lacking} are stale")
         }
         Agreement::Apart => text!("{lacking} hold different versions"),
     }

@@ -18,7 +18,7 @@ use crate::runtime::Runtime;
 const MOST_RANGES: usize = 60;
 
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
-    let automatic = text!("The one that repairs something");
+    let automatic = text!("An exchange that repairs a key");
     let mut exchanges = vec![(automatic.to_owned(), MerkleMessage::Choose(None).into())];
     exchanges.extend(
         frame
@@ -58,7 +58,7 @@ fn exchange(runtime: &Runtime, shown: &ExchangeFrame) -> Html {
                 { text_table(text!("Keys that differ"), &key_heads, shown.keys.iter().map(key_row).collect()) }
             }
             if shown.left > 0 {
-                <p>{ text!("Left for a later exchange by the limit per second: {keys}.", keys = count!(shown.left, "# key", "# keys")) }</p>
+                <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(shown.left, "# key", "# keys")) }</p>
             }
             if shown.exchange.is_some() {
                 { text_table(text!("Messages of the exchange"), &message_heads, shown.messages.iter().map(message_row).collect()) }
@@ -85,7 +85,7 @@ fn key_row(key: &DifferingFrame) -> Vec<String> {
     };
     let brought = key.brought.iter().filter(|(.., changed)| *changed);
     let brought: Vec<String> = brought
-        .map(|(to, at, _)| text!("brought to {to} at {at}", at = format::moment(*at)))
+        .map(|(to, at, _)| text!("delivered to {to} at {at}", at = format::moment(*at)))
         .collect();
     vec![
         format::client_text(&key.key),
@@ -169,11 +169,11 @@ fn result(line: &ExchangeLine) -> String {
 
 fn how_bytes_are_counted(frame: &ExchangeFrame) -> String {
     text!(
-        "The store counts the bytes of a plain encoding: 13 for the envelope of a message, 16 for a range, \
-         12 for a hash with its number, 8 for a digest, and for a version its value, 12 for its dot and \
-         for each entry of its clock, and 24 for its rank and times; a key takes the length of its name. \
-         “Sent” is the sum of all messages sent, answers included. “All keys” is every key of \
-         the ranges once, from the replica that holds more, as counted at {when}.",
+        "Sizes assume a plain encoding: 13 bytes for a message header, 16 for a range, 12 for a \
+         numbered hash, and 8 for a digest. A version takes its value, 12 bytes for its dot and for \
+         each clock entry, and 24 for its rank and times. A key takes the length of its name. \
+         “Sent” is the sum of all messages, including answers. “All keys” counts each key of the \
+         ranges once, on the replica that holds more, at {when}.",
         when = format::moment(frame.bytes.counted)
     )
 }

@@ -29,7 +29,7 @@ const OF_OPERATIONS: [Figure; 16] = [
     (label!("Share of stale reads"), |side| stale_share(side)),
     (label!("Staleness age, p95"), |side| ms(side.answered.staleness.age_ms.p95)),
     (label!("Staleness age, p99"), |side| ms(side.answered.staleness.age_ms.p99)),
-    (label!("Staleness age, oldest"), |side| ms(side.answered.staleness.age_ms.max)),
+    (label!("Staleness age, max"), |side| ms(side.answered.staleness.age_ms.max)),
     (label!("Reads with siblings"), |side| format::thousands(side.answered.conflicts)),
     (label!("Reads older than an earlier read"), |side| format::thousands(side.answered.went_back)),
     (label!("Reads that miss the client\u{2019}s own write"), |side| {
@@ -47,7 +47,7 @@ const OF_NODES: [Figure; 10] = [
     (label!("Acknowledged writes lost"), |side| {
         format::thousands(side.measured.convergence_ms.lost)
     }),
-    (label!("Replicas behind"), |side| format::thousands(side.measured.debt.pairs)),
+    (label!("Stale replicas"), |side| format::thousands(side.measured.debt.pairs)),
     (label!("Hints held"), |side| format::thousands(side.measured.hint_queue.held)),
     (label!("Read repairs"), |side| format::thousands(side.measured.repairs.read_repairs)),
     (label!("Merkle repairs"), |side| format::thousands(side.measured.repairs.merkle_fixed)),
@@ -65,7 +65,7 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
         let [shown, twin] = twins.sides.as_ref()?;
         let row =
             |(name, figure): &Figure| vec![name.text().to_owned(), figure(shown), figure(twin)];
-        Some(text_table(title, &[text!("Figure"), &one, &other], figures.iter().map(row).collect()))
+        Some(text_table(title, &[text!("Metric"), &one, &other], figures.iter().map(row).collect()))
     };
     let first = twins.first_answer.as_ref().or(twins.first.as_ref());
     html! {
@@ -113,7 +113,7 @@ fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Differen
     let head = if twins.first_answer.is_some() {
         text!("First different answer")
     } else {
-        text!("First difference, in time only")
+        text!("First difference in latency only")
     };
     let names = twins.names();
     let answers = [0, 1].map(|side| {
@@ -153,14 +153,15 @@ fn comparison(twins: &TwinsFrame) -> String {
             value = knob.shown_value()
         ),
         Some(CompareWith::Knob(knob)) => text!(
-            "The twin has {knob} = {value} from its start. Seed, load, faults and your commands are \
-             the same in both runs, except commands on single messages.{lack}",
+            "The twin has {knob} = {value} from its start. Both runs have the same seed, workload, \
+             faults and commands, except commands on single messages.{lack}",
             knob = knob.title(),
             value = knob.shown_value(),
             lack = lacks(twins, knob)
         ),
         Some(CompareWith::Run(_) | CompareWith::Advised(_)) => {
-            text!("Both runs at the same moment. Your commands act on this run only.").to_owned()
+            text!("Both runs are shown at the same time. Your commands apply only to this run.")
+                .to_owned()
         }
         None => text!("The other run is being opened.").to_owned(),
     }
@@ -187,16 +188,16 @@ fn still_open([here, there]: [Unpaired; 2], other: &str) -> String {
         here.open,
         count!(
             here.open,
-            "# operation answered in this run, and still open in the other ({other})",
-            "# operations answered in this run, and still open in the other ({other})"
+            "# operation answered in this run, and still in progress in the other ({other})",
+            "# operations answered in this run, and still in progress in the other ({other})"
         ),
     );
     add(
         there.open,
         count!(
             there.open,
-            "# operation answered in the other run ({other}), and still open in this one",
-            "# operations answered in the other run ({other}), and still open in this one"
+            "# operation answered in the other run ({other}), and still in progress in this one",
+            "# operations answered in the other run ({other}), and still in progress in this one"
         ),
     );
     let alone = here.alone + there.alone;
@@ -222,8 +223,8 @@ mod tests {
         assert_eq!(still_open([unpaired(0, 0); 2], "Twin: R = 1"), "");
         assert_eq!(
             still_open([unpaired(0, 0), unpaired(1, 2)], "Twin: R = 1"),
-            " Not compared: 1 operation answered in the other run (Twin: R = 1), and still open in this one; \
-             2 operations requested in one run only."
+            " Not compared: 1 operation answered in the other run (Twin: R = 1), and still in \
+             progress in this one; 2 operations requested in one run only."
         );
     }
 }

@@ -116,9 +116,9 @@ fn resolve(runtime: &Runtime, lineage: &Lineage) -> Html {
 
 fn clocks(lineage: &Lineage) -> &'static str {
     match lineage.order {
-        Order::Dotted => text!("Dotted version vectors in force."),
-        Order::Plain => text!("Plain version vectors in force."),
-        Order::LastWriteWins => text!("Last write wins in force."),
+        Order::Dotted => text!("The store uses dotted version vectors."),
+        Order::Plain => text!("The store uses plain version vectors."),
+        Order::LastWriteWins => text!("The store uses last write wins."),
     }
 }
 
@@ -126,7 +126,7 @@ fn clocks(lineage: &Lineage) -> &'static str {
 fn history(lineage: &Lineage) -> String {
     let mut sentences = Vec::from_iter(lineage.since.map(|at| {
         text!(
-            "The history of this key is known since {at}; of older versions only those are known that a disk still holds.",
+            "This key\u{2019}s history is recorded from {at}. Older versions are shown only if a disk still holds them.",
             at = format::moment(at)
         )
     }));
@@ -158,7 +158,7 @@ fn lost_writes(lineage: &Lineage) -> String {
     } else if !latest.in_force {
         sentences.push(text!("it would have dropped nothing so far.").to_owned());
     } else {
-        sentences.push(text!("it is in force.").to_owned());
+        sentences.push(text!("the store uses it.").to_owned());
     }
     if !latest.did_drop.is_empty() {
         sentences.push(text!(

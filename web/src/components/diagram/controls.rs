@@ -58,7 +58,7 @@ pub(super) fn Controls(props: &Props) -> Html {
                     { text!("Follow now") }
                 </button>
                 <button type="button"
-                    title={text!("Show the whole of the selected operation, or of the one that “Why?” explains (F)")}
+                    title={text!("Show the whole selected operation, or the operation that “Why?” explains (F)")}
                     onclick={runtime.sends(DiagramMessage::FitOperation)}>{ text!("Operation") }</button>
             </div>
             <p class="diagram-window">

@@ -54,8 +54,8 @@ fn description(
     let host = event.host.as_ref().map(|host| format!("{host}, "));
     let cone = count!(
         causes,
-        "# kept event may have led to it, and it may have led to {consequences}.",
-        "# kept events may have led to it, and it may have led to {consequences}.",
+        "# recorded event may have led to it, and it may have led to {consequences}.",
+        "# recorded events may have led to it, and it may have led to {consequences}.",
         consequences = format::thousands(u64::from(consequences))
     );
     html! {
@@ -88,7 +88,7 @@ fn description(
 fn hint(gone: bool, explains: bool) -> Html {
     let text = match (gone, explains) {
         (true, _) => {
-            text!("The selected event is later than this moment, or no longer in the journal.")
+            text!("The selected event is later than the current time, or no longer in the journal.")
         }
         (_, true) => {
             text!(
@@ -97,7 +97,7 @@ fn hint(gone: bool, explains: bool) -> Html {
         }
         _ => {
             text!(
-                "Point at a message to read it. Select an event by a click or with the arrow keys to highlight what may have led to it and what it may have led to."
+                "Hover over a message to read it. Click an event, or use the arrow keys, to highlight its possible causes and consequences."
             )
         }
     };

@@ -63,7 +63,7 @@ pub(super) fn EventTable(props: &Props) -> Html {
                         <th scope="col">{ text!("Lane") }</th>
                         <th scope="col">{ text!("Event") }</th>
                         <th scope="col"
-                            title={text!("Lamport timestamp: greater than those of all events that happened before")}>
+                            title={text!("Lamport timestamp: greater than the timestamps of all events that happened before")}>
                             { text!("Lamport") }
                         </th>
                         <th scope="col"

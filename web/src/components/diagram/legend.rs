@@ -38,7 +38,7 @@ pub(super) fn Legend(props: &Props) -> Html {
         }
     };
     html! {
-        <ul class="legend" aria-label={text!("Messages: press to show or hide a family")}>
+        <ul class="legend" aria-label={text!("Messages: click a kind to show or hide it")}>
             { for Family::ALL.into_iter().map(entry) }
             <li class="legend-note">
                 <KindMark kind={MessageKind::WriteAck} />{ text!("answers") }

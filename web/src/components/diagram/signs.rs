@@ -18,7 +18,7 @@ pub(super) fn Signs() -> Html {
         }
     };
     html! {
-        <ul class="diagram-key" aria-label={text!("Signs")}>
+        <ul class="diagram-key" aria-label={text!("Symbols")}>
             { sign(text!("lost"), "is-lost", "M1 12L12 6M9 3l6 6M9 9l6 -6") }
             { sign(text!("on its way"), "is-open", "M1 12L11 7M18.5 5a3.5 3.5 0 1 1 -7 0a3.5 3.5 0 1 1 7 0") }
             { sign(text!("held"), "is-held", "M1 7H13M16 2v10M20 2v10") }

@@ -26,7 +26,7 @@ const FIELDS: [(Label, &str, bool); 10] = [
     (label!("W, to write"), "cluster.w", false),
     (label!("Random seed"), "seed", false),
     (label!("Loss, 0 to 1"), "network.loss", false),
-    (label!("Load, per second"), "load.rate", false),
+    (label!("Requests per second"), "load.rate", false),
     (label!("Clients"), "load.clients", false),
     (label!("Duration"), "duration", true),
 ];
@@ -36,7 +36,7 @@ const FIELDS: [(Label, &str, bool); 10] = [
 #[component]
 pub(super) fn ShortForm(props: &Props) -> Html {
     html! {
-        <div class="editor-form" role="group" aria-label={text!("Short form")}>
+        <div class="editor-form" role="group" aria-label={text!("Main settings")}>
             { for FIELDS.into_iter().map(|it| field(props, it)) }
         </div>
     }

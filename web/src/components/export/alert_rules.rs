@@ -55,7 +55,7 @@ pub(super) fn AlertRules(props: &Props) -> Html {
     };
     let has_none = props.scenario.slo.objectives.is_empty();
     let words = if has_none {
-        text!("This scenario has no objectives.").to_owned()
+        text!("This scenario has no SLOs.").to_owned()
     } else {
         format!("{} {}", format.describe(), store.describe())
     };

@@ -99,21 +99,20 @@ fn body(runtime: &Runtime, props: &Props, close: &Callback<()>) -> Html {
                         <button type="button" class="primary" onclick={on_link}>{ text!("Copy the link") }</button>
                     </div>
                 }) }
-            { part(label!("Embed"), text!("The stage with this run, as a part of your own page or slides."),
+            { part(label!("Embed"), text!("Embed this run in your own web page or slides."),
                 embed(runtime)) }
-            { part(label!("Scenario"), text!("The run as a file, with your commands in its schedule. A scenario file \
-                can also be dropped anywhere on the page."), scenarios(runtime, scenario, close)) }
+            { part(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
+                 you can also drag it onto the app."), scenarios(runtime, scenario, close)) }
             { part(label!("Picture"), text!("The current view, or one of its charts."),
                 html! { <Pictures scenario={scenario.clone()} lens={*lens} /> }) }
             { part(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
              English. If the Twins view is open, the report compares both runs."), reports(runtime, scenario)) }
             { part(label!("Series"), text!("The measurements over virtual time, one line per window."),
                 series(runtime, scenario)) }
-            { part(label!("History"), text!("The operations of the clients, for “ringside check”, or the events of \
-                each host, for ShiViz. The run is repeated from its start to write the file."),
+            { part(label!("History"), text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz. \
+                 The run is replayed from its start to write the file."),
                 html! { <Records scenario={scenario.clone()} /> }) }
-            { part(label!("Alert rules"), text!("The service level objectives of this scenario, for the monitoring of \
-                a store that you run."), html! { <AlertRules scenario={scenario.clone()} /> }) }
+            { part(label!("Alert rules"), text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
         </div>
     }
 }

@@ -30,7 +30,7 @@ pub(crate) fn DropTarget() -> Html {
     html! {
         <div {class} role="status">
             if *dragging {
-                <p>{ text!("Drop a file to open it: a scenario, a lesson or latencies") }</p>
+                <p>{ text!("Drop a scenario, lesson or latency file to open it") }</p>
             }
         </div>
     }

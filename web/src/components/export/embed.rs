@@ -13,7 +13,7 @@ pub(super) fn embed(runtime: &Runtime) -> Html {
     html! {
         <div class="export-row">
             <button type="button" onclick={copy(Embedding::Acting)}>{ text!("Copy the code") }</button>
-            <button type="button" onclick={copy(Embedding::ReadOnly)}>{ text!("Copy it for watching only") }</button>
+            <button type="button" onclick={copy(Embedding::ReadOnly)}>{ text!("Copy read-only code") }</button>
         </div>
     }
 }

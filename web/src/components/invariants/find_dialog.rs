@@ -37,8 +37,8 @@ pub(crate) fn FindDialog(props: &Props) -> Html {
                     </button>
                 </div>
                 <p>
-                    { text!("The seeds of this scenario are tried one after the other, with what you have done in \
-                             this run. The first run in which it happens opens at that moment.") }
+                    { text!("Ringside tries this scenario and your actions with one seed after another. \
+                         It opens the first matching run at the time of the event.") }
                 </p>
                 { form(&runtime, state, &props.selected) }
             }
@@ -91,7 +91,7 @@ fn progress(state: &FindState) -> Html {
             let seeds = format::thousands(u64::from(*seeds));
             text!("{seeds} of {all} searched", all = seeds_words())
         }
-        FindPhase::Nothing => text!("There is no such run among {seeds}.", seeds = seeds_words()),
+        FindPhase::Nothing => text!("No such run was found among {seeds}.", seeds = seeds_words()),
         FindPhase::Impossible(reason) => text!("This can\u{2019}t be searched: {reason}."),
     };
     html! {

@@ -65,9 +65,9 @@ pub(crate) fn InvariantsPanel(props: &Props) -> Html {
 fn exceptions() -> Html {
     let cases = [
         text!("the quorum is sloppy, and fallbacks vote"),
-        text!("a write was made with other quorums, or a disk was lost"),
+        text!("a write used other quorum sizes, or a disk was lost"),
         text!("nodes disagree about who is in the ring"),
-        text!("clocks are off, and they order or expire values"),
+        text!("clocks are wrong, and they order or expire values"),
         text!("a tombstone is dropped before every replica has it"),
     ];
     html! {
@@ -80,18 +80,18 @@ fn exceptions() -> Html {
 
 fn no_key(selected: &str) -> &'static str {
     if selected.is_empty() {
-        return text!("Select a key to judge its history as well.");
+        return text!("Select a key to check its history too.");
     }
-    text!("The history of the selected key is judged once a client has asked for it.")
+    text!("The selected key\u{2019}s history is checked once a client has used the key.")
 }
 
 fn row(runtime: &Runtime, status: &InvariantStatus, props: &Props) -> Html {
     let invariant = status.invariant;
     let (class, picture, sign) = match status.outcome() {
-        Outcome::Kept => ("is-fine", Picture::Fine, text!("promised, and held")),
+        Outcome::Kept => ("is-fine", Picture::Fine, text!("guaranteed, and held")),
         Outcome::Broken => ("is-page", Picture::Page, text!("broken")),
-        Outcome::Unpromised => ("is-unknown", Picture::Unpromised, text!("not promised here")),
-        Outcome::Open => ("is-warning", Picture::Unknown, text!("open")),
+        Outcome::Unpromised => ("is-unknown", Picture::Unpromised, text!("not guaranteed here")),
+        Outcome::Open => ("is-warning", Picture::Unknown, text!("undecided")),
     };
     html! {
         <li key={invariant.id()} class="invariant">
@@ -127,7 +127,7 @@ fn finding(runtime: &Runtime, status: &InvariantStatus) -> Html {
     let (runtime, invariant) = (runtime.clone(), status.invariant);
     match status.finding.clone() {
         Finding::Broken(evidence) => {
-            let at = text!("Broken first at {moment}", moment = format::moment(evidence.at));
+            let at = text!("First broken at {moment}", moment = format::moment(evidence.at));
             let why = evidence.why.clone();
             let on_click = runtime.sends(TimeMessage::ToEvidence(invariant, evidence.clone()));
             html! {

@@ -34,7 +34,7 @@ pub(super) fn challenge(
                     }) }
                 </ul>
                 <p class="lesson-hint">
-                    { text!("The challenge lasts {length}. A check runs it to its end first.",
+                    { text!("The challenge lasts {length}. Checking first runs it to the end.",
                         length = challenge.lasts) }
                 </p>
             }

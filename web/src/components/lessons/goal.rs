@@ -24,7 +24,7 @@ pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]
         <div class="lesson-body">
             <p>{ translated(lesson.text.get("goal")) }</p>
             <p class="lesson-hint">
-                { text!("{questions}. At each of them the run stands still until you have predicted how it goes on.",
+                { text!("{questions}. At each question, the run pauses until you have predicted what happens next.",
                     questions = count!(lesson.questions() as u64, "# question", "# questions")) }
             </p>
             <button type="button" onclick={on_present}>{ text!("Show it in a second window") }</button>

@@ -52,7 +52,7 @@ pub(super) fn outcome(outcome: Outcome) -> Html {
             }
             if right.is_some() {
                 <details class="lesson-others">
-                    <summary>{ text!("The other ideas") }</summary>
+                    <summary>{ text!("The other answers") }</summary>
                     { for others.map(|choice| idea(text, choice)) }
                 </details>
             }
@@ -60,7 +60,7 @@ pub(super) fn outcome(outcome: Outcome) -> Html {
                 <p class="lesson-evidence">{ solved.map(|solved| evidence(&solved)) }</p>
             }
             <div class="lesson-buttons">
-                <button type="button" id={NEXT_ID} class="primary" onclick={on_next}>{ text!("Go on") }</button>
+                <button type="button" id={NEXT_ID} class="primary" onclick={on_next}>{ text!("Continue") }</button>
                 if let Some(on_why) = on_why {
                     <button type="button" onclick={on_why}>{ text!("Why?") }</button>
                 }
@@ -72,15 +72,15 @@ pub(super) fn outcome(outcome: Outcome) -> Html {
 /// Judges the choice of a viewer by the one that the run makes right, or arithmetic.
 fn verdict(picked: Option<usize>, right: Option<usize>, is_about_run: bool) -> &'static str {
     let Some(right) = right else {
-        return text!("The run makes no single one of these answers right.");
+        return text!("The run does not make exactly one of these answers correct.");
     };
     match (picked.map(|picked| picked == right), is_about_run) {
         (None, true) => text!("The run shows it:"),
         (Some(true), true) => text!("Right. The run shows it:"),
         (Some(false), true) => text!("Not in this run. It shows:"),
-        (None, false) => text!("It is:"),
-        (Some(true), false) => text!("Right. It is:"),
-        (Some(false), false) => text!("Not quite. It is:"),
+        (None, false) => text!("The answer is:"),
+        (Some(true), false) => text!("Right. The answer is:"),
+        (Some(false), false) => text!("Not quite. The answer is:"),
     }
 }
 
@@ -98,7 +98,7 @@ fn idea(text: &Text, choice: &Choice) -> Html {
             <p>{ why(text, choice) }</p>
             if let Some((name, title)) = other {
                 <p>
-                    { text!("A run that refutes it: ") }
+                    { text!("A run that disproves it: ") }
                     <a href={address_of(name)} target="_blank" rel="noopener">{ translated(&title) }</a>
                 </p>
             }
@@ -116,9 +116,9 @@ fn address_of(name: &str) -> String {
 fn evidence(solved: &Solved) -> String {
     let (shown, until) = (solved.shown_at(), solved.until);
     if shown < until {
-        text!("Found by running on: decided at {moment}.", moment = format::moment(shown))
+        text!("Found by simulating ahead: decided at {moment}.", moment = format::moment(shown))
     } else {
-        text!("Found by running on to {moment}.", moment = format::moment(until))
+        text!("Found by simulating ahead to {moment}.", moment = format::moment(until))
     }
 }
 

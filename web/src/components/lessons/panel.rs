@@ -128,11 +128,11 @@ fn run(
 fn between(runtime: &Runtime, view: &View, has_more_questions: bool, has_more_runs: bool) -> Html {
     let is_over = view.story.as_ref().is_some_and(StoryState::is_at_end) && !has_more_questions;
     let (says, word) = match view.story {
-        None => (text!("The story was closed."), text!("Begin this part again")),
+        None => (text!("The story was closed."), text!("Restart this part")),
         Some(_) if is_over && has_more_runs => (text!("This part is over."), text!("Next part")),
         Some(_) if is_over => (text!("That was the last part."), text!("To remember")),
         Some(_) if has_more_questions => {
-            (text!("Watch the run. A question comes."), text!("Next step"))
+            (text!("Watch the run. A question follows."), text!("Next step"))
         }
         Some(_) => (text!("Watch the rest of this part."), text!("Next step")),
     };

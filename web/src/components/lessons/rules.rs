@@ -26,15 +26,15 @@ pub(super) fn rules(runtime: &Runtime, lesson: &Lesson) -> Html {
                 <h3>{ text!("Challenge") }</h3>
                 <p>{ translated(text.get("challenge")) }</p>
             }
-            <h3>{ text!("To try") }</h3>
+            <h3>{ text!("Things to try") }</h3>
             <p>{ translated(text.get("try")) }</p>
             <button type="button" onclick={on_list}>{ text!("Other lessons, and what is simplified") }</button>
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class="primary" onclick={on_next}>
-                    { if lesson.challenge.is_some() { text!("Take the challenge") } else { text!("Try it freely") } }
+                    { if lesson.challenge.is_some() { text!("Take the challenge") } else { text!("Experiment freely") } }
                 </button>
                 if lesson.challenge.is_some() {
-                    <button type="button" onclick={on_try}>{ text!("Try it freely") }</button>
+                    <button type="button" onclick={on_try}>{ text!("Experiment freely") }</button>
                 }
             </div>
         </div>

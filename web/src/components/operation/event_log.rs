@@ -123,9 +123,9 @@ fn scrollable(
 
 fn newest_label(unseen: u64) -> String {
     if unseen == 0 {
-        text!("\u{2193} To the newest").to_owned()
+        text!("\u{2193} Jump to the newest").to_owned()
     } else {
-        count!(unseen, "\u{2193} # event since", "\u{2193} # events since")
+        count!(unseen, "\u{2193} # new event", "\u{2193} # new events")
     }
 }
 

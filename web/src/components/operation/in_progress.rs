@@ -34,7 +34,7 @@ pub(super) fn InProgress(props: &Props) -> Html {
                     <span class="time-left" style={format!("--part:{part:.3}")} />
                 }
                 if !playing {
-                    <b class="outcome-paused">{ text!("Time is paused: press Play or Step.") }</b>
+                    <b class="outcome-paused">{ text!("Time is paused: click Play or Step.") }</b>
                 }
             </span>
         </p>
@@ -48,7 +48,7 @@ fn left(limit: &TimeLimit, now: Instant) -> String {
         Endpoint::Client(_) => text!("the client").to_owned(),
     };
     let (left, span) = (format::length(limit.at.since(now)), format::span(limit.span));
-    text!("{left} left of the {span} that {who} waits")
+    text!("{left} left of {who}\u{2019}s timeout of {span}")
 }
 
 #[cfg(test)]
@@ -62,6 +62,6 @@ mod tests {
         let (at, span) = (Instant::from_us(1_500_000), Duration::from_ms(500));
         let limit = TimeLimit { waits: Endpoint::Node(NodeId(0)), at, span };
         let words = left(&limit, Instant::from_us(1_180_000));
-        assert_eq!(words, "320 ms left of the 500 ms that A waits");
+        assert_eq!(words, "320 ms left of A\u{2019}s timeout of 500 ms");
     }
 }

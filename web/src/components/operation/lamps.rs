@@ -32,9 +32,9 @@ pub(crate) fn Lamps(props: &Props) -> Html {
         let (class, name) = match lamp {
             Some(lamp) => {
                 let (node, time) = (lamp.node, format::after(*invoked, lamp.at));
-                ("lamp is-lit", text!("lamp {place} of {needed}: lit by {node} at {time}"))
+                ("lamp is-lit", text!("vote {place} of {needed}: from {node} at {time}"))
             }
-            None => ("lamp", text!("lamp {place} of {needed}: dark")),
+            None => ("lamp", text!("vote {place} of {needed}: missing")),
         };
         html! {
             <li key={number}>
@@ -52,7 +52,7 @@ pub(crate) fn Lamps(props: &Props) -> Html {
             <span class="lamps-letter">
                 <Explained of={Term::Lamp}>{ format!("{letter} = {needed}") }</Explained>
             </span>
-            <ul aria-label={text!("{letter} lamps")}>{ for (0..*needed).map(lamp) }</ul>
+            <ul aria-label={text!("{letter} votes")}>{ for (0..*needed).map(lamp) }</ul>
         </div>
     }
 }

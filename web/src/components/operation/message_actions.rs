@@ -36,9 +36,9 @@ pub(super) fn MessageActions(props: &Props) -> Html {
     let id = flight.id;
     let between_nodes = matches!((flight.from, flight.to), (Endpoint::Node(_), Endpoint::Node(_)));
     let duplicates = if between_nodes {
-        text!("Sends a second copy after it")
+        text!("Sends a duplicate after it")
     } else {
-        text!("A message from or to a client never arrives twice")
+        text!("Requests and replies are never duplicated")
     };
     let act = |command: Command| runtime.sends(command.clone());
     let by = duration(props.delay_ms);

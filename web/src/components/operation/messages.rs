@@ -64,7 +64,7 @@ pub(crate) fn Messages(props: &Props) -> Html {
             <ul>{ for flights.iter().map(|flight| row(&runtime, props, flight, &actions)) }</ul>
             if !playing && more > 0 {
                 <p class="empty">
-                    { count!(more as u64, "and # message that arrive later", "and # messages that arrive later") }
+                    { count!(more as u64, "and # message that arrives later", "and # messages that arrive later") }
                 </p>
             }
         </div>

@@ -1,6 +1,7 @@
 //! The panel of the selected operation.
 
 use ringside_lab::frame::{Ask, OperationFrame, ReplicaProgress, Vote};
+use ringside_lab::words::operation_name;
 use ringside_lab::{Instant, Operation, RequestId};
 use ringside_language::text;
 use ringside_viewer::format::capital;
@@ -70,12 +71,9 @@ pub(crate) fn OperationPanel(props: &Props) -> Html {
 fn follow_button(runtime: &Runtime, follows: bool) -> Html {
     let on_click = runtime.sends(SelectionMessage::SetFollowing(!follows));
     let title = if follows {
-        text!(
-            "The view follows the run. Press to hold this operation; selecting anything holds it \
-             too"
-        )
+        text!("The view follows the run. Click here, or select anything, to keep this operation")
     } else {
-        text!("The view holds your selection. Press to follow what happens")
+        text!("The view keeps your selection. Click to follow the run")
     };
     html! {
         <button type="button" class="follow-button" aria-pressed={follows.to_string()} {title}
@@ -113,7 +111,7 @@ fn request(operation: &OperationFrame) -> Html {
     let key = &operation.key;
     html! {
         <>
-            <span class="verb">{ operation.operation.to_string() }</span>
+            <span class="verb">{ operation_name(operation.operation) }</span>
             { " " }<b>{ client_text(key) }</b>
             if let Some(value) = &operation.value {
                 { " = " }<b>{ value_text(value) }</b>

@@ -85,5 +85,5 @@ fn asks(runtime: &Runtime, form: &RequestForm, node: NodeId) -> Html {
             </button>
         }
     };
-    html! { <>{ button(Verb::Put, text!("Put")) }{ button(Verb::Get, text!("Get")) }</> }
+    html! { <>{ button(Verb::Put, text!("Write")) }{ button(Verb::Get, text!("Read")) }</> }
 }

@@ -53,7 +53,7 @@ fn hint(hint: &HintCaused, invoked: Instant) -> String {
             text!("{holder} keeps it for {target}{because}: since {time}", time = after(*at))
         }
         HintStage::HandedOver(at) => {
-            text!("{holder} kept it for {target}{because}: handed over {time}", time = after(*at))
+            text!("{holder} kept it for {target}{because}: delivered {time}", time = after(*at))
         }
         HintStage::Gone => text!("{holder} kept it for {target}{because}, but no longer does"),
         HintStage::Refused(why) => text!("none for {target} on {holder}: {why}"),
@@ -72,7 +72,7 @@ fn repair(repair: &RepairCaused, invoked: Instant) -> String {
     let after = |at| format::after(invoked, at);
     let end = match (took, lost) {
         (Some(at), _) if *changed => text!("repaired {time}", time = after(*at)),
-        (Some(at), _) => text!("arrived {time}, was there already", time = after(*at)),
+        (Some(at), _) => text!("arrived {time}, but was not needed", time = after(*at)),
         (None, Some(why)) => text!("never arrived: {why}", why = loss_reason(*why)),
         (None, None) => text!("sent {time}, in flight", time = after(*sent)),
     };

@@ -150,7 +150,7 @@ fn long_value(copy: &CopyFrame) -> Option<&str> {
 fn notes(props: &Props, look: &NodeLook, copy: Option<&CopyFrame>, is_asked: bool) -> Vec<String> {
     let mut notes = Vec::from_iter(look.word.clone());
     let Some(copy) = copy else {
-        notes.extend(is_asked.then(|| text!("passes it on").to_owned()));
+        notes.extend(is_asked.then(|| text!("forwards it").to_owned()));
         return notes;
     };
     notes.extend(long_value(copy).map(|it| shortened(&format::client_text(it), 14)));

@@ -32,7 +32,7 @@ pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeL
             Some(count!(u64::from(*held), "# hint for {target}", "# hints for {target}"))
         }
         _ if let Some(person) = side => Some(text!("with {who}", who = person.name())),
-        _ if behind > 0 => Some(text!("{keys} behind", keys = behind)),
+        _ if behind > 0 => Some(text!("{keys} stale", keys = behind)),
         _ if frame.cuts.is_empty() && !suspected_by(frame, node.id).is_empty() => {
             Some(text!("suspected").to_owned())
         }

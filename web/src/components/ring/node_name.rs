@@ -51,13 +51,13 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
     for (target, held) in &node.hints {
         add(true, &|| count!(*held, "keeps # hint for {target}", "keeps # hints for {target}"));
     }
-    add(behind > 0, &|| count!(behind, "behind on # key", "behind on # keys"));
+    add(behind > 0, &|| count!(behind, "stale on # key", "stale on # keys"));
     add(node.tombstones > 0, &|| count!(node.tombstones, "# tombstone", "# tombstones"));
     add(!suspected_by.is_empty(), &|| {
-        text!("believed to be down by {nodes}", nodes = format::first_few(&suspected_by, NAMED))
+        text!("suspected by {nodes}", nodes = format::first_few(&suspected_by, NAMED))
     });
     add(!node.suspects.is_empty(), &|| {
-        text!("believes {nodes} to be down", nodes = format::first_few(&node.suspects, NAMED))
+        text!("suspects {nodes}", nodes = format::first_few(&node.suspects, NAMED))
     });
     let mut replicas = frame.key.iter().flat_map(|key| &key.replicas).zip(1..);
     let (held, rank) = replicas

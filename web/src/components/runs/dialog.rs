@@ -56,7 +56,7 @@ pub(crate) fn RunsDialog() -> Html {
                 </button>
             </div>
             <p class="gallery-about">
-                <span role="status">if is_empty { { text!("No lesson and no run has these words.") }{ " " } }</span>
+                <span role="status">if is_empty { { text!("No lesson or run matches these words.") }{ " " } }</span>
                 <button type="button" class="link" onclick={on_find}>{ text!("Find a run in which \u{2026}") }</button>
             </p>
             { for sections.iter().map(section) }

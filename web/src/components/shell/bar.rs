@@ -64,7 +64,7 @@ fn undo_and_reset(runtime: &Runtime, can_undo: bool) -> Html {
                 aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.sends(Message::Undo)}>
                 { icon(Picture::Undo) }<span>{ text!("Undo") }</span>
             </button>
-            <button type="button" class="bar-action" title={text!("Begin this run again")}
+            <button type="button" class="bar-action" title={text!("Restart this run")}
                 aria-label={text!("Reset")} onclick={runtime.sends(RunMessage::Reset)}>
                 { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
             </button>

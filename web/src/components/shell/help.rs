@@ -38,8 +38,8 @@ pub(crate) fn Help(props: &Props) -> Html {
             <dialog ref={dialog} id="help" class="help" oncancel={on_close.reform(|event: Event| event.prevent_default())}
              aria-labelledby="help-heading">
                 <div class="dialog-header">
-                    <h2 id="help-heading" tabindex="-1" autofocus=true>{ text!("Keys" in "keyboard") }</h2>
-                    <button type="button" class="icon-button" aria-label={text!("Close the keys")}
+                    <h2 id="help-heading" tabindex="-1" autofocus=true>{ text!("Shortcuts" in "keyboard") }</h2>
+                    <button type="button" class="icon-button" aria-label={text!("Close the shortcuts")}
                         onclick={on_close.reform(|_| ())}>
                         { icon(Picture::Close) }
                     </button>
@@ -53,17 +53,17 @@ pub(crate) fn Help(props: &Props) -> Html {
                         { text!("Use single keys as shortcuts") }
                     </label>
                     <p class="empty">
-                        { text!("Without them, Space presses the focused button, as on other pages. Letters work with \
-                                 Alt in any case, also with a screen reader.") }
+                        { text!("If this is off, Space clicks the focused button, as on other sites. \
+                             Alt with a letter always works, even with a screen reader.") }
                     </p>
                     <label class="check">
                         <input type="checkbox" checked={remote} disabled={!on}
                             onchange={set(KeySettings { on, remote: !remote })} />
-                        { text!("PgUp and PgDn step even where the page can scroll") }
+                        { text!("PgUp and PgDn step instead of scrolling") }
                     </label>
                     <a class="check" target="_blank"
                         href={file_address(LICENCES).unwrap_or_else(|| LICENCES.to_owned())}>
-                        { text!("Licences of the libraries in this page") }
+                        { text!("Licences of the libraries in this app") }
                     </a>
                 </div>
                 <p class="empty">{ format!("Ringside {}. {}", version(), formats(lesson::FORMAT, sweep::FORMAT, example::FORMAT)) }</p>

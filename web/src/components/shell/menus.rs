@@ -43,7 +43,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
     let entries = html! {
         <>
             <div>
-                <small>{ text!("Look") }</small>
+                <small>{ text!("Inspect") }</small>
                 { for Lens::ALL[Lens::IN_ROW..].iter().map(lens) }
                 { for [Operation, Promises, Objectives, Log].map(panel) }
             </div>
@@ -68,7 +68,7 @@ pub(super) fn main_menu(runtime: &Runtime, view: &View) -> Html {
             { entry(text!("Save, open, embed \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }
             { entry(text!("Second window"), WindowMessage::Open.into()) }
             if offline::is_possible() {
-                { self::entry(MAIN_MENU, text!("Keep for use offline"), runtime.on(keep_offline)) }
+                { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.on(keep_offline)) }
             }
             { entry(theme_words, LayoutMessage::SetTheme(theme).into()) }
             { for languages.map(|language| html! {
@@ -76,7 +76,7 @@ pub(super) fn main_menu(runtime: &Runtime, view: &View) -> Html {
                     { language.own_name() }
                 </button>
             }) }
-            { entry(text!("Keys" in "keyboard"), LayoutMessage::ShowDialog(Some(Dialog::Help)).into()) }
+            { entry(text!("Shortcuts" in "keyboard"), LayoutMessage::ShowDialog(Some(Dialog::Help)).into()) }
         </div>
     };
     menu(MAIN_MENU, text!("Menu"), entries)
@@ -87,9 +87,10 @@ fn keep_offline(runtime: &Runtime) {
     let runtime = runtime.clone();
     spawn_local(async move {
         runtime.send(if offline::keep().await {
-            Notice::done(text!("The page is kept: it opens without a network now."))
+            Notice::done(text!("The app is saved, and now opens without a network."))
         } else {
-            Notice::refused(text!("The browser has not kept the page. It needs https or localhost, and no private window."))
+            Notice::refused(text!("The browser could not save the app. It needs https or localhost, and does not work \
+                 in a private window."))
         });
     });
 }

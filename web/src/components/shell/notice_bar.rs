@@ -23,8 +23,8 @@ pub(crate) fn notices(runtime: &Runtime, view: &View) -> Html {
             <div role="status" aria-live="polite">
                 if let Some(share) = view.snapshot.replayed {
                     <p class="notice">
-                        <span>{ text!("Repeating the run of the link\u{2026}") }</span>
-                        <progress max="1" value={format!("{share:.2}")} aria-label={text!("Repeating the run")} />
+                        <span>{ text!("Replaying the linked run\u{2026}") }</span>
+                        <progress max="1" value={format!("{share:.2}")} aria-label={text!("Replaying the run")} />
                     </p>
                 }
                 if let Some(notice) = polite {

@@ -37,7 +37,7 @@ pub(crate) fn RunPanel(props: &Props) -> Html {
     let on_refuse = Callback::from(move |typed: String| {
         let most = u64::MAX;
         runtime.send(Notice::refused(text!(
-            "Seed: \u{201c}{typed}\u{201d} is no whole number from 0 to {most}."
+            "Seed: \u{201c}{typed}\u{201d} is not a whole number from 0 to {most}."
         )));
     });
     html! {

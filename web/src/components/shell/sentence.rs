@@ -60,7 +60,7 @@ fn words(view: &View, shown: &Sentence) -> Html {
                     <p class="caption-rules">
                         <span class="visually-hidden">{ format!("{}. {}: ", text!("The end"), text!("To remember")) }</span>
                         <b>{ rules.join(" ") }</b>{ " " }
-                        <small>{ format!("{}: {}", text!("To try"), translated(&told.story.suggestion)) }</small>
+                        <small>{ format!("{}: {}", text!("Things to try"), translated(&told.story.suggestion)) }</small>
                     </p>
                 };
             }

@@ -52,11 +52,11 @@ pub(super) fn Alerts(props: &Props) -> Html {
             <h3 id="alerts-heading">{ text!("Alerts") }</h3>
             if lasting.is_empty() && ended.is_empty() {
                 <p class="empty">
-                    { text!("None yet. Cut the network or crash a node while the load runs, and let time run: \
-                             a broken objective is listed here, with what to look at.") }
+                    { text!("None yet. Partition the network or crash a node while the workload runs. \
+                         Violated SLOs then appear here, with what to check.") }
                 </p>
             }
-            <ul class="alert-list" aria-label={text!("Alerts in force")}>{ for lasting }</ul>
+            <ul class="alert-list" aria-label={text!("Active alerts")}>{ for lasting }</ul>
             if !ended.is_empty() {
                 <ul class="alert-list" aria-label={text!("Alerts that ended")}>{ for ended }</ul>
             }
@@ -76,7 +76,7 @@ fn in_force(alert: &Alert, status: &ObjectiveStatus, frame: &Frame, look_at: Htm
             </p>
             <p>
                 { text!(
-                    "{value} against {limit}, for {time} (since {since}); {worst} at worst.",
+                    "{value} against a limit of {limit}, for {time} (since {since}); {worst} at worst.",
                     value = indicator_value(indicator, alert.value),
                     limit = indicator_value(indicator, alert.limit),
                     time = length_ms(lasts_ms),
@@ -101,7 +101,7 @@ fn runbook_list(status: &ObjectiveStatus, frame: &Frame, measured: &Measured) ->
     };
     html! {
         <>
-            <h4>{ text!("Look at") }</h4>
+            <h4>{ text!("Check") }</h4>
             <ul class="runbook">{ for status.objective.look_at.iter().map(line) }</ul>
         </>
     }
@@ -111,13 +111,13 @@ fn runbook_list(status: &ObjectiveStatus, frame: &Frame, measured: &Measured) ->
 fn over(alert: &Alert, status: &ObjectiveStatus) -> Html {
     let indicator = status.objective.indicator;
     let until_ms = alert.until_ms.unwrap_or(alert.since_ms);
-    let by = alert.ended_by.as_ref().map_or_else(|| text!("it is over").to_owned(), alert_end);
+    let by = alert.ended_by.as_ref().map_or_else(|| text!("it has ended").to_owned(), alert_end);
     html! {
         <li key={key(alert)} class="alert is-over">
             <p class="alert-head">
                 { badge(of_alert(alert.severity)) }
                 <b>{ capital(&indicator_name(indicator)) }</b>
-                <span class="alert-over">{ text!("over at {time}", time = moment_ms(until_ms)) }</span>
+                <span class="alert-over">{ text!("ended at {time}", time = moment_ms(until_ms)) }</span>
             </p>
             <p>
                 { text!(

@@ -26,15 +26,16 @@ pub(super) fn Caveats(props: &Props) -> Html {
         } else {
             html! {
                 <p class="caveats">
-                    { text!("The run is as PBS assumes: no repairs, no failures, independent delays.") }
+                    { text!("The run matches the assumptions of PBS: no repairs, no failures, \
+                         independent delays.") }
                 </p>
             }
         };
     }
     let count = count!(
         caveats.len() as u64,
-        "PBS leaves out # property of this run",
-        "PBS leaves out # properties of this run"
+        "PBS ignores # property of this run",
+        "PBS ignores # properties of this run"
     );
     html! {
         <details class="caveats">

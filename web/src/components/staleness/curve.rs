@@ -90,7 +90,7 @@ pub(super) fn CurveDetails(props: &Props) -> Html {
             }
             <p class="curve-sentence">{ freshness.sentence(*read_out_ms) }</p>
             if !freshness.is_empty() {
-                <DetentSlider label={text!("Read out at")} scale={&READ_OUT} value={*read_out_ms} {on_set} />
+                <DetentSlider label={text!("Show the values at")} scale={&READ_OUT} value={*read_out_ms} {on_set} />
                 { table_of(title, &freshness.table()) }
             }
             { facts(&freshness) }

@@ -67,7 +67,7 @@ fn window_words(window_ms: f64, compression: f64, speed: Option<Speed>) -> Strin
             whole = span_ms(window_ms * compression)
         )
     } else {
-        text!("The rules look at {window}, as the SLO says.", window = span_ms(window_ms))
+        text!("The rules cover {window}, as the SLO specifies.", window = span_ms(window_ms))
     };
     let passing = speed.map(|speed| (speed, window_ms / speed.ratio()));
     let Some((speed, passes_ms)) = passing.filter(|(_, passes_ms)| *passes_ms > 180_000.0) else {
@@ -138,7 +138,7 @@ fn rule(severity: Severity, objective: &Objective, rule: AlertRule, compression:
             text!("{name} above {limit} for {time} in total", time = lasting(ms))
         }
         Lasting::Running { ms } => {
-            text!("{name} above {limit} for {time} without a break", time = lasting(ms))
+            text!("{name} above {limit} for {time} continuously", time = lasting(ms))
         }
     }
 }

@@ -37,14 +37,12 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
     });
     let empty = |words: &'static str| html! { <p class="empty">{ words }</p> };
     let (key, body) = match &props.verdict {
-        KeyVerdict::NoKey => (None, empty(text!("Type a key to have its history judged."))),
-        KeyVerdict::Judging(key) => {
-            (Some(key), empty(text!("Its history is being judged\u{2026}")))
-        }
+        KeyVerdict::NoKey => (None, empty(text!("Type a key to check its history."))),
+        KeyVerdict::Judging(key) => (Some(key), empty(text!("Checking its history\u{2026}"))),
         KeyVerdict::Unused(key) => {
             let words = text!(
-                "No operations on this key yet: press Write or Read, or select a key of the load \
-                 (k0, k1…)."
+                "No operations on this key yet: click Write or Read, or select a workload key (k0, \
+                 k1…)."
             );
             (Some(key), empty(words))
         }
@@ -99,7 +97,7 @@ fn linearizable(
             }
             if let Some(breach) = verdict.broken_by {
                 <p class="breach">
-                    { text!("It was linearizable until the last of these answers came. ") }
+                    { text!("It was linearizable until the last of these answers arrived. ") }
                     <button type="button" class="quiet" onclick={on_breach.reform(move |_| breach)}>
                         { text!("Go to {time}", time = format::moment(breach.at)) }
                     </button>
@@ -121,7 +119,7 @@ fn checked(verdict: &Verdict) -> String {
 
 fn session(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
     let (class, picture, word) = if session.holds {
-        ("is-fine", Picture::Fine, text!("kept" in "a guarantee"))
+        ("is-fine", Picture::Fine, text!("held" in "a guarantee"))
     } else {
         ("is-page", Picture::Page, text!("broken"))
     };

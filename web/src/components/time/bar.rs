@@ -52,10 +52,10 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
                 <span aria-hidden="true">{ text!("Start" in "of the run") }</span>
             </button>
             <Scrubber position={position.clone()} now={*now} seeking={*seeking} />
-            <button type="button" class="time-end is-furthest" title={text!("To the furthest moment (End)")}
+            <button type="button" class="time-end is-furthest" title={text!("To the latest time (End)")}
                 onclick={on_end}>
                 <span class="visually-hidden">
-                    { text!("To the furthest moment, {furthest}, {words}") }
+                    { text!("To the latest time, {furthest}, {words}") }
                 </span>
                 <span class="time-furthest" aria-hidden="true">
                     <span>{ furthest }</span>
@@ -67,7 +67,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
             <div role="status" aria-live="polite">
                 <p class="visually-hidden">
                     if ahead {
-                        { text!("This moment is in the past: the run continues up to {end}.",
+                        { text!("You are in the past: the run continues up to {end}.",
                             end = format::seconds(position.furthest)) }
                     }
                 </p>

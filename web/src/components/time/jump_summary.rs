@@ -48,7 +48,7 @@ pub(super) fn JumpSummaryCard(props: &Props) -> Html {
                 </p>
             }
             if parts.is_empty() {
-                <p class="empty">{ text!("Nothing else on the page has changed.") }</p>
+                <p class="empty">{ text!("Nothing else has changed.") }</p>
             } else {
                 <ul aria-label={text!("What changed")}>
                     { for parts.iter().map(|part| html! { <li>{ part }</li> }) }

@@ -45,12 +45,12 @@ pub(crate) fn Scrubber(props: &Props) -> Html {
     html! {
         <div class="scrubber" style={format!("--part:{part:.5}")}>
             <TickRows ticks={position.ticks.clone()} {part} />
-            <input type="range" aria-label={text!("Moment")} min="0" max={most.to_string()} step="any"
+            <input type="range" aria-label={text!("Time")} min="0" max={most.to_string()} step="any"
                 value={value.to_string()} aria-valuetext={spoken(shown, position.furthest)}
                 oninput={on_input} onchange={on_change} />
             if let Some(progress) = progress {
                 <progress class="scrubber-progress" max="1" value={format!("{progress:.2}")}
-                    aria-label={text!("Seeking that moment")} />
+                    aria-label={text!("Seeking that time")} />
             }
         </div>
     }

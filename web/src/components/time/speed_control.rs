@@ -69,7 +69,7 @@ pub(crate) fn SpeedControl(props: &Props) -> Html {
 
 /// Describes the speed, or the actual one if the run does not keep up.
 fn note(speed: SpeedChoice, pace: Pace) -> String {
-    let Some(speed) = speed.ratio() else { return text!("slow where it matters").to_owned() };
+    let Some(speed) = speed.ratio() else { return text!("slows down for key events").to_owned() };
     match pace {
         Pace::Behind(ratio) => {
             text!(

@@ -160,8 +160,8 @@ fn counted(kind: MarkKind, number: u64) -> String {
         MarkKind::BackwardRead => count!(number, "# backward read", "# backward reads"),
         MarkKind::MissedWrite => count!(number, "# missed own write", "# missed own writes"),
         MarkKind::Conflict => count!(number, "# conflict", "# conflicts"),
-        MarkKind::LostUpdate => count!(number, "# lost update", "# lost updates"),
-        MarkKind::Overwritten => count!(number, "# overwritten update", "# overwritten updates"),
+        MarkKind::LostUpdate => count!(number, "# lost write", "# lost writes"),
+        MarkKind::Overwritten => count!(number, "# lost update", "# lost updates"),
         MarkKind::Failure => count!(number, "# failed operation", "# failed operations"),
         MarkKind::Alert => count!(number, "# alert", "# alerts"),
         MarkKind::NotLinearizable => {

@@ -79,8 +79,7 @@ fn cause(runtime: &Runtime, sentence: &Sentence) -> Html {
 /// Renders the notice that the journal no longer reaches back to the operation.
 fn forgotten(runtime: &Runtime, why: &Why, mark: Option<Mark>) -> Html {
     let reach = text!(
-        "The journal keeps the latest 20\u{202f}000 events, and {operation} is further back than \
-         that.",
+        "The journal keeps the latest 20 000 events, and {operation} is older than that.",
         operation = why.asked
     );
     let on_back = |mark: Mark| runtime.sends(TimeMessage::ExplainAt(mark));
@@ -95,7 +94,7 @@ fn forgotten(runtime: &Runtime, why: &Why, mark: Option<Mark>) -> Html {
                 </p>
             } else {
                 <p class="empty">
-                    { text!("Go back to the moment at which it ended, and press Why? again there.") }
+                    { text!("Go back to the time when it ended, and click Why? there.") }
                 </p>
             }
         </>

@@ -60,7 +60,7 @@ pub(crate) fn Explainer(props: &Props) -> Html {
     };
     html! {
         <div class="skip-buttons">
-            <button type="button" onclick={on_click}>{ text!("Explain the terms: arrow keys lead on") }</button>
+            <button type="button" onclick={on_click}>{ text!("Explain the terms: use the arrow keys to move between them") }</button>
         </div>
     }
 }

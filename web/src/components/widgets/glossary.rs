@@ -82,7 +82,10 @@ const ENTRIES: [(Term, Label, Label); 31] = [
     (
         Term::N,
         label!("N"),
-        label!("The number of replicas: the nodes that hold a copy of each key."),
+        label!(
+            "The number of replicas. A replica is a node that stores a key, and each key has N of \
+             them."
+        ),
     ),
     (
         Term::R,
@@ -106,11 +109,11 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         Term::Sloppy,
         label!("Sloppy quorum"),
         label!(
-            "If replicas are believed to be down, the next nodes on the ring act as fallbacks, so \
+            "If replicas are suspected to be down, the next nodes on the ring act as fallbacks, so \
              that writes still succeed. The price is that a read can miss the last write."
         ),
     ),
-    (Term::Load, label!("Load"), label!("Other clients that read and write while you watch.")),
+    (Term::Load, label!("Workload"), label!("Other clients that read and write while you watch.")),
     (
         Term::WorkingSet,
         label!("Working set"),
@@ -135,10 +138,10 @@ const ENTRIES: [(Term, Label, Label); 31] = [
     (Term::Loss, label!("Loss"), label!("The share of messages between nodes that never arrive.")),
     (
         Term::Lamp,
-        label!("Quorum lamps"),
+        label!("Quorum votes"),
         label!(
-            "There is one lamp for each answer that the operation needs. When the last lamp \
-             lights up, the client gets its reply."
+            "There is one circle for each answer that the operation needs. When the last circle \
+             fills, the client gets its reply."
         ),
     ),
     (
@@ -201,8 +204,8 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         Term::Rank,
         label!("Preference list"),
         label!(
-            "The replicas of a key: the first N different nodes clockwise from its place on the \
-             ring. The first one has no special rights."
+            "The replicas of a key: the first N different nodes clockwise from its position on the \
+             ring. The first one has no special role."
         ),
     ),
     (
@@ -240,7 +243,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
     ),
     (
         Term::Objective,
-        label!("Objective"),
+        label!("SLO"),
         label!(
             "A service level objective (SLO) is a measurement with a target. p95 is the value \
              that 95 of 100 reads stay within. It is checked after each second of virtual time."
@@ -334,12 +337,12 @@ impl Term {
                 (false, _) => {
                     text!("Now the quorum is strict: only the key\u{2019}s own replicas count.")
                 }
-                (true, true) => text!("Now it is in force."),
+                (true, true) => text!("It is on now."),
                 (true, false) => text!("It is chosen, but has no effect while gossip is off."),
             }
             .to_owned(),
             Self::Expiry => settings.deletes.default_ttl.map_or_else(
-                || text!("By default values never expire.").to_owned(),
+                || text!("By default, values never expire.").to_owned(),
                 |ttl| text!("By default it is {span}.", span = span(ttl)),
             ),
             Self::Load if frame.load.on => {
@@ -392,9 +395,11 @@ mod tests {
         let now = |lab: &Lab, term: Term| {
             term.explain(&lab.frame(&Focus::default())).now.unwrap_or_default()
         };
-        assert!(now(&lab, Term::R).starts_with("Now 2 of 3. Every read set meets"));
+        assert!(now(&lab, Term::R).starts_with("Now 2 of 3. Read and write quorums always share"));
         lab.command(Command::Quorum { n: 3, r: 1, w: 1 }).expect("possible");
-        assert!(now(&lab, Term::W).starts_with("Now 1 of 3. A read set can miss"));
+        assert!(
+            now(&lab, Term::W).starts_with("Now 1 of 3. Read and write quorums may not overlap")
+        );
         assert!(now(&lab, Term::Lamp).contains("a read needs 1 and a write 1"));
     }
 

@@ -66,7 +66,7 @@ impl Freshness<'_> {
                 span = format::span_ms(ms)
             )
         } else {
-            text!("A read that starts the moment that a write is acknowledged").to_owned()
+            text!("A read that starts as soon as a write is acknowledged").to_owned()
         };
         let predicted = self.predicted_at(ms).map(chance);
         match (self.measured_at(ms).map(cases), predicted) {
@@ -76,11 +76,11 @@ impl Freshness<'_> {
             (Some(cases), None) => text!("{start} saw it in {cases}."),
             (None, Some(predicted)) => {
                 text!(
-                    "{start} sees it in {predicted} of the cases, PBS predicts; none was seen \
-                     there yet."
+                    "{start} sees it in {predicted} of the cases, PBS predicts. No such read was \
+                     measured yet."
                 )
             }
-            (None, None) => text!("{start}: nothing is predicted, and none was seen yet."),
+            (None, None) => text!("{start}: nothing is predicted or measured yet."),
         }
     }
 
@@ -222,9 +222,11 @@ mod tests {
         );
         let few = [CurvePoint { reads: 4, fresh: share(0.75), ..measured[0] }];
         assert!(sentence(None, &few, 5.0).ends_with("saw it in 3 of 4 cases."));
-        assert!(sentence(Some(&forecast), &measured, 100.0).ends_with("none was seen there yet."));
+        assert!(
+            sentence(Some(&forecast), &measured, 100.0).ends_with("No such read was measured yet.")
+        );
         assert!(sentence(None, &measured, 5.0).ends_with("saw it in 70% of 40 cases."));
-        assert!(sentence(None, &[], 0.0).starts_with("A read that starts the moment"));
+        assert!(sentence(None, &[], 0.0).starts_with("A read that starts as soon as"));
     }
 
     #[test]

@@ -44,13 +44,14 @@ pub(crate) struct OverTime {
 }
 
 /// The hint of a chart that needs reads.
-const NO_READS: Label = label!("No reads yet: switch on the load or press Read.");
+const NO_READS: Label = label!("No reads yet: switch on the workload or click Read.");
 
 /// The hint of a chart that needs writes.
-const NO_WRITES: Label = label!("No writes yet: switch on the load or press Write.");
+const NO_WRITES: Label = label!("No writes yet: switch on the workload or click Write.");
 
 /// The hint of a chart that needs operations.
-const NO_OPERATIONS: Label = label!("No operations yet: switch on the load, or Put and Get.");
+const NO_OPERATIONS: Label =
+    label!("No operations yet: switch on the workload, or click Write or Read.");
 
 /// All charts over virtual time, in the order in which the page shows them.
 pub(crate) static CHARTS: [OverTime; 7] = [
@@ -77,8 +78,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         sentence: |it| {
             let ages = it.measured.staleness.age_ms;
             text!(
-                "So far 95% of the reads were behind by {p95} at most, 99% by {p99}; the oldest by \
-                 {max}.",
+                "So far, 95% of reads were at most {p95} stale, and 99% at most {p99}. The maximum \
+                 was {max}.",
                 p95 = known(ages.p95),
                 p99 = known(ages.p99),
                 max = known(ages.max)
@@ -108,17 +109,17 @@ pub(crate) static CHARTS: [OverTime; 7] = [
     },
     OverTime {
         id: "debt",
-        title: label!("Repair debt"),
+        title: label!("Repair backlog"),
         empty: NO_WRITES,
         plot: debt,
         sentence: |it| {
             let debt = &it.measured.debt;
             count!(
                 debt.pairs,
-                "{pairs} copy is behind now. Over the last minute {accrued} a second fell behind \
-                 and {paid} were brought up.",
-                "{pairs} copies are behind now. Over the last minute {accrued} a second fell \
-                 behind and {paid} were brought up.",
+                "{pairs} replica is stale now. Over the last minute, {accrued} a second became \
+                 stale and {paid} were repaired.",
+                "{pairs} replicas are stale now. Over the last minute, {accrued} a second became \
+                 stale and {paid} were repaired.",
                 pairs = debt.pairs,
                 accrued = format::fixed(debt.accrual_per_s, 1),
                 paid = format::fixed(debt.payoff_per_s, 1)
@@ -151,8 +152,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         sentence: |it| {
             let conflicts = &it.measured.conflicts;
             text!(
-                "{reads} reads returned siblings, {merges} merges left some: {branches} branches \
-                 in all.",
+                "{reads} reads returned siblings, and {merges} merges left siblings: {branches} \
+                 versions in all.",
                 reads = conflicts.reads,
                 merges = conflicts.merges,
                 branches = conflicts.conflict_versions_total
@@ -200,7 +201,7 @@ fn staleness_age(source: &Source<'_>) -> Plot {
     };
     let limits = limits(source, |it| matches!(it, Indicator::StalenessAge { .. }), target);
     let most = highest(values(&lines[..3]), &limits);
-    over_time(source, Axis::ms(text!("age of what was read"), most), lines, limits)
+    over_time(source, Axis::ms(text!("age of the returned value"), most), lines, limits)
 }
 
 fn convergence(source: &Source<'_>) -> Plot {
@@ -218,12 +219,12 @@ fn convergence(source: &Source<'_>) -> Plot {
 
 fn debt(source: &Source<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("debt"), Stroke::Solid, |it| Some(it.debt as f64)),
-        line(source, text!("accrued"), Stroke::Dashed, |it| Some(it.accrued as f64)),
-        line(source, text!("paid"), Stroke::Dotted, |it| Some(it.paid as f64)),
+        line(source, text!("backlog"), Stroke::Solid, |it| Some(it.debt as f64)),
+        line(source, text!("added"), Stroke::Dashed, |it| Some(it.accrued as f64)),
+        line(source, text!("repaired"), Stroke::Dotted, |it| Some(it.paid as f64)),
     ];
     let most = values(&lines).fold(0.0, f64::max);
-    let plot = over_time(source, Axis::counts(text!("copies behind"), most), lines, Vec::new());
+    let plot = over_time(source, Axis::counts(text!("stale replicas"), most), lines, Vec::new());
     only_after(plot, source.windows.iter().any(|it| it.writes > 0 || it.debt > 0))
 }
 
@@ -261,7 +262,7 @@ fn latency(source: &Source<'_>) -> Plot {
         line(source, text!("write p99.9"), Stroke::TableOnly, |it| it.write_ms[2]),
         line(source, text!("read p99.9"), Stroke::TableOnly, |it| it.read_ms[2]),
     ];
-    let up = decades(text!("a client waits"), &lines[..4], &[]);
+    let up = decades(text!("client latency"), &lines[..4], &[]);
     over_time(source, up, lines, Vec::new())
 }
 

@@ -29,7 +29,7 @@ pub(super) fn read(
             }
             Some(bracket @ (']' | ')')) => {
                 if open.pop().is_none_or(|(expected, _)| expected != bracket) {
-                    return Err(reader.error(format!("this {bracket} closes nothing")));
+                    return Err(reader.error(format!("this {bracket} has no opening bracket")));
                 }
                 reader.take();
             }
@@ -135,13 +135,13 @@ impl<'text> Reader<'text> {
         if name.starts_with(char::is_alphabetic) {
             return Ok(name);
         }
-        Err(self.error(format!("#{name} is no tag: comments begin with a ; in EDN")))
+        Err(self.error(format!("#{name} is not a tag: in EDN, comments begin with ;")))
     }
 
     /// Reads the next datum, which must exist.
     fn datum(&mut self, depth: u32) -> Result<Datum, ReadError> {
         if depth > DEPTH_MAX {
-            return Err(self.error("this is nested too deep"));
+            return Err(self.error("this value is nested too deeply"));
         }
         self.skip(depth)?;
         match self.peek() {
@@ -157,11 +157,12 @@ impl<'text> Reader<'text> {
                 self.datum(depth + 1)
             }
             Some(bracket @ (']' | ')' | '}')) => {
-                Err(self.error(format!("there is a {bracket} where a value is expected")))
+                Err(self.error(format!("expected a value, but found {bracket}")))
             }
             Some(_) => match self.take_word() {
                 ":" => Err(self.error(
-                    "there is a : where a value is expected: if this line is JSON, so must be all others",
+                    "expected a value, but found a colon: if this line is JSON, all other lines \
+                     must be JSON too",
                 )),
                 word => Ok(scalar::word(word)),
             },
@@ -186,7 +187,9 @@ impl<'text> Reader<'text> {
         if rest.starts_with("##") {
             return match self.take_word() {
                 word @ ("##Inf" | "##-Inf" | "##NaN") => Ok(Datum::Word(word.to_owned())),
-                word => Err(self.error(format!("{word} is none of ##Inf, ##-Inf and ##NaN"))),
+                word => {
+                    Err(self.error(format!("expected ##Inf, ##-Inf or ##NaN, but found {word}")))
+                }
             };
         }
         if rest.starts_with("#:") {

@@ -38,7 +38,11 @@ impl Reader<'_> {
                         continue;
                     }
                     digit @ '0'..='7' => self.octal(digit),
-                    letter => return Err(self.error(format!("a string has no escape \\{letter}"))),
+                    letter => {
+                        return Err(
+                            self.error(format!("\\{letter} is not a valid escape in a string"))
+                        );
+                    }
                 },
                 letter => letter,
             };
@@ -85,7 +89,7 @@ impl Reader<'_> {
     fn unit(&mut self) -> Result<u16, ReadError> {
         let digits = self.rest().get(..4).filter(|it| it.chars().all(|it| it.is_ascii_hexdigit()));
         let unit = digits.and_then(|it| u16::from_str_radix(it, 16).ok());
-        let unit = unit.ok_or_else(|| self.error("\\u needs the four digits of a character"))?;
+        let unit = unit.ok_or_else(|| self.error("\\u needs four hexadecimal digits"))?;
         self.at += 4;
         Ok(unit)
     }
@@ -105,7 +109,7 @@ impl Reader<'_> {
             _ => NAMED.iter().find(|(it, _)| *it == name).map(|(_, letter)| *letter),
         };
         let letter =
-            letter.ok_or_else(|| self.error(format!("\\{name} is the name of no character")))?;
+            letter.ok_or_else(|| self.error(format!("\\{name} is not a character name")))?;
         let named = NAMED.iter().find(|(_, it)| *it == letter);
         Ok(Datum::Word(
             named.map_or_else(|| format!("\\{letter}"), |(name, _)| format!("\\{name}")),

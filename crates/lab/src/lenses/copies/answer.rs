@@ -100,7 +100,7 @@ impl Request<'_> {
                 (None, _) => String::new(),
                 (Some(outcome), []) => text!("It took {time}.", time = length(outcome.latency)),
                 (_, [Anomaly::Stale { age, .. }]) => {
-                    text!("A newer write was confirmed {time} before.", time = length(*age))
+                    text!("A newer write was confirmed {time} earlier.", time = length(*age))
                 }
                 (_, anomalies) => format!("{}.", capital(&joined_words(anomalies))),
             },

@@ -249,7 +249,7 @@ impl Repair {
                 text!("A read has found that {to} was stale.")
             }
             RepairKind::HintSent | RepairKind::HintKept if lab.cluster().holds_hints() => {
-                text!("In this run, hints wait until their delivery is asked for.").to_owned()
+                text!("In this run, hints are delivered only on request.").to_owned()
             }
             RepairKind::HintSent | RepairKind::HintKept => {
                 text!("The hint is delivered once its replica can be reached.").to_owned()
@@ -258,10 +258,10 @@ impl Repair {
                 text!("{from} has kept a write that had not reached {to}.")
             }
             RepairKind::TreesCompared => {
-                text!("Only hashes travel, down to the keys that differ.").to_owned()
+                text!("They exchange only hashes, until they find the keys that differ.").to_owned()
             }
             RepairKind::VersionsSent | RepairKind::Reconciled => {
-                text!("The trees of {from} and {to} have shown that this key differed.")
+                text!("The trees of {from} and {to} showed that this key differed.")
             }
         };
         Sentence::new(self.words(lab, key), detail)

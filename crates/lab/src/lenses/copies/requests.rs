@@ -171,7 +171,7 @@ impl Request<'_> {
             )
         } else if !siblings.is_empty() {
             let value = values(siblings.into_iter());
-            text!("It was made without knowing {value}, so they are siblings.")
+            text!("Its writer had not seen {value}, so they are siblings.")
         } else if self.history.last_read.values().count() > 1 {
             text!(
                 "One version replaces the siblings {value}.",
@@ -239,7 +239,9 @@ impl Request<'_> {
         if found > 1 {
             let parent = self.history.parent.as_ref().and_then(|parent| parent.value.as_ref());
             let detail = match parent.map(|parent| short(parent.as_str())) {
-                Some(parent) => text!("Each replaced {parent}, without knowing of the other."),
+                Some(parent) => {
+                    text!("Each writer replaced {parent} without seeing the other write.")
+                }
                 None => text!("The store keeps them side by side until a write replaces them.")
                     .to_owned(),
             };
@@ -259,7 +261,7 @@ impl Request<'_> {
             text!("The answer came from {nodes}.")
         } else {
             text!(
-                "It heard {nodes}. The newer value, from {shared}, counts.",
+                "{nodes} answered. The newer value, from {shared}, wins.",
                 shared = names(&shared)
             )
         };
@@ -298,7 +300,7 @@ impl Request<'_> {
             Some(value) if is_coming => {
                 text!("Nothing is lost: {value} is still on its way to {nodes}.")
             }
-            _ => text!("The last write was not on {nodes} when the read came."),
+            _ => text!("The last write was not on {nodes} when the read arrived."),
         };
         Sentence { point, detail }
     }

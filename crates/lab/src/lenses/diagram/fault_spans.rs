@@ -161,7 +161,7 @@ impl Finder {
     }
 
     fn clogged(&mut self, (from, to): Link, since: Since, end: Option<Instant>) {
-        let words = || text!("the link from {from} to {to} clogged");
+        let words = || text!("the link from {from} to {to} is clogged");
         self.add(FaultKind::Clogged, vec![from, to], since, end, words);
     }
 

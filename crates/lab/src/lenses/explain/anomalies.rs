@@ -30,11 +30,11 @@ impl Explanation {
                 let (name, at) = (name(version), moment(entry.at));
                 let text = if own {
                     text!(
-                        "{who} had written {name} by {at}, before this read began. The answer has neither that nor a version after it."
+                        "{who} had written {name} by {at}, before this read began. The answer contains neither that version nor a newer one."
                     )
                 } else {
                     text!(
-                        "{who} had read {name} by {at}, before this read began. The answer has neither that nor a version after it."
+                        "{who} had read {name} by {at}, before this read began. The answer contains neither that version nor a newer one."
                     )
                 };
                 self.add(text, &[entry], &[]);
@@ -51,7 +51,7 @@ impl Explanation {
         let Some(number) = by else { return };
         self.title = text!("this update was acknowledged, and then lost");
         let text = text!(
-            "Client {number} had read the same version, and replaced it without having seen {name}. A key has only one version here, so one of the two updates is gone.",
+            "Client {number} had read the same version, and replaced it without having seen {name}. A key has only one version here, so one of the two updates is lost.",
             name = name(version)
         );
         self.add(text, &[], &[]);
@@ -66,13 +66,14 @@ impl Explanation {
         let Some(at) = lost else { return };
         self.title = text!("this write was acknowledged, and then lost");
         let mut text = text!(
-            "By {at}, all its replicas agreed on other versions: none had {name}, or a version after it.",
+            "By {at}, all replicas agreed on other versions. None had {name} or a newer version.",
             at = moment(at),
             name = name(version)
         );
         if lab.run.cluster.settings().versions.order == Order::LastWriteWins {
             text.push(' ');
-            text += text!("The last write wins by its time stamp, whatever its writer had read.");
+            text +=
+                text!("The write with the latest timestamp wins, whatever its writer had read.");
         }
         self.add(text, &[], &[]);
     }

@@ -113,7 +113,7 @@ fn stored_before<'lab>(
         ),
         None => (
             text!(
-                "{node} had stored {what} at {at}, but its answer was made before that, or another version had replaced it."
+                "{node} had stored {what} at {at}, but it answered before then, or another version had replaced it."
             ),
             vec![stored],
         ),
@@ -139,7 +139,8 @@ fn undelivered<'lab>(
             text!("{node} did not have {what} yet: it reached {node} only at {at}.")
         }
         EntryKind::Queued { waiting, .. } => text!(
-            "{node} did not have {what} yet: it reached {node} at {at}, and waited there behind {others} others.",
+            "{node} did not have {what} yet: it reached {node} at {at}, and waited there behind \
+             {others} other messages.",
             others = waiting.saturating_sub(1)
         ),
         EntryKind::Sent { arrives, .. } => text!(
@@ -165,7 +166,7 @@ fn unsent<'lab>(
             &entry.kind
     {
         let text = text!(
-            "{node} was not sent {what}: {coordinator} believed that it was down, and asked {holder} to keep a hint at {at}.",
+            "{node} was not sent {what}: {coordinator} suspected it, and asked {holder} to keep a hint at {at}.",
             at = moment(entry.at)
         );
         return (text, vec![entry]);
@@ -176,10 +177,9 @@ fn unsent<'lab>(
             (text!("{node} was not among the replicas that {what} was sent to."), vec![entry])
         }
         Some(entry) => (text!("{node} has not stored {what}."), vec![entry]),
-        None => (
-            text!("{node} did not have {what}; the journal does not reach back to the cause."),
-            Vec::new(),
-        ),
+        None => {
+            (text!("{node} did not have {what}; the cause is older than the journal."), Vec::new())
+        }
     }
 }
 
@@ -232,14 +232,14 @@ fn of_message<'lab>(
             return (text!("{whose} was lost at {at}, {why}."), entries);
         }
         EntryKind::Delivered { .. } if what == "answer" => {
-            text!("{whose} came at {at}, after the outcome.")
+            text!("{whose} arrived at {at}, after the operation had ended.")
         }
         EntryKind::Delivered { .. } => text!("{whose} arrived at {at}, and no answer was sent."),
         EntryKind::Queued { .. } => text!("{whose} has waited in a mailbox since {at}."),
         EntryKind::Sent { arrives, .. } => {
             text!("{whose} is on its way, due at {due}.", due = moment(*arrives))
         }
-        _ => text!("{whose} is not accounted for."),
+        _ => text!("{whose} is not in the journal."),
     };
     (text, vec![entry])
 }
@@ -283,7 +283,7 @@ fn lost<'lab>(
             );
             let text = match stopped {
                 Some(it) => {
-                    text!("because {to} was stopped, since {since}", since = moment(it.at))
+                    text!("because {to} had been stopped since {since}", since = moment(it.at))
                 }
                 None => text!("because {to} was stopped"),
             };
@@ -300,11 +300,12 @@ fn lost<'lab>(
                     EntryKind::Intervention(Intervention::LossyLink { share: Some(share), .. }),
                 )) => {
                     let (share, since) = (share * 100.0, moment(entry.at));
-                    let words =
-                        text!("because its link has lost {share:.1}% at random since {since}");
+                    let words = text!(
+                        "because its link has been losing {share:.1}% of messages since {since}"
+                    );
                     (words, vec![entry])
                 }
-                _ => (text!("because the channel lost it at random").to_owned(), Vec::new()),
+                _ => (text!("because the network lost it at random").to_owned(), Vec::new()),
             }
         }
         Loss::Dropped => (text!("because it was dropped by hand").to_owned(), Vec::new()),

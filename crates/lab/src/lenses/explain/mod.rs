@@ -16,7 +16,7 @@ use serde::Serialize;
 use crate::lab::Lab;
 use crate::lenses::frame::{OperationFrame, ReplicaProgress, Vote, operation_frame};
 use crate::observers::Anomaly;
-use crate::words::{capital, client_name, joined, length, moment, read_result};
+use crate::words::{capital, client_name, joined, length, moment, operation_name, read_result};
 use delivery::Cause;
 use evidence::Evidence;
 use ringside_sorted::sort_by_key;
@@ -81,8 +81,10 @@ impl Explanation {
     /// Adds the request, its coordinator and the replicas that were asked.
     fn begin(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
         let who = capital(&client_name(frame.client));
-        let (operation, key, at) = (frame.operation, &frame.key, moment(frame.invoked));
-        let asked = text!("{who} asked for a {operation} of {key} at {at}.");
+        let operation = operation_name(frame.operation);
+        let key = &frame.key;
+        let at = moment(frame.invoked);
+        let asked = text!("{who} began the {operation} of {key} at {at}.");
         let Some((entry, coordinator)) = evidence.coordinating().zip(frame.coordinator) else {
             self.add(asked, &[evidence.invoked()], &[]);
             return;
@@ -107,7 +109,7 @@ impl Explanation {
         let is_stale = anomalies.iter().any(Anomaly::is_stale);
         let lit: Vec<NodeId> = frame.lamps.iter().map(|lamp| lamp.node).collect();
         let text = text!(
-            "The answer of {nodes} decided it at {at}: {result}.",
+            "The answer from {nodes} completed the quorum at {at}: {result}.",
             nodes = joined(&lit),
             at = frame.decided.map_or_else(|| moment(entry.at), moment),
             result = read_result(answer)
@@ -151,16 +153,16 @@ impl Explanation {
         } else {
             self.title = text!("this read was fresh");
             let text = if answer.iter().any(|held| held.dot == newest.dot) {
-                text!("It has the newest write that was acknowledged before: {write}.")
+                text!("It returned the latest acknowledged write: {write}.")
             } else if contains(answer, newest) {
-                text!("Its answer replaces the newest write that was acknowledged before: {write}.")
+                text!("It returned a version that replaces the latest acknowledged write: {write}.")
             } else if answer.values().next().is_none() {
                 text!(
-                    "The newest write before it may have been deleted or have expired by then: {write}."
+                    "The latest acknowledged write may have been deleted or have expired by then: {write}."
                 )
             } else {
                 text!(
-                    "Its answer is after the newest write before it by the store's order, or the two overlapped and neither is older: {write}."
+                    "The store ranks the returned version above the latest acknowledged write, or the two writes overlapped in time: {write}."
                 )
             };
             self.add(text, &[acknowledged], &[]);
@@ -174,13 +176,11 @@ impl Explanation {
     fn nothing_before(&mut self, is_stale: bool) {
         let text = if is_stale {
             self.title = STALE.text();
-            text!(
-                "It missed writes that were acknowledged so long before that the journal does not reach back to them."
-            )
+            text!("It missed acknowledged writes that are older than the journal.")
         } else {
-            self.title = text!("nothing to miss");
+            self.title = text!("there was no write to miss");
             text!(
-                "No write to the key had been acknowledged before it began, as far as the journal reaches back."
+                "The journal has no write to this key that was acknowledged before this read began."
             )
         };
         self.add(text.to_owned(), &[], &[]);
@@ -189,7 +189,7 @@ impl Explanation {
     /// Adds the origins of siblings, and why each writer had not read the previous version.
     fn siblings(&mut self, evidence: &Evidence<'_>, answer: &Siblings) {
         let text = text!(
-            "Its versions are siblings: each was written by a client that had not read the other, so none replaces another."
+            "The versions are siblings: no writer had read the other versions, so none replaces another."
         );
         self.add(text.to_owned(), &[], &[]);
         let live = answer.iter().filter(|version| version.value.is_some());
@@ -221,7 +221,7 @@ impl Explanation {
         self.title = text!("this write was acknowledged");
         let lit: Vec<NodeId> = frame.lamps.iter().map(|lamp| lamp.node).collect();
         let text = text!(
-            "{nodes} had acknowledged it when the client learned of it, at {at}: {lit} of {asked} replicas.",
+            "When the client got its reply at {at}, {nodes} had acknowledged it: {lit} of {asked} replicas.",
             nodes = joined(&lit),
             at = moment(entry.at),
             lit = lit.len(),
@@ -250,8 +250,8 @@ impl Explanation {
     ) {
         self.title = match outcome {
             Outcome::Silence => text!("no answer came in time"),
-            Outcome::Refused => text!("no node took the request"),
-            Outcome::Answered(_) => text!("this operation got no quorum"),
+            Outcome::Refused => text!("no node accepted the request"),
+            Outcome::Answered(_) => text!("this operation did not reach its quorum"),
         };
         let words = frame.outcome.as_ref().map_or("", |outcome| outcome.words.as_str());
         self.add(text!("At {at}: {words}.", at = moment(entry.at)), &[entry], &[]);
@@ -259,7 +259,7 @@ impl Explanation {
     }
 
     fn open(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
-        self.title = text!("this operation is still open");
+        self.title = text!("this operation is still in progress");
         self.missing(evidence, frame);
     }
 
@@ -285,7 +285,7 @@ fn not_counted<'lab>(
         Vote::NotNeeded(at) => {
             let at = moment(at);
             let text = text!(
-                "{node} answered at {at}, but its data centre had given all answers that were needed from it."
+                "{node} answered at {at}, but its data centre had already given enough answers."
             );
             (text, Vec::new())
         }

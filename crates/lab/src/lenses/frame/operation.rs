@@ -166,7 +166,7 @@ impl OperationFrame {
         match event {
             Event::Hinting { target, holder, why, .. } => {
                 let why = match why {
-                    HintCause::Suspected => text!("it was believed to be down"),
+                    HintCause::Suspected => text!("it was suspected"),
                     HintCause::Silent => text!("it did not acknowledge in time"),
                 };
                 let stage = HintStage::Asked(at);
@@ -327,7 +327,7 @@ impl OperationFrame {
             Outcome::Answered(Response::Unavailable { cause, answered, needed, asked }) => {
                 match cause {
                     UnavailableReason::Timeout if is_write => text!(
-                        "failed: only {answered} of {asked} replicas answered in time, {needed} needed. What was stored stays stored: a failed write is not undone"
+                        "failed: only {answered} of {asked} replicas answered in time, {needed} needed. A failed write is not undone"
                     ),
                     UnavailableReason::Timeout => text!(
                         "failed: only {answered} of {asked} replicas answered in time, {needed} needed"
@@ -336,7 +336,9 @@ impl OperationFrame {
                         text!("failed: the coordinator has too many operations in progress")
                             .to_owned()
                     }
-                    UnavailableReason::WrongType => text!("failed: the key has another type").to_owned(),
+                    UnavailableReason::WrongType => {
+                        text!("failed: the key has another type").to_owned()
+                    }
                     UnavailableReason::TooFewNodes => {
                         text!("failed: the key has only {asked} replicas, and {needed} are needed")
                     }
@@ -345,15 +347,13 @@ impl OperationFrame {
             Outcome::Silence if self.coordinator.is_some_and(|node| node.person().is_some()) => {
                 text!("no answer: the outcome is unknown").to_owned()
             }
-            Outcome::Silence if is_write => text!(
-                "no answer: the client gave up waiting for the coordinator; the write may have been done or not"
-            )
-            .to_owned(),
-            Outcome::Silence => {
-                text!("no answer: the client gave up waiting for the coordinator").to_owned()
+            Outcome::Silence if is_write => {
+                text!("no answer: the client timed out, and the write may or may not have happened")
+                    .to_owned()
             }
+            Outcome::Silence => text!("no answer: the client timed out").to_owned(),
             Outcome::Refused => {
-                text!("failed: every node that was asked to coordinate is stopped or full")
+                text!("failed: every coordinator that the client tried is down or overloaded")
                     .to_owned()
             }
         }
@@ -365,9 +365,9 @@ fn found(siblings: &Siblings) -> String {
     match siblings.values().count() {
         0 if siblings.is_empty() => text!("nothing was found").to_owned(),
         0 => text!("the key is deleted").to_owned(),
-        1 if siblings.len() > 1 => text!("one version beside a delete").to_owned(),
+        1 if siblings.len() > 1 => text!("one version and a tombstone").to_owned(),
         1 => text!("one version").to_owned(),
-        count => text!("{count} versions written without knowledge of each other"),
+        count => text!("{count} concurrent versions"),
     }
 }
 
@@ -388,11 +388,11 @@ fn response_at_level(level: Level, response: &Response, is_write: bool) -> Strin
             if is_write =>
         {
             text!(
-                "failed: {level} needs {needed} answers, and {answered} of them came in time. What was stored stays stored: a failed write is not undone"
+                "failed: {level} needs {needed} answers, and {answered} came in time. A failed write is not undone"
             )
         }
         Response::Unavailable { cause: UnavailableReason::Timeout, answered, needed, .. } => {
-            text!("failed: {level} needs {needed} answers, and {answered} of them came in time")
+            text!("failed: {level} needs {needed} answers, and {answered} came in time")
         }
         Response::Unavailable { cause: UnavailableReason::TooFewNodes, needed, .. } => {
             text!(

@@ -126,10 +126,12 @@ impl Lab {
         let of_coordinator = match self.run.cluster.coordinator() {
             CoordinatorChoice::Replica | CoordinatorChoice::Any | CoordinatorChoice::Apart => None,
             CoordinatorChoice::Fixed => Some(text!(
-                "A client asks one node for all; the model draws a node for each operation."
+                "Each client always uses the same node, but the model picks a random node for each \
+                 operation."
             )),
             CoordinatorChoice::Fastest => Some(text!(
-                "Clients ask the quickest replica; the model draws a replica for each operation."
+                "Clients use the fastest replica, but the model picks a random replica for each \
+                 operation."
             )),
         };
         let mut caveats: Vec<String> = of_coordinator.map(str::to_owned).into_iter().collect();
@@ -140,8 +142,8 @@ impl Lab {
         let writes = load.rate * (1.0 - load.read_share) * busiest;
         if load.on && writes * write_ms * FAR_BETWEEN > 1e3 {
             caveats.push(text!(
-                "The busiest key is written about every {gap:.0} ms, and writes of it overlap; the \
-                 model has one write.",
+                "The busiest key is written about every {gap:.0} ms, so writes overlap. The model \
+                 assumes a single write.",
                 gap = 1e3 / writes
             ));
         }
@@ -149,8 +151,8 @@ impl Lab {
         let late = chance_above(legs, timeout);
         if late > RARE {
             caveats.push(text!(
-                "About one round trip in {trips:.0} takes longer than the {timeout} that a \
-                 coordinator waits.",
+                "About one round trip in {trips:.0} takes longer than the coordinator\u{2019}s \
+                 timeout of {timeout}.",
                 trips = 1.0 / late
             ));
         }
@@ -179,11 +181,11 @@ impl Lab {
             let fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
             is_member(view) && (view.disk.status() != Status::Normal || fetching)
         };
-        add(which(&moves), |nodes| text!("Ranges are moving to or from nodes: {nodes}."));
+        add(which(&moves), |nodes| text!("Ranges are moving to or from these nodes: {nodes}."));
         let is_off = |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
         if cluster.settings().versions.order == Order::LastWriteWins {
             add(which(&is_off), |nodes| {
-                text!("The last write wins, by wall clocks that are off: {nodes}.")
+                text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
             });
         }
         let cut = cluster.cuts().len() + cluster.clogs().len();
@@ -198,16 +200,16 @@ impl Lab {
         if strained > 0 {
             caveats.push(count!(
                 strained as u64,
-                "# link is slowed or made lossy.",
-                "# links are slowed or made lossy."
+                "# link is slow or lossy.",
+                "# links are slow or lossy."
             ));
         }
         if cluster.service().time.is_some() {
-            let queues = text!("Nodes take time for a message, and others wait for their turn.");
+            let queues = text!("Nodes need time for each message, so messages queue.");
             caveats.push(queues.to_owned());
         }
         if cluster.chaos() > 0.0 {
-            caveats.push(text!("Chaos brings faults.").to_owned());
+            caveats.push(text!("Chaos causes random faults.").to_owned());
         }
         caveats
     }
@@ -224,15 +226,15 @@ fn network(channels: &Channels) -> Vec<String> {
     add(channels.loss, |share| text!("{share:.1}% of messages between nodes are lost."));
     add(channels.duplication, |share| text!("{share:.1}% of messages between nodes arrive twice."));
     add(channels.reordering, |share| {
-        text!("{share:.1}% of messages between nodes take a second delay.")
+        text!("{share:.1}% of messages between nodes are delayed a second time.")
     });
     let own = |link: &&ringside_sim::LinkModel| link.latency.is_some() || link.loss.is_some();
     let links = channels.links.values().filter(own).count();
     if links > 0 {
         caveats.push(count!(
             links as u64,
-            "# link is unlike the others.",
-            "# links are unlike the others."
+            "# link has its own settings.",
+            "# links have their own settings."
         ));
     }
     caveats
@@ -248,19 +250,19 @@ fn store(settings: &Settings) -> Vec<String> {
         ),
         (
             settings.read_repair == ReadRepair::Blocking,
-            text!("Reads repair the replicas that they ask, and wait for it."),
+            text!("Reads repair the replicas that they ask, and wait for the repair."),
         ),
         (settings.anti_entropy.on, text!("Anti-entropy repairs replicas.")),
-        (settings.hints.on, text!("Hints bring replicas what they missed.")),
+        (settings.hints.on, text!("Hints deliver the writes that replicas missed.")),
         (
             quorum.sloppy && settings.gossip.on,
-            text!("Stand-ins answer for nodes that are suspected."),
+            text!("Fallback nodes answer in place of suspected nodes."),
         ),
         (quorum.register, text!("Reads write back, and writes read first: keys are registers.")),
-        (quorum.digests, text!("Digests that differ make a read ask again.")),
+        (quorum.digests, text!("A read asks again if the digests differ.")),
         (
             quorum.speculation.is_some() && quorum.ask == Ask::Quorum,
-            text!("Slow reads ask one replica more."),
+            text!("Slow reads ask one more replica."),
         ),
     ];
     caveats.into_iter().filter(|(is, _)| *is).map(|(_, words)| words.to_owned()).collect()

@@ -50,8 +50,8 @@ fn clocks(frame: &Frame) -> String {
 fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
     let behind = count!(
         measured.debt.pairs,
-        "# copy of keys lacks an acknowledged write",
-        "# copies of keys lack an acknowledged write"
+        "# replica lacks an acknowledged write",
+        "# replicas lack an acknowledged write"
     );
     let Some(mean) = measured.replica_lag.mean else { return behind };
     let n = frame.quorum.n();
@@ -62,7 +62,7 @@ fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
 fn network(frame: &Frame) -> String {
     let delay = match frame.latency.mean_ms() {
         Some(mean_ms) => text!("delays of {mean} on average", mean = length(duration(mean_ms))),
-        None => text!("delays so long-tailed that they have no mean").to_owned(),
+        None => text!("delays whose tail is so long that they have no mean").to_owned(),
     };
     let lost = text!("{share} of messages lost", share = percent(frame.loss));
     let clogs = frame.clogs.len() as u64;
@@ -76,15 +76,15 @@ fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
     if !rule.on {
         return count!(
             pairs,
-            "# copy to repair, and anti-entropy is off",
-            "# copies to repair, and anti-entropy is off"
+            "# replica to repair, and anti-entropy is off",
+            "# replicas to repair, and anti-entropy is off"
         );
     }
     let done = &frame.mechanisms.anti_entropy;
     count!(
         pairs,
-        "# copy to repair; every {period} an exchange, {completed} of {begun} completed",
-        "# copies to repair; every {period} an exchange, {completed} of {begun} completed",
+        "# replica to repair; an exchange every {period}, {completed} of {begun} completed",
+        "# replicas to repair; an exchange every {period}, {completed} of {begun} completed",
         period = span(rule.period),
         completed = done.completed,
         begun = done.begun
@@ -95,10 +95,10 @@ fn load(frame: &Frame) -> String {
     let offered = if frame.load.on {
         text!("{rate} operations a second", rate = rounded(frame.load.rate, 1))
     } else {
-        text!("no load but yours").to_owned()
+        text!("no requests except yours").to_owned()
     };
     let waiting: u64 = frame.nodes.iter().map(|node| u64::from(node.waiting)).sum();
-    let waiting = count!(waiting, "# message waits at nodes", "# messages wait at nodes");
+    let waiting = count!(waiting, "# message is queued at nodes", "# messages are queued at nodes");
     let longest = frame.nodes.iter().max_by_key(|node| node.waiting);
     match longest.filter(|node| node.waiting > 0) {
         Some(node) => {
@@ -126,7 +126,7 @@ fn write_load(frame: &Frame, measured: &Measured) -> String {
     let offered =
         text!("{rate} writes a second to {n} replicas each, W = {w}", rate = rounded(rate, 1));
     let failed = measured.quorums.failed_writes;
-    let failed = count!(failed, "# write met no quorum", "# writes met no quorum");
+    let failed = count!(failed, "# write missed its quorum", "# writes missed their quorum");
     format!("{offered}; {failed}")
 }
 
@@ -161,19 +161,19 @@ fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
 fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     let (exchanges, hints) = (frame.settings.anti_entropy, &frame.settings.hints);
     let exchanges = if exchanges.on {
-        text!("anti-entropy at most {rate} keys a second", rate = exchanges.keys_per_second)
+        text!("anti-entropy is limited to {rate} keys a second", rate = exchanges.keys_per_second)
     } else {
         text!("anti-entropy is off").to_owned()
     };
     let handoff = if hints.on {
-        text!("handoff at most {rate} keys a second", rate = hints.keys_per_second)
+        text!("handoff is limited to {rate} keys a second", rate = hints.keys_per_second)
     } else {
         text!("handoff is off").to_owned()
     };
     let held_back = frame.mechanisms.anti_entropy.throttled;
-    let held_back = count!(held_back, "held back # time", "held back # times");
+    let held_back = count!(held_back, "throttled # time", "throttled # times");
     let debt = text!(
-        "debt accrues at {accrual} a second and is paid at {payoff}",
+        "replicas fall behind at {accrual} a second and are repaired at {payoff}",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
@@ -197,12 +197,10 @@ fn stuck_replica(frame: &Frame) -> String {
             && (!node.up || node.paused || node.slow_by > Duration::ZERO || is_cut_off(frame, node))
     });
     match named(suspects) {
-        Some((number, nodes)) => count!(
-            number,
-            "{nodes} is not taking part as the others do",
-            "{nodes} are not taking part as the others do"
-        ),
-        None => text!("every node takes part").to_owned(),
+        Some((number, nodes)) => {
+            count!(number, "{nodes} is not working normally", "{nodes} are not working normally")
+        }
+        None => text!("every node works normally").to_owned(),
     }
 }
 
@@ -247,10 +245,10 @@ mod tests {
         assert_eq!(line(&lab, RunbookEntry::NodesDown, &measured), "no node is down");
         assert_eq!(line(&lab, RunbookEntry::Partitions, &measured), "no link is cut");
         assert_eq!(line(&lab, RunbookEntry::Clocks, &measured), "all clocks agree");
-        assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "every node takes part");
+        assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "every node works normally");
         assert_eq!(
             line(&lab, RunbookEntry::LaggingReplicas, &measured),
-            "0 copies of keys lack an acknowledged write"
+            "0 replicas lack an acknowledged write"
         );
     }
 
@@ -263,10 +261,7 @@ mod tests {
             line(&lab, RunbookEntry::Partitions, &measured)
                 .starts_with("8 links are cut (A \u{2192} B, ")
         );
-        assert_eq!(
-            line(&lab, RunbookEntry::StuckReplica, &measured),
-            "A is not taking part as the others do"
-        );
+        assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "A is not working normally");
         for node in [2, 3] {
             lab.command(Command::Crash(NodeId(node))).expect("a crash");
         }
@@ -287,13 +282,10 @@ mod tests {
         let hints = "12 hints held (4.1 KB), the oldest for 61.00 s; hinted handoff is off";
         assert_eq!(line(&lab, RunbookEntry::HintQueues, &measured), hints);
         let lagging = line(&lab, RunbookEntry::LaggingReplicas, &measured);
-        assert!(
-            lagging.starts_with("1 copy of keys lacks an acknowledged write; when"),
-            "{lagging}"
-        );
+        assert!(lagging.starts_with("1 replica lacks an acknowledged write; when"), "{lagging}");
         let throttle = line(&lab, RunbookEntry::RepairThrottle, &measured);
-        assert!(throttle.contains("accrues at 2.5 a second"), "{throttle}");
+        assert!(throttle.contains("replicas fall behind at 2.5 a second"), "{throttle}");
         let writes = line(&lab, RunbookEntry::WriteLoad, &measured);
-        assert!(writes.ends_with("W = 2; 2 writes met no quorum"), "{writes}");
+        assert!(writes.ends_with("W = 2; 2 writes missed their quorum"), "{writes}");
     }
 }

@@ -28,13 +28,13 @@ impl CentresPromise {
     /// Describes which writes a read finds, in a sentence.
     pub fn reads(&self) -> &'static str {
         match (self.shared_within > 0, self.shared_between > 0) {
-            (true, true) => text!("A read finds the last write of every data centre."),
+            (true, true) => text!("A read sees the last write from any data centre."),
             (true, false) => text!(
-                "A read finds the last write of its own data centre, and can miss that of another \
-                 one until a repair has brought it."
+                "A read sees the last write from its own data centre. It can miss a write from \
+                 another data centre until that write arrives."
             ),
             (false, _) => {
-                text!("A read can miss the last write, even that of its own data centre.")
+                text!("A read can miss the last write, even from its own data centre.")
             }
         }
     }
@@ -44,7 +44,7 @@ impl CentresPromise {
         if self.survives_loss {
             text!("An acknowledged write survives the loss of a data centre.")
         } else {
-            text!("An acknowledged write can be in one data centre alone, and is lost with it.")
+            text!("An acknowledged write may exist in only one data centre, and be lost with it.")
         }
     }
 }

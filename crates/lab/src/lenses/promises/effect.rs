@@ -20,9 +20,9 @@ impl Promise {
             (Strength::Kept, _) if w == n => {
                 text!("every replica has the write before it succeeds")
             }
-            (Strength::Kept, _) => text!("a read set always meets the last write"),
-            (Strength::Absent, 0) => text!("a read set misses the last write in one arrangement"),
-            (Strength::Absent, _) => text!("a read set misses the last write in many arrangements"),
+            (Strength::Kept, _) => text!("a read quorum always includes the last write"),
+            (Strength::Absent, 0) => text!("exactly one choice of replicas misses the last write"),
+            (Strength::Absent, _) => text!("many choices of replicas miss the last write"),
         };
         let reads = match r {
             all if all == n => text!("reads wait for the slowest replica").to_owned(),
@@ -57,9 +57,13 @@ mod tests {
              writes wait for the slowest replica"
         );
         assert!(
-            effect((3, 2, 1), Vec::new()).starts_with("a read set misses the last write in one")
+            effect((3, 2, 1), Vec::new())
+                .starts_with("exactly one choice of replicas misses the last write")
         );
-        assert!(effect((5, 1, 1), Vec::new()).contains("in many arrangements; reads wait for the"));
+        assert!(
+            effect((5, 1, 1), Vec::new())
+                .contains("many choices of replicas miss the last write; reads wait for the")
+        );
         assert!(effect((5, 3, 3), Vec::new()).contains("reads wait for 3 of 5"));
     }
 

@@ -94,17 +94,20 @@ impl Exception {
                 "# key has its last write on too few replicas.",
                 "# keys have their last write on too few replicas."
             ),
-            Self::OwnQuorums => text!("Single requests have chosen a smaller R or W.").to_owned(),
+            Self::OwnQuorums => text!("Some requests have chosen a smaller R or W.").to_owned(),
             Self::TwoRings => {
                 text!("Nodes disagree about who is in the ring, so they ask different replicas.")
                     .to_owned()
             }
             Self::Clocks(off) => text!(
-                "The latest clock time wins, and {clocks}: acknowledged writes can be lost.",
+                "The latest timestamp wins, and {clocks}: acknowledged writes can be lost.",
                 clocks = clocks_are_off(off)
             ),
             Self::Expiry(off) => {
-                text!("Values expire by clock time, and {clocks}.", clocks = clocks_are_off(off))
+                text!(
+                    "Values expire by wall clock time, and {clocks}.",
+                    clocks = clocks_are_off(off)
+                )
             }
             Self::Tombstones(grace) => text!(
                 "Tombstones are dropped after {grace}: a replica that missed a delete brings the \
@@ -117,11 +120,11 @@ impl Exception {
 
 fn clocks_are_off(nodes: &[NodeId]) -> String {
     match nodes {
-        [node] => text!("the clock of {node} is off"),
+        [node] => text!("the clock of {node} is wrong"),
         many if many.len() > NAMED => {
-            text!("the clocks of {number} nodes are off", number = many.len())
+            text!("the clocks of {number} nodes are wrong", number = many.len())
         }
-        all => text!("the clocks of {nodes} are off", nodes = list(all)),
+        all => text!("the clocks of {nodes} are wrong", nodes = list(all)),
     }
 }
 
@@ -170,7 +173,7 @@ impl Promise {
     pub fn words(&self) -> String {
         match (self.strength(), self.shared) {
             (Strength::Absent, _) => {
-                text!("A read set can miss a write set altogether: a read may be stale.").to_owned()
+                text!("Read and write quorums may not overlap, so a read can be stale.").to_owned()
             }
             (Strength::Broken, _) if self.has_levels => text!(
                 "A read can miss the last write now, although the consistency levels overlap."
@@ -180,10 +183,10 @@ impl Promise {
                 text!("A read can miss the last write now, although R + W > N.").to_owned()
             }
             (Strength::Kept, 1) => {
-                text!("Every read set meets every write set in at least one replica.").to_owned()
+                text!("Read and write quorums always share at least one replica.").to_owned()
             }
             (Strength::Kept, shared) => {
-                text!("Every read set meets every write set in at least {shared} replicas.")
+                text!("Read and write quorums always share at least {shared} replicas.")
             }
         }
     }

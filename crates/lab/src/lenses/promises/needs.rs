@@ -90,8 +90,8 @@ pub fn needs(settings: &Settings, quorum: Quorum, centres: Option<CentresPromise
 /// Returns what a sloppy quorum lacks, beginning with what it can't do without.
 fn sloppy(settings: &Settings) -> Option<Need> {
     let nothing_stands_in = text!(
-        "It has no effect while gossip is off: no node is believed to be down, so nothing stands \
-         in for it."
+        "It has no effect while gossip is off: no node is suspected, so no fallback takes its \
+         place."
     );
     let Settings { quorum, gossip, hints, .. } = settings;
     let (words, remedy) = match () {
@@ -100,21 +100,18 @@ fn sloppy(settings: &Settings) -> Option<Need> {
         () if !gossip.on => (nothing_stands_in, text!("Switch gossip on")),
         () if !hints.on => (
             text!(
-                "Stand-ins keep writes, and bring none of them home while hinted handoff is off."
+                "Fallback nodes keep writes, but never deliver them while hinted handoff is off."
             ),
             text!("Switch hinted handoff on"),
         ),
         () if !hints.count => (
-            text!(
-                "What a stand-in keeps does not count towards W: writes fail as under a strict \
-                 quorum."
-            ),
+            text!("Hints do not count towards W, so writes fail as they do with a strict quorum."),
             text!("Let hints count towards W"),
         ),
         () if hints.holder == Holder::Coordinator => (
             text!(
-                "The coordinator keeps all hints itself and counts once towards W: writes fail \
-                 sooner than with stand-ins."
+                "The coordinator keeps all hints and counts only once towards W, so writes fail \
+                 sooner than with fallback nodes."
             ),
             text!("Let the next node keep hints"),
         ),
@@ -127,7 +124,9 @@ fn digests(settings: &Settings, quorum: Quorum) -> Option<Need> {
     let asked = if settings.quorum.ask == Ask::All { quorum.n() } else { quorum.r() };
     (settings.quorum.digests && asked == 1 && quorum.n() > 1).then_some(Need {
         of: Dependent::Digests,
-        words: text!("It has no effect while a read asks one replica, which sends its versions."),
+        words: text!(
+            "It has no effect while a read asks only one replica, which must send its versions."
+        ),
         remedy: text!("Ask all N replicas"),
         change: Change::AskAll,
     })
@@ -138,8 +137,8 @@ fn speculation(settings: &Settings) -> Option<Need> {
     (rules.speculation.is_some() && rules.ask == Ask::All).then_some(Need {
         of: Dependent::Speculation,
         words: text!(
-            "It has no effect while a read asks all N replicas: none is left to be asked in \
-             addition."
+            "It has no effect while a read asks all N replicas, because there is no other replica \
+             to ask."
         ),
         remedy: text!("Ask R replicas only"),
         change: Change::AskQuorum,
@@ -166,8 +165,8 @@ fn register(settings: &Settings, quorum: Quorum, centres: Option<CentresPromise>
         ),
         () if rules.sloppy && settings.gossip.on => (
             text!(
-                "Keys are not linearizable under a sloppy quorum: stand-ins may not have the last \
-                 write."
+                "Keys are not linearizable with a sloppy quorum: fallback nodes may not have the \
+                 last write."
             ),
             text!("Make the quorum strict"),
             Change::Strict,
@@ -181,7 +180,7 @@ fn truncation(settings: &Settings) -> Option<Need> {
     let versions = &settings.versions;
     (versions.truncation.is_some() && versions.order == Order::LastWriteWins).then_some(Need {
         of: Dependent::Truncation,
-        words: text!("It has no effect while the last write wins: vectors are not compared."),
+        words: text!("It has no effect with last write wins, which does not compare vectors."),
         remedy: text!("Use dotted vectors"),
         change: Change::DottedVectors,
     })

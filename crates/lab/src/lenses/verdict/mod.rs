@@ -119,13 +119,13 @@ impl Lab {
     pub fn verdict(&self, key: &str) -> Option<Verdict> {
         if self.key(key).data_type().is_some() {
             let why = text!(
-                "this checker is for values that replace each other, and {key} is a counter or a set",
+                "this checker is for ordinary values, and {key} is a counter or a set",
                 key = client_text(key)
             );
             return Some(unknown(key, why));
         }
         let verdict = self.observers.histories.show(&self.key(key), |history| judge(key, history));
-        let why = || text!("there were too many keys to keep the history of each").to_owned();
+        let why = || text!("there were too many keys to record the history of each").to_owned();
         verdict.or_else(|| self.observers.histories.overlooked().then(|| unknown(key, why())))
     }
 
@@ -166,7 +166,7 @@ fn clients(history: &History) -> Option<&'static str> {
     // Who names no node is one more client beside those at nodes.
     let mut own = clients.filter(|it| it.node().is_some() || *it == ClientId::USER);
     let is_several = own.next().is_some_and(|first| own.any(|client| client != first));
-    is_several.then(|| text!("Here each node that was asked has a client of its own."))
+    is_several.then(|| text!("Requests through different nodes count as different clients here."))
 }
 
 /// Returns the verdict on a key whose history was not kept.

@@ -217,27 +217,27 @@ impl Words<'_, '_> {
         let name = |id: &OperationId| self.name(*id);
         match contradiction {
             Contradiction::NeverWritten { read, failed: None } => {
-                text!("{read} found a value that nobody wrote", read = name(read))
+                text!("{read} returned a value that nobody wrote", read = name(read))
             }
             Contradiction::NeverWritten { read, failed: Some(write) } => text!(
-                "{read} found what only {write} wrote, which failed",
+                "{read} returned a value that only {write} wrote, and that write failed",
                 read = name(read),
                 write = name(write)
             ),
             Contradiction::BeforeItsWrite { read, write } => {
-                text!("{one} was over before {other} began", one = name(read), other = name(write))
+                text!("{one} ended before {other} began", one = name(read), other = name(write))
             }
             Contradiction::TwoOrders { first, then, second, again } => {
                 let (one, other) = (self.value(*again), self.value(*then));
                 let (second, again) = (name(second), name(again));
                 match first {
                     None => text!(
-                        "the key began with nothing, so {one} came before {other}; {second} was over \
+                        "the key was empty at first, so {one} came before {other}; {second} ended \
                          before {again} began, so {other} came before {one}"
                     ),
                     Some(first) => text!(
-                        "{first} was over before {then} began, so {one} came before {other}; {second} \
-                         was over before {again} began, so {other} came before {one}",
+                        "{first} ended before {then} began, so {one} came before {other}; {second} \
+                         ended before {again} began, so {other} came before {one}",
                         first = name(first),
                         then = name(then)
                     ),
@@ -250,11 +250,11 @@ impl Words<'_, '_> {
                 });
                 let next = stuck.as_ref().map_or_else(String::new, name);
                 if names.is_empty() {
-                    return text!("the key began with nothing, and {next} cannot come first");
+                    return text!("the key was empty at first, and {next} cannot come first");
                 }
                 text!(
-                    "no order explains these {count} operations: the furthest is {order}, which leaves \
-                     {value}, and {next} cannot come next",
+                    "no order explains these {count} operations: the longest valid order is \
+                     {order}, which leaves {value}, and {next} cannot come next",
                     count = words::number(count),
                     order = names.join(", "),
                     value = last.unwrap_or_else(|| text!("nothing").to_owned())

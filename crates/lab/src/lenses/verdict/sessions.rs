@@ -165,18 +165,18 @@ fn why(history: &History, guarantee: Guarantee, numbers: &[usize]) -> String {
     };
     let fault = match guarantee {
         Guarantee::ReadYourWrites => {
-            text!("which shows neither that write nor what came after it")
+            text!("which returned neither that write nor a newer one")
         }
-        Guarantee::MonotonicReads => text!("which lacks some of what was read before"),
+        Guarantee::MonotonicReads => text!("which missed a version that was read before"),
         Guarantee::MonotonicWrites => {
-            text!("which the store does not take to come after that write")
+            text!("which the store does not consider newer than that write")
         }
         Guarantee::WritesFollowReads => {
-            text!("which the store does not take to come after all that was read")
+            text!("which the store does not consider newer than everything that was read")
         }
     };
     text!(
-        "{earlier} was over before {later} began, {fault}",
+        "{earlier} ended before {later} began, {fault}",
         earlier = name(numbers.first()),
         later = name(numbers.last())
     )

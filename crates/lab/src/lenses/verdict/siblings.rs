@@ -51,7 +51,8 @@ pub(super) fn related(history: &History) -> Option<RelatedSiblings> {
                 };
                 if let Some((newer, older)) = pairs().find(had_seen) {
                     let why = text!(
-                        "{read} returned {newer} beside {older}, which its writer had seen",
+                        "{read} returned both {newer} and {older}, although the writer of the first \
+                         had seen the second",
                         read = words::name(operation),
                         newer = words::version(newer),
                         older = words::version(older)

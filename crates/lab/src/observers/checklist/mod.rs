@@ -48,9 +48,9 @@ impl Task {
     /// Returns the task as an order to the user.
     pub fn title(self) -> &'static str {
         match self {
-            Self::ReadBack => text!("Put a value and get it back"),
+            Self::ReadBack => text!("Write a value and read it back"),
             Self::StaleRead => text!("Make a read miss the last write"),
-            Self::FailedPut => text!("Make a put fail"),
+            Self::FailedPut => text!("Make a write fail"),
             Self::Siblings => text!("Get two siblings"),
             Self::Repair => text!("Heal, and see the repair"),
         }
@@ -60,21 +60,25 @@ impl Task {
     pub fn lesson(self) -> &'static str {
         match self {
             Self::ReadBack => {
-                text!("A put is done once W copies confirm it, a get once R copies answer.")
+                text!(
+                    "A write succeeds once W replicas confirm it, and a read once R replicas answer."
+                )
             }
             Self::StaleRead => {
                 text!(
-                    "If R + W is not larger than N, a read can ask only copies that the last write has not reached."
+                    "If R + W is not larger than N, a read may hear only from replicas that the \
+                     last write has not reached."
                 )
             }
-            Self::FailedPut => text!("A put that hears from fewer than W copies fails."),
+            Self::FailedPut => text!("A write fails if fewer than W replicas confirm it."),
             Self::Siblings => {
                 text!(
-                    "Neither of two writes at the same time knows of the other. The store keeps both, as siblings."
+                    "When two clients write at the same time, neither has seen the other\u{2019}s \
+                     write. The store keeps both, as siblings."
                 )
             }
             Self::Repair => {
-                text!("A read compares the copies, and sends those that are behind what they lack.")
+                text!("A read compares the replicas, and updates the stale ones.")
             }
         }
     }

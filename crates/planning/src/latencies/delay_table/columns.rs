@@ -64,8 +64,9 @@ pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
         (Some(_), Some(name)) => Err(match row.iter().find(|it| is_summary(it)) {
             Some(cell) => of_summary(cell),
             None => text!(
-                "{name} is neither a time nor the name of a column: one-way delays are in w, a, r and s, or w and ars; \
-                 operations in latency_ms, or read_ms and write_ms; percentiles beside a column percentile"
+                "{name} is not a time or a known column name: use w, a, r and s (or w and ars) for \
+                 one-way delays; latency_ms (or read_ms and write_ms) for operations; or add a \
+                 column named percentile"
             ),
         }),
     }
@@ -74,7 +75,7 @@ pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
 /// Returns the refusal of a column that sums delays up.
 fn of_summary(cell: &str) -> String {
     text!(
-        "{cell} is a column of a summary; a prediction needs each measured delay, one per line",
+        "{cell} is a summary column, but a prediction needs each measured delay, one per line",
         cell = quoted(cell)
     )
 }
@@ -127,8 +128,8 @@ pub(super) fn headless(row: &Row) -> Result<Vec<Column>, String> {
             Ok([&['w'], &['a'], &['r'], &['s']].map(|legs| Column::new(legs, None)).into())
         }
         (_, found) => Err(text!(
-            "{found} columns need a header, such as w,ars; if a comma stands for the decimal point, the \
-             header of a single column is ms"
+            "{found} columns need a header, such as w,ars; for a single column with decimal commas, \
+             add the header ms"
         )),
     }
 }

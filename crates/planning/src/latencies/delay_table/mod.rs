@@ -73,15 +73,16 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread
     if reading.lacks_unit {
         notes.push(Note::on(
             Setting::Unit,
-            text!("it names no unit: its times are read as milliseconds"),
+            text!("it names no unit, so its times are read as milliseconds"),
         ));
     } else if options.unit.is_some()
         && columns.iter().any(|it| it.unit.is_some() && it.unit != options.unit)
     {
-        notes.push(text!("its times are read in their own units").to_owned().into());
+        notes.push(text!("its times are read in the units that they give").to_owned().into());
     }
     if above == 0 || columns.iter().any(|it| it.legs == LEGS) {
-        let words = text!("its times are read as one-way delays, of which an operation takes two");
+        let words =
+            text!("its times are read as one-way delays, and an operation takes two of them");
         notes.push(Note::on(Setting::Format, words));
     }
     if above == 0 && columns.len() == 4 {
@@ -115,7 +116,7 @@ fn doubt(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
 fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), Unread> {
     let Some(first) = sheet.rows().next() else {
         return Err(Unread::new(text!(
-            "there are no delays in it: write one per line, in milliseconds"
+            "it contains no delays: write one per line, in milliseconds"
         )));
     };
     if first.is_numbers() {
@@ -135,8 +136,8 @@ fn column<'a>(
     match columns.get_mut(index) {
         None => Err(count!(
             expected,
-            "{cell} is in column {column}, but there are names for # column",
-            "{cell} is in column {column}, but there are names for # columns",
+            "{cell} is in column {column}, but the header has only # column",
+            "{cell} is in column {column}, but the header has only # columns",
             cell = quoted(cell),
             column = index + 1
         )),
@@ -157,7 +158,7 @@ fn legs(columns: Vec<Column>) -> Result<Legs, String> {
         }
     }
     if let Some(index) = tables.iter().position(Vec::is_empty) {
-        return Err(text!("the table ends, and leg {leg} has no delays", leg = LEGS[index]));
+        return Err(text!("leg {leg} has no delays in this table", leg = LEGS[index]));
     }
     let [w, a, r, s] = tables.map(Delay::Table);
     Ok(Legs { w, a, r, s, remote_ms: 0.0, layouts: Vec::new() })

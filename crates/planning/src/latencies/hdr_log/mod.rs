@@ -161,8 +161,7 @@ impl<'text> Log<'text> {
                 return Ok(());
             }
             let reason = text!(
-                "this is no interval: it begins with its start, its length and its maximum, and ends with its \
-                 histogram"
+                "this is not an interval: expected a start, a length, a maximum and a histogram"
             );
             return Err(reason.to_owned());
         };
@@ -217,7 +216,7 @@ impl<'text> Log<'text> {
                     "no interval begins in this part of the log, which is {end_s:.0} seconds long"
                 )
             } else {
-                text!("the log has no interval").to_owned()
+                text!("the log has no intervals").to_owned()
             }));
         };
         let raw = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));

@@ -64,8 +64,9 @@ fn the_intervals_of_a_tag_have_the_quantiles_that_were_recorded() {
     let (found, series) = series(&stress(), &Options::default());
     assert_eq!(
         found,
-        "HdrHistogram log, 3 tags, 20 intervals, nanoseconds (usual for this program); reads: READ-st; writes: WRITE-st; \
-         left out: READ-rt (it includes the time before a request was sent)"
+        "HdrHistogram log, 3 tags, 20 intervals, nanoseconds (the default for this tool); \
+         reads: READ-st; writes: WRITE-st; left out: READ-rt (it includes the time before a \
+         request was sent)"
     );
     let names: Vec<(&str, What)> = series.iter().map(|it| (it.name.as_str(), it.what)).collect();
     assert_eq!(names, [("READ-st", What::Read), ("WRITE-st", What::Write)]);
@@ -139,7 +140,7 @@ fn a_log_of_ycsb_names_its_operation_and_other_logs_have_that_of_their_file() {
     let (found, ycsb) = series(&write("[Logging for: UPDATE]"), &Options::default());
     assert_eq!(
         found,
-        "HdrHistogram log, 20 intervals, microseconds (usual for this program); writes: UPDATE; nothing is left out"
+        "HdrHistogram log, 20 intervals, microseconds (the default for this tool); writes: UPDATE; nothing is left out"
     );
     assert_eq!((ycsb[0].name.as_str(), ycsb[0].what), ("UPDATE", What::Write));
     let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
@@ -154,12 +155,12 @@ fn tags_are_chosen_by_name_or_by_a_part_of_it() {
     let (found, of_part) = series(&stress(), &tag("rt"));
     assert_eq!(
         found,
-        "HdrHistogram log, 1 tag, 20 intervals, nanoseconds (usual for this program); reads: READ-rt; nothing is left out"
+        "HdrHistogram log, 1 tag, 20 intervals, nanoseconds (the default for this tool); reads: READ-rt; nothing is left out"
     );
     assert_eq!((of_part[0].name.as_str(), of_part[0].what), ("READ-rt", What::Read));
     assert_eq!(
         error(&stress(), &tag("scan")),
-        "there is no tag scan in it, but READ-st, READ-rt, WRITE-st"
+        "there is no tag scan; the file has READ-st, READ-rt, WRITE-st"
     );
 }
 
@@ -188,11 +189,11 @@ fn logs_of_odd_forms_are_refused_with_the_line() {
     let replaced = |from: &str, to: &str| good.replacen(from, to, 1);
     let cut = good.trim_end();
     let cases = [
-        (good.lines().next().expect("a comment").to_owned(), "the log has no interval"),
-        (replaced("HISTFAAA", "HIST*AAA"), "line 2: its histogram is damaged or cut off"),
-        (cut[..cut.len() - 9].to_owned(), "line 61: its histogram is damaged or cut off"),
-        (format!("{good}Tag=READ-st,1700"), "line 62: this is no interval"),
-        (format!("{good}1700.000,1.000"), "line 62: this is no interval"),
+        (good.lines().next().expect("a comment").to_owned(), "the log has no intervals"),
+        (replaced("HISTFAAA", "HIST*AAA"), "line 2: its histogram is damaged or incomplete"),
+        (cut[..cut.len() - 9].to_owned(), "line 61: its histogram is damaged or incomplete"),
+        (format!("{good}Tag=READ-st,1700"), "line 62: this is not an interval"),
+        (format!("{good}1700.000,1.000"), "line 62: this is not an interval"),
     ];
     for (text, words) in cases {
         let error = error(&text, &plain);
@@ -225,7 +226,7 @@ fn a_given_unit_is_before_the_usual_one_and_impossible_times_ask_for_it() {
         written.expect("it is written");
     }
     let bench = String::from_utf8(bytes).expect("text");
-    assert!(error(&bench, &Options::default()).contains("half of which are below 901"));
+    assert!(error(&bench, &Options::default()).contains("their median is 901"));
     assert_eq!(series(&bench, &microseconds).1.len(), 1, "the same reads are not counted twice");
 }
 

@@ -79,13 +79,13 @@ pub(in crate::latencies) fn read(
         is_last_only |= !is_rate;
         add(histogram, bound.as_deref(), if is_rate { &all } else { last }).ok_or_else(|| {
             Unread::new(text!(
-                "data.result[{number}] is neither a bucket, with a label le and a value, nor a native histogram: query for the buckets themselves, without histogram_quantile"
+                "data.result[{number}] is not a bucket (with a label le and a value) or a native histogram: query for the buckets themselves, without histogram_quantile"
             ))
         })?;
     }
     let mut reading = Reading::default();
     if has_steps && is_last_only {
-        reading.left_out.push(text!("all steps of the range but the last").to_owned());
+        reading.left_out.push(text!("all but the last step of the range").to_owned());
     } else if has_steps {
         reading.summed.push(text!("the time in the range").to_owned());
     }

@@ -50,7 +50,7 @@ pub(in crate::latencies) fn read(
         });
         let Some((labels, bucket)) = bucket else {
             let error = text!(
-                "this is no bucket, such as latency_seconds_bucket with le=\"0.005\" and a count"
+                "this is not a bucket, such as latency_seconds_bucket with le=\"0.005\" and a count"
             );
             return Err(Unread::at(number, error));
         };
@@ -58,7 +58,7 @@ pub(in crate::latencies) fn read(
     }
     if histograms.is_empty() {
         return Err(Unread::new(text!(
-            "there is no histogram in it: give metrics whose names end in _bucket, or that have a label quantile"
+            "it contains no histogram: give metrics whose names end in _bucket, or that have a quantile label"
         )));
     }
     for ((metric, _), histogram) in &mut histograms {

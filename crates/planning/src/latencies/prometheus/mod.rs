@@ -73,11 +73,12 @@ impl Histogram {
         let (mut from_ms, mut before) = (0.0, 0.0);
         for (at, &(bound, up_to)) in classic.iter().enumerate() {
             if at > 0 && classic[at - 1].0.total_cmp(&bound).is_eq() {
-                return Err(text!("the bucket le=\"{bound}\" is there twice"));
+                return Err(text!("the bucket le=\"{bound}\" appears twice"));
             }
             if up_to < before * (1.0 - ROUNDING) {
                 return Err(text!(
-                    "the bucket le=\"{bound}\" has fewer times than the one below it, which it includes"
+                    "the bucket le=\"{bound}\" has a lower count than the bucket below it, but \
+                     buckets are cumulative"
                 ));
             }
             let to_ms = f64::max(bound, 0.0);

@@ -35,8 +35,9 @@ fn the_shards_of_a_node_add_up() {
         .replace("scylla_storage_proxy_coordinator_", "");
     assert_eq!(
         found,
-        "Prometheus metrics, 4 histograms, microseconds (usual for this program); reads: read_latency; \
-         writes: write_latency; added up over all values of shard; left out: cas_read_latency"
+        "Prometheus metrics, 4 histograms, microseconds (the default for this tool); reads: \
+         read_latency; writes: write_latency; summed over all values of shard; left out: \
+         cas_read_latency"
     );
     let series = series(latencies);
     assert_eq!([series[0].what, series[1].what], [What::Read, What::Write]);
@@ -49,7 +50,7 @@ fn the_shards_of_a_node_add_up() {
     let of_one = read_exposition("x", SCYLLA, &options).expect("histograms");
     assert!(
         of_one.found.starts_with("Prometheus metrics, 1 histogram,")
-            && !of_one.found.contains("added up")
+            && !of_one.found.contains("summed")
     );
 }
 
@@ -146,13 +147,13 @@ fn odd_forms_are_refused_with_the_place() {
         error.to_string()
     };
     for (text, words) in [
-        ("# TYPE a gauge\na 1\n", "there is no histogram in it"),
+        ("# TYPE a gauge\na 1\n", "it contains no histogram"),
         ("a_ms_bucket{le=\"1\"} 1\n", "a_ms: the bucket le=\"+Inf\" is missing"),
-        ("a_ms_bucket{le=\"1\"} 1\na_ms_bucket{le=\"+In", "line 2: this is no bucket"),
-        ("a_ms_bucket{le=\"1\"} 3\na_ms_bucket{le=\"+Inf\"} 2", "le=\"inf\" has fewer times"),
-        ("a_ms_bucket{le=\"+Inf\"} 2\na_ms_bucket{le=\"+Inf\"} 3", "le=\"inf\" is there twice"),
+        ("a_ms_bucket{le=\"1\"} 1\na_ms_bucket{le=\"+In", "line 2: this is not a bucket"),
+        ("a_ms_bucket{le=\"1\"} 3\na_ms_bucket{le=\"+Inf\"} 2", "le=\"inf\" has a lower count"),
+        ("a_ms_bucket{le=\"+Inf\"} 2\na_ms_bucket{le=\"+Inf\"} 3", "le=\"inf\" appears twice"),
         ("get_ms_bucket{le=\"+Inf\"} 2\nread_s_bucket{le=\"+Inf\"} 3", "get_ms and read_s: choose"),
-        ("a_ms_bucket{le=\"+Inf\"} 0\n", "there are no measurements in it"),
+        ("a_ms_bucket{le=\"+Inf\"} 0\n", "it contains no measurements"),
     ] {
         let error = read(text);
         assert!(error.contains(words), "{error:?} does not say {words:?}");
@@ -164,5 +165,5 @@ fn odd_forms_are_refused_with_the_place() {
     let error = answer(json!({"status": "success", "data": {"result": []}}));
     assert!(error.starts_with("Prometheus found nothing"), "{error}");
     let error = answer(json!([{"metric": {"__name__": "up"}, "value": [1, "1"]}]));
-    assert!(error.starts_with("data.result[0] is neither a bucket"), "{error}");
+    assert!(error.starts_with("data.result[0] is not a bucket"), "{error}");
 }

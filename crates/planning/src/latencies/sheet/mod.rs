@@ -223,14 +223,15 @@ pub(super) fn decimal_mark(
         (Some((at, cell)), Some((line, dotted)), _) => Err(Unread::at(
             at,
             &text!(
-                "{cell} has a decimal comma, but {dotted} in line {line} has a decimal point: write all with a \
-             point"
+                "{cell} has a decimal comma, but {dotted} on line {line} has a decimal point: write \
+                 all numbers with a point"
             ),
         )),
         (None, None, Some((at, cell))) => Err(Unread::at(
             at,
             &text!(
-                "{cell} may be a fraction or thousands: write it with a decimal point, or without a comma"
+                "the comma in {cell} may separate decimals or thousands: write it with a decimal \
+                 point, or without a comma"
             ),
         )),
         (Some(_), None, _) => Ok(DecimalMark::Comma),
@@ -247,7 +248,7 @@ fn bare(cell: &str) -> &str {
 
 /// Returns the refusal of a cell whose column has no name.
 pub(super) fn unnamed(cell: &str) -> String {
-    text!("{cell} is in a column without a name: name or remove it", cell = quoted(cell))
+    text!("{cell} is in a column without a name: name or remove the column", cell = quoted(cell))
 }
 
 /// Quotes a cell for a message, and shortens it: a file may have cells of any length.

@@ -32,13 +32,13 @@ impl NoDelay {
     pub(super) fn words(self, cell: &str) -> String {
         match self {
             Self::NoNumber => {
-                text!("{cell} is no time; a cell without a time is left empty")
+                text!("{cell} is not a time; leave a cell empty if it has no time")
             }
             Self::Negative => text!(
-                "{cell} is below zero, as if a message arrived before it was sent: correct the clocks that \
-                 measured it, or remove it"
+                "{cell} is negative, as if a message arrived before it was sent: correct the clocks \
+                 that measured it, or remove it"
             ),
-            Self::TooLong => text!("{cell} is longer than 1,000 days, the longest delay"),
+            Self::TooLong => text!("{cell} is longer than the maximum delay of 1,000 days"),
         }
     }
 }

@@ -28,8 +28,8 @@ pub(super) fn models(
             let median_ms = whole.reads.median_ms().min(whole.writes.median_ms());
             if rtt.as_ms() > median_ms {
                 return Err(Unread::new(text!(
-                    "half of the operations take less than {median_ms:.3} ms, so that a round trip in the network \
-                     can't take {rtt}"
+                    "half of the operations take less than {median_ms:.3} ms, so a network round \
+                     trip can't take {rtt}"
                 )));
             }
             all.push(around_network(whole.clone(), rtt));
@@ -38,7 +38,7 @@ pub(super) fn models(
             return Err(Unread::asking(
                 Setting::RoundTrip,
                 text!(
-                    "these are the times of the replicas' own work: the time of a round trip in the network is needed as well"
+                    "these are local latencies of replicas, so the network round trip is needed too"
                 ),
             ));
         }
@@ -71,7 +71,7 @@ fn around_network(whole: RoundTrips, rtt: Duration) -> Model {
     let ms = rtt.as_ms() / 2.0;
     let [w, s] = [&whole.writes, &whole.reads].map(|it| Delay::Table(it.shifted(-ms).table()));
     Model {
-        assumption: text!("the network takes {rtt} for a round trip, and the replica the rest"),
+        assumption: text!("a network round trip takes {rtt}, and the replica takes the rest"),
         legs: Legs { w, s, ..Legs::all(Delay::Constant { ms }) },
         measured: Some(whole),
     }

@@ -100,7 +100,7 @@ fn local_work_needs_the_time_of_the_network() {
     let rtt = Duration::from_ms(4);
     let split = legs(&local, Some(rtt)).expect("the network is known");
     assert_eq!(split.len(), 1);
-    assert!(split[0].0.starts_with("the network takes 4ms"));
+    assert!(split[0].0.starts_with("a network round trip takes 4ms"));
     let means = |legs: &Legs| [&legs.w, &legs.a, &legs.r, &legs.s].map(Delay::mean_ms);
     let close = |one: [f64; 4], other: [f64; 4]| {
         one.iter().zip(other).all(|(one, other)| (one - other).abs() < 1e-6)
@@ -140,5 +140,5 @@ fn one_kind_of_operation_stands_for_both_and_an_unclear_choice_is_refused() {
     assert!(legs(&latencies(inserts_and_updates), None).is_ok());
     let unnamed = vec![(What::Unknown, some(5.0)), (What::Unknown, some(5.0))];
     let error = legs(&latencies(unnamed), None).expect_err("two without a name");
-    assert_eq!(error, "it has Unknown twice, and these times can't be added up: give one of them");
+    assert_eq!(error, "it has Unknown twice, and the two can't be combined: keep only one");
 }

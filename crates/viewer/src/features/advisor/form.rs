@@ -149,7 +149,7 @@ impl AdvisorState {
             "" => Ok(None),
             _ => number()
                 .map(Some)
-                .ok_or_else(|| text!("\u{201c}{text}\u{201d} is no number of nodes")),
+                .ok_or_else(|| text!("\u{201c}{text}\u{201d} is not a number of nodes")),
         }
     }
 

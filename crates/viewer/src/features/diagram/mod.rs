@@ -191,8 +191,8 @@ impl Diagram {
         stop_time(session);
         let Some((from, to)) = self.operation_span(session) else {
             return session.notify_of_moment(text!(
-                "No operation is selected that the journal still has: write or read, or select one in \
-                 the event log."
+                "No recent operation is selected. Write or read, or select an operation in the \
+                 event log."
             ));
         };
         let span_us = to.since(from).as_us();

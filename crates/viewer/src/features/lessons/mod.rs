@@ -149,7 +149,7 @@ impl Lessons {
         let scenario = match scenario {
             Ok(scenario) => scenario,
             Err(error) => {
-                session.refuse(text!("The lesson can\u{2019}t go on: {error}."));
+                session.refuse(text!("The lesson can\u{2019}t continue: {error}."));
                 return false;
             }
         };

@@ -23,7 +23,7 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Sentence {
         Some(line) if line.has_repaired => repaired(frame, shown, line),
         Some(ExchangeLine { ended: Some((_, Ending::GivenUp | Ending::BrokenOff)), .. }) => {
             Sentence::new(
-                text!("The exchange between {a} and {b} has stopped short."),
+                text!("The exchange between {a} and {b} was interrupted."),
                 text!("It has repaired nothing."),
             )
         }
@@ -117,14 +117,17 @@ fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeLine) -> 
         _ if sent.len() == line.differing as usize => {
             text!("Only the {number} keys that differ were sent.", number = sent.len())
         }
-        _ => text!("{number} keys differed, and only such keys are sent.", number = line.differing),
+        _ => text!(
+            "{number} keys differed, and only keys that differ are sent.",
+            number = line.differing
+        ),
     };
     let detail = if frame.renewed_level != Some(0) {
         text!("The hashes change from the leaf up.")
     } else if shown.bytes.moved > shown.bytes.full {
         text!("Here the hashes cost more than they save: trees pay off only with many keys.")
     } else if frame.do_roots_differ() {
-        text!("The roots still differ, by keys that this exchange has not delivered.")
+        text!("The roots still differ, because this exchange has not delivered all keys.")
     } else {
         text!("Now both trees have the same root.")
     };

@@ -124,7 +124,7 @@ impl Session {
             }
             Err(error) => {
                 self.mark_entry();
-                let text = text!("Sorry, {error}. The run that you see is as it was.");
+                let text = text!("Sorry, {error}. The current run is unchanged.");
                 self.notify(Notice::damaged(text));
             }
         }

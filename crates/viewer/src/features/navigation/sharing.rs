@@ -37,7 +37,7 @@ impl Session {
             text: format!(
                 "<iframe src=\"{address}\" width=\"640\" height=\"480\" title=\"{title}\"></iframe>"
             ),
-            done: Notice::done(text!("The code is copied. Paste it into your page.")),
+            done: Notice::done(text!("The code is copied. Paste it into your web page.")),
             refused: Notice::refused(text!("The browser denies access to the clipboard.")),
         });
     }

@@ -86,7 +86,7 @@ impl Session {
         if story.is_run_changed {
             let told = story.told.clone();
             let lesson = self.lesson.clone();
-            self.reset(text!("The story goes on in the run without your changes."));
+            self.reset(text!("The story continues in the run without your changes."));
             self.set_lesson(lesson);
             self.begin_story(told);
         }
@@ -105,8 +105,8 @@ impl Session {
         if cancelled > 0 {
             self.notify(Notice::done(count!(
                 cancelled,
-                "The story is closed. It had one more act planned, which is cancelled.",
-                "The story is closed. It had # more acts planned, which are cancelled."
+                "The story is closed. Its # remaining action is cancelled.",
+                "The story is closed. Its # remaining actions are cancelled."
             )));
         }
     }

@@ -44,7 +44,7 @@ pub(super) fn over_time(lab: &Lab, board: &Board) -> Strips {
     // With three replicas, at most two of each key can be behind.
     let most_behind = 2.0 * lab.load().keys as f64;
     let scale = Scale::FromZero(most_behind.min(100.0));
-    let axis = value_axis(text!("Replicas behind"), Unit::Count, scale, most_behind);
+    let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, most_behind);
     let behind = Strip::new(axis, values(&seconds, |second| Some(second.debt as f64)), false);
     chart(lab, vec![stale_reads, failed, latency, behind])
 }
@@ -240,7 +240,7 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
 /// Says which alerts are firing.
 pub(super) fn slos_caption(board: &Board) -> Sentence {
     let detail = text!(
-        "Dashed lines are the targets. The large figures count the last {window}.",
+        "Dashed lines are the targets. The large figures cover the last {window}.",
         window = format::span_ms(board.window_ms)
     );
     let alerting: Vec<&ObjectiveStatus> =

@@ -94,12 +94,12 @@ fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Sentence {
     let is_held = lineage.holders.iter().any(|holder| holder.holds.contains(&loser));
     let [winner, loser] = [winner, loser].map(|version| name(lineage, version));
     let point = if lineage.order == Order::LastWriteWins {
-        text!("Last write wins: {winner} counts as later than {loser}.")
+        text!("Last write wins: {winner} has a later timestamp than {loser}.")
     } else {
-        text!("A plain version vector takes {winner} for a successor of {loser}.")
+        text!("A plain version vector treats {winner} as newer than {loser}.")
     };
     let detail = if is_held {
-        text!("So {loser} is dropped when the replicas meet.")
+        text!("So {loser} is dropped when the replicas exchange their versions.")
     } else {
         text!("So {loser} is lost, although no later writer had seen it.")
     };

@@ -194,7 +194,8 @@ fn caption(merge: &Merge, frame: &StatesFrame) -> Sentence {
         let member = format::short_key(&frame.columns[column]);
         match cell {
             Cell::Removed(dot) => Some(text!(
-                "The clock has {dot} but the set does not, so {member} was removed and stays away."
+                "The clock has {dot} but the set does not, so {member} was removed and does not \
+                 come back."
             )),
             Cell::Has(dots)
                 if merge.relation != Relation::Updated && is_removed_somewhere(column) =>

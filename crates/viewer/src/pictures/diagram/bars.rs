@@ -2,6 +2,7 @@
 
 use ringside_lab::Endpoint;
 use ringside_lab::diagram::{Bar, BarEnd};
+use ringside_lab::words::operation_name;
 use ringside_sorted::SortedMap;
 
 use super::highlight::Emphasis;
@@ -99,7 +100,8 @@ impl Gathered {
         }
         let size = (height - 1.0).min(subject.size_px);
         let start = left.max(subject.scale.left) + 4.0;
-        let mut text = format!("{} {}", bar.operation, format::client_text(&bar.key));
+        let mut text =
+            format!("{} {}", operation_name(bar.operation), format::client_text(&bar.key));
         text.extend(
             bar.value.as_ref().map(|value| format!(": {}", format::client_text(value.as_str()))),
         );

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::diagram::{Causality, Diagram, Fate, Message};
+use ringside_lab::words::operation_name;
 use ringside_lab::{Endpoint, Instant, Lab, RequestId};
 use ringside_language::text;
 
@@ -160,7 +161,7 @@ fn operation(diagram: &Diagram, request: RequestId) -> String {
     match bar {
         Some(bar) => {
             let key = format::client_text(&bar.key);
-            format!("{} {key}, {client}", bar.operation)
+            format!("{} {key}, {client}", operation_name(bar.operation))
         }
         None => text!("an operation of {client} that began before the journal"),
     }
@@ -174,7 +175,7 @@ fn describe_message(message: &Message, now: Instant) -> MessageDescription {
     let moment = |at: Instant| {
         let moment = format::moment(at);
         match message.sent {
-            Some(sent) => text!("{moment}, {took} after", took = format::length(at.since(sent))),
+            Some(sent) => text!("{moment}, {took} later", took = format::length(at.since(sent))),
             None => moment,
         }
     };
@@ -184,10 +185,8 @@ fn describe_message(message: &Message, now: Instant) -> MessageDescription {
             let reason = format::loss_reason(why);
             text!("lost at {moment}: {reason}", moment = moment(at))
         }
-        Fate::Open if message.is_held() => text!("held where it is").to_owned(),
-        Fate::Open if message.queued.is_some() => {
-            text!("waits at its receiver for its turn").to_owned()
-        }
+        Fate::Open if message.is_held() => text!("held in flight").to_owned(),
+        Fate::Open if message.queued.is_some() => text!("queued at its receiver").to_owned(),
         Fate::Open if message.due > now => {
             text!("on its way, due in {time}", time = format::length(message.due.since(now)))
         }

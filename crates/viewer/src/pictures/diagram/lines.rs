@@ -94,8 +94,8 @@ fn finish(mut lines: Vec<Line>, shown: usize, close: f64) -> (Vec<Line>, Option<
     let messages = count!(shown as u64, "# message", "# messages");
     if all <= MOST_LINES {
         let note = text!(
-            "{messages}: lines that lie within {close} pixels of each other are drawn as one, the \
-             thicker the more. A narrower window shows each."
+            "{messages}: lines within {close} pixels of each other are merged into a thicker line. \
+             Zoom in to see each message."
         );
         return (lines, Some(note));
     }
@@ -105,9 +105,8 @@ fn finish(mut lines: Vec<Line>, shown: usize, close: f64) -> (Vec<Line>, Option<
     sort_by_key(&mut lines, |line| line.place);
     let [few, all] = [MOST_LINES, all].map(|lines| format::thousands(lines as u64));
     let note = text!(
-        "{messages}: lines that lie within {close} pixels of each other are drawn as one, the \
-         thicker the more; of {all} such lines the fullest {few} are drawn. A narrower window \
-         shows each."
+        "{messages}: lines within {close} pixels of each other are merged into a thicker line. Only \
+         the thickest {few} of {all} lines are drawn. Zoom in to see each message."
     );
     (lines, Some(note))
 }

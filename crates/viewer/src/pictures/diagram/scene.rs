@@ -132,7 +132,7 @@ fn title(subject: &Subject<'_>, messages: usize) -> String {
     let from = from.max(subject.diagram.begins);
     let to = to.min(subject.diagram.now).max(from);
     text!(
-        "Space and time from {from} to {to}: {clients} and {nodes}, {messages}",
+        "Space-time diagram from {from} to {to}: {clients} and {nodes}, {messages}",
         from = format::moment(from),
         to = format::moment(to),
         clients = count!(subject.lanes.clients() as u64, "# client", "# clients"),

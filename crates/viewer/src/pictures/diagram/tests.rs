@@ -43,9 +43,9 @@ fn too_many_lines_are_bundled_and_every_message_is_counted() {
     let (drawn, note) = thin(&subject, shown);
     assert!(drawn.len() <= MOST_LINES);
     let note = note.expect("a note on the bundles");
-    assert!(note.contains("drawn as one"), "{note}");
+    assert!(note.contains("merged into a thicker line"), "{note}");
     let stand_for: u32 = drawn.iter().map(|line| line.count).sum();
-    assert!(note.contains("the fullest") || stand_for as usize == all, "{stand_for} of {all}");
+    assert!(note.contains("the thickest") || stand_for as usize == all, "{stand_for} of {all}");
     // If all lines fit, each is drawn.
     let (lanes, scale) = view(&diagram, 60);
     let subject = Subject::new(&diagram, &lanes, scale, FamilySet::default());

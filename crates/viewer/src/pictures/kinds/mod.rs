@@ -29,13 +29,13 @@ impl MessageStyle {
         use Family::{Client, Gossip, Hints, Merkle, Read, Repair, Streams, Write};
         match kind {
             MessageKind::Request => {
-                asks(Client, Shape::Circle, label!("a client asks a node, which coordinates"))
+                asks(Client, Shape::Circle, label!("a client asks a node to coordinate"))
             }
             MessageKind::Reply => {
                 answers(Client, Shape::Circle, label!("the coordinator answers the client"))
             }
             MessageKind::Write => {
-                asks(Write, Shape::Square, label!("the coordinator gives a replica a version"))
+                asks(Write, Shape::Square, label!("the coordinator sends a replica a version"))
             }
             MessageKind::WriteAck => {
                 answers(Write, Shape::Square, label!("a replica has stored it"))
@@ -49,48 +49,44 @@ impl MessageStyle {
                 answers(Read, Shape::Triangle, label!("a replica returns its versions"))
             }
             MessageKind::Digest => {
-                asks(Read, Shape::Funnel, label!("asks a replica for a checksum only"))
+                asks(Read, Shape::Funnel, label!("asks a replica for only a hash of its versions"))
             }
             MessageKind::DigestAnswer => {
-                answers(Read, Shape::Funnel, label!("a replica returns the checksum"))
+                answers(Read, Shape::Funnel, label!("a replica returns the hash"))
             }
-            MessageKind::Repair => {
-                asks(Repair, Shape::Diamond, label!("brings a stale replica what it lacks"))
-            }
+            MessageKind::Repair => asks(Repair, Shape::Diamond, label!("updates a stale replica")),
             MessageKind::RepairAck => {
-                answers(Repair, Shape::Diamond, label!("the replica has it now"))
+                answers(Repair, Shape::Diamond, label!("the replica has stored it"))
             }
-            MessageKind::Hint => asks(
-                Hints,
-                Shape::Hexagon,
-                label!("a write, to be kept for a replica that is away"),
-            ),
+            MessageKind::Hint => {
+                asks(Hints, Shape::Hexagon, label!("a write to keep for an unreachable replica"))
+            }
             MessageKind::HandOff => {
-                asks(Hints, Shape::House, label!("brings the replica what was kept for it"))
+                asks(Hints, Shape::House, label!("delivers a hint to its replica"))
             }
             MessageKind::HandOffAck => {
-                answers(Hints, Shape::House, label!("the replica has it now"))
+                answers(Hints, Shape::House, label!("the replica has stored it"))
             }
             MessageKind::Gossip => {
-                asks(Gossip, Shape::Speck, label!("a node sends another its view of the members"))
+                asks(Gossip, Shape::Speck, label!("a node sends its view of the cluster"))
             }
             MessageKind::GossipAnswer => {
-                answers(Gossip, Shape::Speck, label!("the other answers with its own view"))
+                answers(Gossip, Shape::Speck, label!("the other node answers with its own view"))
             }
             MessageKind::TreeHashes => {
-                asks(Merkle, Shape::Plus, label!("a node shows a part of its hash tree"))
+                asks(Merkle, Shape::Plus, label!("a node sends part of its Merkle tree"))
             }
             MessageKind::TreeKeys => {
-                answers(Merkle, Shape::Plus, label!("the keys below hashes that differ"))
+                answers(Merkle, Shape::Plus, label!("lists the keys under hashes that differ"))
             }
             MessageKind::TreeVersions => {
-                asks(Merkle, Shape::Star, label!("brings the versions that differ"))
+                asks(Merkle, Shape::Star, label!("sends the versions that differ"))
             }
             MessageKind::StreamRequest => {
-                asks(Streams, Shape::Bar, label!("asks for a range that became its own"))
+                asks(Streams, Shape::Bar, label!("asks for the keys of a new range"))
             }
             MessageKind::StreamPart => {
-                answers(Streams, Shape::Bar, label!("sends a part of the range’s keys"))
+                answers(Streams, Shape::Bar, label!("sends a batch of the range’s keys"))
             }
         }
     }

@@ -243,7 +243,7 @@ impl Trees<'_> {
             scene.describe(&if hashes[0] == hashes[1] {
                 text!("Level {level}: both have {one}.")
             } else {
-                text!("Level {level}: {one} against {other}.")
+                text!("Level {level}: {one} and {other} differ.")
             });
             if let Some(key) = self.key_of(placed.node).filter(|_| placed.below == Below::Keys) {
                 scene.describe(&text!(

@@ -100,16 +100,17 @@ impl Laws {
             let mut writes = requests.filter(|request| request.operation != Operation::Get);
             writes.any(|write| lab.is_writing(write.key, write.client))
         };
-        let causes: [(&str, &dyn Fn() -> bool); 9] = [
+        let causes: [(&str, &dyn Fn() -> bool); 10] = [
             ("The last write is still on its way", &is_writing),
             ("Type a key first", &|| view.form.key.is_empty()),
             ("This is the start of the run", &|| lab.written() == 0),
-            ("The schedule was to", &|| !lab.refusals().is_empty()),
-            ("is kept: its line leads back", &|| view.snapshot.position.shown > 0),
+            ("The scheduled command", &|| !lab.refusals().is_empty()),
+            ("You started a new branch", &|| view.snapshot.position.shown > 0),
             ("No link is cut", &|| view.playing || lab.cluster().cuts().is_empty()),
             ("The challenge has ended", &|| view.lesson.is_some()),
             ("is not allowed here", &|| view.lesson.is_some()),
-            ("There is no mark", &|| self.notice.1 == position(lab)),
+            ("No later marks", &|| self.notice.1 == position(lab)),
+            ("No earlier marks", &|| self.notice.1 == position(lab)),
         ];
         for (words, holds) in causes {
             assert!(!notice.contains(words) || holds(), "the notice {notice:?} is no longer true");

@@ -33,10 +33,10 @@ pub(super) fn ClockFaults(props: &FaultScope) -> Html {
             <div class="act-row">
                 <CommandButton label={text!("Set clock")} {delay}
                     commands={each(&any, set((skew_ms * 1e3) as i64, drift_ppm as i32))}
-                    effect={text!("Write timestamps and expiry use this clock; timers do not")}
+                    effect={text!("Timestamps and expiry use this clock, but timers do not")}
                     requires={text!("select a node")} />
                 <CommandButton label={text!("Correct clock")} {delay} commands={each(&any, set(0, 0))}
-                    effect={text!("Sets the clock right and stops its drift")} requires={text!("select a node")} />
+                    effect={text!("Corrects the clock and stops its drift")} requires={text!("select a node")} />
             </div>
         </>
     }

@@ -27,7 +27,7 @@ pub(super) fn ImpairedLinks(props: &Props) -> Html {
                 <li>{ described(*link, impairment) }</li>
             }) }
             if more > 0 {
-                <li>{ count!(more as u64, "and # link more", "and # links more") }</li>
+                <li>{ count!(more as u64, "and # more link", "and # more links") }</li>
             }
         </ul>
     }

@@ -61,13 +61,13 @@ pub(super) fn LinkFaults(props: &FaultScope) -> Html {
             <div class="act-row">
                 <CommandButton label={text!("Cut")} {delay} commands={only(!cut, Command::Cut(vec![way]))}
                     effect={text!("Messages in this direction are lost")}
-                    requires={text!("the link is cut already, or is no link")} />
-                <CommandButton label={text!("Mend")} {delay} commands={only(cut, Command::Mend(vec![way]))}
+                    requires={text!("the link is already cut, or both ends are the same node")} />
+                <CommandButton label={text!("Heal link")} {delay} commands={only(cut, Command::Mend(vec![way]))}
                     effect={text!("Messages in this direction arrive again")}
                     requires={text!("the link is not cut")} />
                 <CommandButton label={text!("Clog")} {delay} commands={only(!clogged, Command::Clog(way))}
                     effect={text!("Messages in this direction wait")}
-                    requires={text!("the link is clogged already, or is no link")} />
+                    requires={text!("the link is already clogged, or both ends are the same node")} />
                 <CommandButton label={text!("Unclog")} {delay} commands={only(clogged, Command::Unclog(way))}
                     effect={text!("Waiting messages continue")} requires={text!("the link is not clogged")} />
             </div>
@@ -114,7 +114,7 @@ fn impairment(
             <div class="act-row">
                 <CommandButton label={text!("Restore link")} {delay}
                     commands={if scope.can(impaired) { undo } else { Vec::new() }}
-                    effect={text!("The link is as fast and as reliable as before")}
+                    effect={text!("Restores the link\u{2019}s normal speed and loss rate")}
                     requires={text!("the link is neither slow nor lossy")} />
             </div>
         </>

@@ -28,12 +28,12 @@ pub(super) fn MemberFaults(props: &FaultScope) -> Html {
             <div class="act-row">
                 <CommandButton label={text!("Join {nodes}", nodes = format::first_few(&joining, 3))} {delay}
                     commands={each(&joining, Command::Join)}
-                    effect={text!("The node takes its ranges of the ring, and their keys are sent to it")} />
+                    effect={text!("The node takes over its ranges of the ring, and fetches their keys")} />
                 <CommandButton label={text!("Leave")} {delay} commands={each(&members, Command::Leave)}
                     effect={text!("The node hands its keys over and leaves the ring")}
                     requires={text!("select a node that is in the ring")} />
                 <CommandButton label={text!("Remove")} {delay} commands={remove}
-                    effect={text!("The other nodes learn that this node is gone for good")}
+                    effect={text!("The other nodes learn that this node is gone permanently")}
                     requires={text!("select a node that is in the ring")} />
             </div>
         </>

@@ -16,9 +16,9 @@ pub(super) fn MoreFaults(props: &FaultScope) -> Html {
     html! {
         <>
             { section(text!("Slow and silent nodes"), html! { <NodeFaults ..scope() /> }) }
-            { section(text!("A link, one way"), html! { <LinkFaults ..scope() /> }) }
+            { section(text!("One direction of a link"), html! { <LinkFaults ..scope() /> }) }
             { section(text!("Wall clocks"), html! { <ClockFaults ..scope() /> }) }
-            { section(text!("At random"), html! { <RandomFaults ..scope() /> }) }
+            { section(text!("Random faults"), html! { <RandomFaults ..scope() /> }) }
         </>
     }
 }

@@ -46,7 +46,7 @@ pub(super) fn NodeFaults(props: &FaultScope) -> Html {
                     requires={text!("select a node")} />
                 <CommandButton label={text!("Full speed")} {delay}
                     commands={each(&slow, |node| Command::Slow { node, by: Duration::ZERO })}
-                    effect={text!("The node is as fast as the others again")}
+                    effect={text!("The node returns to its normal speed")}
                     requires={text!("select a slow node")} />
             </div>
         </>

@@ -36,7 +36,8 @@ pub(super) fn RandomFaults(props: &FaultScope) -> Html {
             <DetentSlider label={text!("Chaos")} scale={&CHAOS} value={props.snapshot.frame.chaos}
                 described_by="chaos-words" on_set={on_chaos} />
             <p class="sentence">
-                { text!("A swizzle isolates the selected nodes one by one, and heals them in another order.") }
+                { text!("A swizzle isolates the selected nodes one by one, and reconnects them in a \
+                     different order.") }
             </p>
             <DetentSlider label={text!("A step every")} scale={&PERIOD} value={*step_ms} on_set={on_step} />
             <div class="act-row">
@@ -53,9 +54,9 @@ fn chaos_words(frame: &Frame) -> String {
         "It crashes, pauses and slows nodes, cuts and clogs links, and loses and duplicates messages"
     );
     match frame.chaos_gap {
-        None => text!("Chaos is off. {what}; back at zero, it ends the faults it began."),
+        None => text!("Chaos is off. {what}. Setting it back to zero ends its faults."),
         Some(gap) => text!(
-            "A fault strikes about every {gap}, and ends by itself. In force now: {faults}. {what}.",
+            "A fault strikes about every {gap}, and ends by itself. Active now: {faults}. {what}.",
             gap = format::span(gap),
             faults = count!(frame.chaos_faults as u64, "# fault", "# faults"),
         ),

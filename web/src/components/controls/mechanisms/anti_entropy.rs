@@ -12,7 +12,7 @@ use crate::components::widgets::{DEPTH, KEYS_PER_SECOND, NUMBER, PERIOD, duratio
 pub(super) const SPEC: Spec = Spec {
     title: label!("Anti-entropy"),
     sentence: label!(
-        "Replicas periodically compare hash trees of their keys, and exchange only the keys that differ."
+        "Replicas periodically compare Merkle trees of their keys, and exchange only the keys that differ."
     ),
     switch: Some(|settings| &mut settings.anti_entropy.on),
     summary,
@@ -37,7 +37,7 @@ fn counters(frame: &Frame) -> CounterLine {
         .and(it.hashes_compared, text!("hashes compared"))
         .and(it.keys_differing, text!("keys differed"))
         .and(it.keys_fixed, text!("fixed"))
-        .and(it.throttled, text!("left for later"))
+        .and(it.throttled, text!("postponed"))
         .and(it.abandoned, text!("abandoned"))
 }
 

@@ -11,7 +11,7 @@ use super::spec::{CounterLine, Spec};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Coordinator"),
-    sentence: label!("The node to which a client sends its operation; it then asks the replicas."),
+    sentence: label!("The node that receives a client\u{2019}s request, and asks the replicas."),
     switch: None,
     summary,
     counters,
@@ -27,7 +27,7 @@ const CHOICES: &[DescribedChoice<CoordinatorChoice>] = &[
     (
         CoordinatorChoice::Any,
         label!("any node"),
-        label!("A load balancer that does not know the ring picks a node."),
+        label!("A load balancer picks a node without looking at the ring."),
     ),
     (
         CoordinatorChoice::Fixed,
@@ -41,7 +41,7 @@ const CHOICES: &[DescribedChoice<CoordinatorChoice>] = &[
     ),
     (
         CoordinatorChoice::Apart,
-        label!("a node without a copy"),
+        label!("a node that is not a replica"),
         label!("A proxy without data of its own, as PBS assumes."),
     ),
 ];

@@ -13,7 +13,7 @@ use crate::components::widgets::{LIFETIME, duration};
 pub(super) const SPEC: Spec = Spec {
     title: label!("Deletes and expiry"),
     sentence: label!(
-        "A delete leaves a tombstone, which keeps old copies from bringing the value back."
+        "A delete leaves a tombstone, which stops stale replicas from bringing the value back."
     ),
     switch: None,
     summary,
@@ -42,11 +42,11 @@ fn controls(handle: &SettingsHandle) -> Html {
     html! {
         <>
             { described_slider(label!("Tombstones"),
-                label!("If a replica is away for longer than this, deleted values can come back."),
+                label!("If a replica is down for longer than this, deleted values can come back."),
                 &LIFETIME, to_slider(it.grace),
                 handle.change(|settings, ms| settings.deletes.grace = from_slider(ms))) }
-            { described_slider(label!("Values live"),
-                label!("A value that is put without its own expiry time expires after this time."),
+            { described_slider(label!("Time to live"),
+                label!("A value that is written without its own expiry time expires after this time."),
                 &LIFETIME, to_slider(it.default_ttl),
                 handle.change(|settings, ms| settings.deletes.default_ttl = from_slider(ms))) }
         </>

@@ -13,7 +13,7 @@ use crate::components::widgets::{PERIOD, PHI, duration};
 pub(super) const SPEC: Spec = Spec {
     title: label!("Gossip"),
     sentence: label!(
-        "Nodes periodically exchange what they know about membership and failures with a random peer."
+        "Each node periodically exchanges membership and heartbeats with a random peer."
     ),
     switch: Some(|settings| &mut settings.gossip.on),
     summary,
@@ -57,10 +57,13 @@ fn summary(in_force: &InForce) -> String {
     let period = PERIOD.written(gossip.period.as_ms());
     match gossip.detection {
         Detection::PhiAccrual { threshold } => {
-            text!("every {period}, down from phi {phi}", phi = PHI.written(threshold))
+            text!("every {period}, suspect at phi {phi}", phi = PHI.written(threshold))
         }
         Detection::Timeout { after } => {
-            text!("every {period}, down after {silence}", silence = PERIOD.written(after.as_ms()))
+            text!(
+                "every {period}, suspect after {silence}",
+                silence = PERIOD.written(after.as_ms())
+            )
         }
     }
 }
@@ -90,7 +93,7 @@ fn controls(handle: &SettingsHandle) -> Html {
     });
     let limit = match gossip.detection {
         Detection::PhiAccrual { threshold } => slider(
-            label!("Phi from"),
+            label!("Phi threshold"),
             &PHI,
             threshold,
             handle.change(|settings, threshold| {
@@ -98,7 +101,7 @@ fn controls(handle: &SettingsHandle) -> Html {
             }),
         ),
         Detection::Timeout { after } => slider(
-            label!("Silence from"),
+            label!("Timeout"),
             &PERIOD,
             after.as_ms(),
             handle.change(|settings, ms| {
@@ -110,7 +113,7 @@ fn controls(handle: &SettingsHandle) -> Html {
         <>
             { slider(label!("Every"), &PERIOD, gossip.period.as_ms(),
                 handle.change(|settings, ms| settings.gossip.period = duration(ms))) }
-            { segments(label!("Suspect by"), DETECTORS, detector, &on_detector) }
+            { segments(label!("Failure detector"), DETECTORS, detector, &on_detector) }
             { limit }
         </>
     }

@@ -39,7 +39,7 @@ fn summary(in_force: &InForce) -> String {
     if !hints.on {
         let stands_in = in_force.settings.quorum.sloppy && in_force.settings.gossip.on;
         let kept = if stands_in {
-            text!("stand-ins keep writes, and deliver none")
+            text!("fallback nodes keep writes, but never deliver them")
         } else {
             text!("no write is kept for a replica that is down")
         };
@@ -47,9 +47,9 @@ fn summary(in_force: &InForce) -> String {
     }
     let holder = name_of(HOLDERS, hints.holder);
     if hints.count && in_force.settings.quorum.sloppy {
-        text!("{holder} keeps, counts towards W")
+        text!("kept by {holder}, counts towards W")
     } else {
-        text!("{holder} keeps, does not count")
+        text!("kept by {holder}, does not count")
     }
 }
 
@@ -72,15 +72,15 @@ fn controls(handle: &SettingsHandle) -> Html {
             { segments(label!("Kept by"), HOLDERS, it.holder,
                 &handle.change(|settings, holder| settings.hints.holder = holder)) }
             { switch(label!("Counts towards W"),
-                label!("Under a sloppy quorum, a write that is kept for a replica counts as an acknowledgement."),
+                label!("With a sloppy quorum, a stored hint counts as an acknowledgement."),
                 it.count, handle.change(|settings, on| settings.hints.count = on)) }
             { slider(label!("Window"), &WINDOW, it.window.as_ms(),
                 handle.change(|settings, ms| settings.hints.window = duration(ms))) }
-            { slider(label!("For one replica"), &NUMBER, f64::from(it.most_per_target),
+            { slider(label!("Limit per replica"), &NUMBER, f64::from(it.most_per_target),
                 handle.change(|settings, most| settings.hints.most_per_target = whole(most))) }
-            { slider(label!("Tries every"), &PERIOD, it.period.as_ms(),
+            { slider(label!("Retry every"), &PERIOD, it.period.as_ms(),
                 handle.change(|settings, ms| settings.hints.period = duration(ms))) }
-            { slider(label!("Delivers"), &KEYS_PER_SECOND, f64::from(it.keys_per_second),
+            { slider(label!("Delivery rate"), &KEYS_PER_SECOND, f64::from(it.keys_per_second),
                 handle.change(|settings, rate| settings.hints.keys_per_second = whole(rate))) }
         </>
     }

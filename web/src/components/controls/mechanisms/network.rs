@@ -12,8 +12,10 @@ use crate::components::widgets::LOSS;
 use ringside_viewer::format;
 
 pub(super) const SPEC: Spec = Spec {
-    title: label!("Network extras"),
-    sentence: label!("Channels can deliver a message twice or out of order, besides losing it."),
+    title: label!("Duplication and reordering"),
+    sentence: label!(
+        "Besides losing messages, the network can deliver them twice or out of order."
+    ),
     switch: None,
     summary,
     counters,
@@ -23,7 +25,7 @@ pub(super) const SPEC: Spec = Spec {
 fn summary(in_force: &InForce) -> String {
     let InForce { duplication, reordering, .. } = in_force;
     text!(
-        "{twice} twice, {overtaken} overtaken",
+        "{twice} duplicated, {overtaken} reordered",
         twice = format::percent(*duplication),
         overtaken = format::percent(*reordering)
     )
@@ -41,7 +43,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                 label!("This share of messages between nodes arrives twice."), &LOSS,
                 duplication, handle.command(|_, share| Command::Duplication(share))) }
             { described_slider(label!("Reordering"),
-                label!("This share of messages takes a second delay, and later ones overtake it."), &LOSS,
+                label!("This share of messages is delayed a second time, so later messages overtake them."), &LOSS,
                 reordering, handle.command(|_, share| Command::Reordering(share))) }
         </>
     }

@@ -27,7 +27,7 @@ const SLOPPY: &[DescribedChoice<bool>] = &[
         true,
         label!("sloppy"),
         label!(
-            "The first N nodes on the ring that are up, according to gossip, stand in for the key’s own N."
+            "The first N nodes on the ring that are not suspected count, including fallback nodes."
         ),
     ),
 ];
@@ -59,10 +59,11 @@ fn summary(in_force: &InForce) -> String {
     let asked = if rules.ask == Ask::All { text!("all N asked") } else { text!("R asked") };
     let mut parts = vec![counting.to_owned(), asked.to_owned()];
     parts.extend(rules.digests.then(|| text!("digests").to_owned()));
-    let speculates = |past| text!("one more past {quantile}", quantile = QUANTILE.written(past));
+    let speculates =
+        |past| text!("speculative after {quantile}", quantile = QUANTILE.written(past));
     parts.extend(rules.speculation.map(speculates));
     parts.extend(rules.register.then(|| text!("register").to_owned()));
-    parts.extend(rules.most_in_progress.map(|most| text!("{most} in progress at most")));
+    parts.extend(rules.most_in_progress.map(|most| text!("at most {most} in progress")));
     parts.join(", ")
 }
 
@@ -71,8 +72,8 @@ fn counters(frame: &Frame) -> CounterLine {
     CounterLine::default()
         .counted(reads.digests, |number| count!(number, "# digest", "# digests"))
         .and(reads.digest_mismatches, text!("did not match"))
-        .and(reads.speculated, text!("asked in addition"))
-        .and(reads.speculations_won, text!("of them decided"))
+        .and(reads.speculated, text!("speculative"))
+        .and(reads.speculations_won, text!("completed the read"))
         .and(mailbox.overloaded, text!("refused"))
 }
 
@@ -89,11 +90,11 @@ fn controls(handle: &SettingsHandle) -> Html {
             { segments(label!("Reads ask"), ASK, rules.ask,
                 &handle.change(|settings, ask| settings.quorum.ask = ask)) }
             { switch(label!("Digest reads"),
-                label!("One replica sends its versions, the others send only a hash of theirs."),
+                label!("One replica sends its versions, and the others send only a hash."),
                 rules.digests, handle.change(|settings, on| settings.quorum.digests = on)) }
             { handle.need(Dependent::Digests) }
             { switch(label!("Speculative reads"),
-                label!("If only R replicas are asked, a read that takes longer than most asks one more."),
+                label!("If only R replicas are asked, an unusually slow read asks one more."),
                 rules.speculation.is_some(), handle.change(|settings, on: bool| {
                     settings.quorum.speculation = on.then_some(DEFAULT_QUANTILE);
                 })) }
@@ -109,7 +110,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                 rules.register, handle.change(|settings, on| settings.quorum.register = on)) }
             { handle.need(Dependent::Register) }
             { described_slider(label!("In progress"),
-                label!("A coordinator with this many operations in progress refuses further ones."),
+                label!("A coordinator with this many operations in progress refuses new ones."),
                 &CAP, cap, handle.change(|settings, cap: f64| {
                     settings.quorum.most_in_progress = cap.is_finite().then(|| whole(cap));
                 })) }

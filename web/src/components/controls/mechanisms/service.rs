@@ -14,7 +14,7 @@ use crate::components::widgets::{MAILBOX, SERVICE, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Load on nodes"),
-    sentence: label!("A node handles one message at a time; others wait in its mailbox."),
+    sentence: label!("A node handles one message at a time. Other messages wait in its mailbox."),
     switch: None,
     summary,
     counters,
@@ -61,7 +61,8 @@ fn controls(handle: &SettingsHandle) -> Html {
                 label!("The mean time that a node needs for each message."),
                 &SERVICE, service.time.as_ref().map_or(0.0, mean_ms), on_time) }
             { described_slider(label!("Mailbox"),
-                label!("While messages take time, one that arrives at a full mailbox is refused and lost."),
+                label!("A message that arrives at a full mailbox is lost. This needs a time per \
+                     message above zero."),
                 &MAILBOX, f64::from(service.mailbox), on_mailbox) }
         </>
     }

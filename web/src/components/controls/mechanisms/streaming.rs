@@ -49,7 +49,7 @@ fn controls(handle: &SettingsHandle) -> Html {
         <>
             { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(it.keys_per_second),
                 handle.change(|settings, rate| settings.streaming.keys_per_second = whole(rate))) }
-            { slider(label!("In a message"), &NUMBER, f64::from(it.keys_per_message),
+            { slider(label!("Batch size"), &NUMBER, f64::from(it.keys_per_message),
                 handle.change(|settings, keys| settings.streaming.keys_per_message = whole(keys))) }
         </>
     }

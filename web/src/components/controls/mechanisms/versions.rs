@@ -32,15 +32,13 @@ const ORDERS: &[DescribedChoice<Order>] = &[
         Order::Plain,
         label!("plain vectors"),
         label!(
-            "One vector for all siblings of a key: cheap, but it cannot identify versions that a writer had not seen."
+            "One vector covers all siblings of a key. It is cheap, but cannot tell which versions a writer had seen."
         ),
     ),
     (
         Order::LastWriteWins,
         label!("last write wins"),
-        label!(
-            "The write with the latest clock time stays, and the others are lost without a trace."
-        ),
+        label!("The write with the latest timestamp stays, and the others are silently lost."),
     ),
 ];
 
@@ -52,7 +50,7 @@ fn summary(in_force: &InForce) -> String {
     let order = name_of(ORDERS, versions.order);
     match versions.truncation {
         Some(truncation) => {
-            text!("{order}, clocks cut to {writers} writers", writers = truncation.entries)
+            text!("{order}, clocks truncated to {writers} writers", writers = truncation.entries)
         }
         None => order.to_owned(),
     }
@@ -66,7 +64,7 @@ fn counters(frame: &Frame) -> CounterLine {
             count!(number, "# conflicting read", "# conflicting reads")
         })
         .and_so(widest)
-        .counted(it.truncated, |number| count!(number, "# clock cut", "# clock cuts"))
+        .counted(it.truncated, |number| count!(number, "# clock truncated", "# clocks truncated"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {
@@ -78,8 +76,8 @@ fn controls(handle: &SettingsHandle) -> Html {
         <>
             { segments(label!("Order" in "versions"), ORDERS, versions.order, &on_order) }
             { switch(label!("Clock truncation"),
-                label!("Drops the writers of a long clock that have been quiet the longest: the clock stays short, \
-                    but settled conflicts can come back."),
+                label!("Drops the oldest entries of a long clock. The clock stays short, but resolved \
+                     conflicts can come back."),
                 versions.truncation.is_some(), on_truncate) }
             { handle.need(Dependent::Truncation) }
             if let Some(it) = versions.truncation {
@@ -88,7 +86,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                         let truncation = Truncation { entries: whole(entries), ..it };
                         settings.versions.truncation = Some(truncation);
                     })) }
-                { slider(label!("Quiet for"), &WINDOW, it.age.as_ms(),
+                { slider(label!("Minimum age"), &WINDOW, it.age.as_ms(),
                     handle.change(move |settings, age| {
                         let truncation = Truncation { age: duration(age), ..it };
                         settings.versions.truncation = Some(truncation);

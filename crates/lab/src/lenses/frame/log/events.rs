@@ -4,7 +4,7 @@ use ringside_language::{count, text};
 use ringside_store::{Event, HintCause, NodeId, Status};
 
 use super::Tone;
-use crate::words::{hint_refusal_reason, joined, read_result};
+use crate::words::{hint_refusal_reason, joined, operation_name, read_result};
 
 /// Returns what a node did and why, or `None` if that would repeat another line.
 pub(crate) fn words(node: NodeId, event: &Event) -> Option<(Tone, String)> {
@@ -15,6 +15,7 @@ pub(crate) fn words(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Coordinating { operation, key, asked, needed, dot, level, .. } => {
+            let operation = operation_name(*operation);
             let asked = joined(asked);
             let text = match dot {
                 Some(dot) => text!(
@@ -30,17 +31,16 @@ fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         Event::Stored { key, dot, changed: true, siblings: 0 | 1, .. } => {
             (Tone::Step, text!("{node} stored {key} ({dot})"))
         }
-        Event::Stored { key, dot, changed: true, siblings, .. } => (
-            Tone::Step,
-            text!("{node} stored {key} ({dot}) beside what it held: {siblings} siblings now"),
-        ),
+        Event::Stored { key, dot, changed: true, siblings, .. } => {
+            (Tone::Step, text!("{node} stored {key} ({dot}) as a sibling: {siblings} siblings now"))
+        }
         Event::Stored { key, dot, changed: false, .. } => {
-            (Tone::Step, text!("{node} has {dot} of {key} already, or what replaces it"))
+            (Tone::Step, text!("{node} already has {dot} of {key}, or a newer version"))
         }
         Event::Acknowledged { from, counts: false, .. }
         | Event::Answered { from, counts: false, .. }
         | Event::DigestAnswered { from, counts: false, .. } => {
-            (Tone::Step, text!("{node} does not need the answer of {from}"))
+            (Tone::Step, text!("{node} does not need the answer from {from}"))
         }
         Event::Acknowledged { from, have, needed, .. } => {
             let (whose, votes) = (whose(node, *from), votes(*have, *needed));
@@ -64,14 +64,14 @@ fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             let dots: Vec<String> = siblings.iter().map(|v| v.dot.to_string()).collect();
             let dots = dots.join(", ");
             let text = if *replica == node {
-                text!("{node} repairs its own copy of {key}: {dots}")
+                text!("{node} repairs its own replica of {key}: {dots}")
             } else {
-                text!("{node} brings {replica} the repair of {key}: {dots}")
+                text!("{node} sends {replica} a read repair for {key}: {dots}")
             };
             (Tone::Repair, text)
         }
         Event::Repaired { key, changed: true, .. } => {
-            (Tone::Repair, text!("{node} took the repair of {key}"))
+            (Tone::Repair, text!("{node} stored the repair of {key}"))
         }
         _ => return None,
     })
@@ -90,7 +90,7 @@ fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         }
         Event::Truncated { key, dropped, .. } => {
             let dropped = joined(dropped);
-            (Tone::Step, text!("{node} cut the clock of {key}: it forgot {dropped}"))
+            (Tone::Step, text!("{node} truncated the clock of {key}: it dropped {dropped}"))
         }
         Event::DigestAnswered { from, have, needed, .. } => {
             let votes = votes(*have, *needed);
@@ -98,33 +98,34 @@ fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         }
         Event::DigestMismatch { asked, .. } => {
             let asked = joined(asked);
-            (Tone::Step, text!("{node}: digests do not agree, asks {asked} for all versions"))
+            (Tone::Step, text!("{node}: the digests differ, so it asks {asked} for all versions"))
         }
         Event::Speculating { replica, after, .. } => {
             let text = text!(
-                "{node} has waited {after:.1} ms, longer than most: asks {replica} too",
+                "{node} has waited {after:.1} ms, longer than usual, so it also asks {replica}",
                 after = after.as_ms()
             );
             (Tone::Step, text)
         }
         Event::SpeculationWon { replica, .. } => {
-            (Tone::Success, text!("{node}: {replica}, asked in addition, decided the read"))
+            (Tone::Success, text!("{node}: the extra request to {replica} completed the read"))
         }
         Event::Ranked { rank, .. } => {
-            (Tone::Step, text!("{node} has read a quorum and writes above it, at rank {rank}"))
+            (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
         Event::WritingBack { asked, needed, .. } => {
             let to = joined(&asked.iter().map(|it| whose(node, *it)).collect::<Vec<_>>());
-            let text =
-                text!("{node} brings the answer to {to} before it replies: {needed} must hold it");
+            let text = text!(
+                "{node} writes the value back to {to} before it replies: {needed} must hold it"
+            );
             (Tone::Repair, text)
         }
         Event::WroteBack { from, have, needed, .. } => {
             let votes = votes(*have, *needed);
             let text = if *from == node {
-                text!("{node}: it holds the answer{votes}")
+                text!("{node} holds the value itself{votes}")
             } else {
-                text!("{node}: {from} holds the answer{votes}")
+                text!("{node}: {from} holds the value{votes}")
             };
             (Tone::Repair, text)
         }
@@ -137,7 +138,7 @@ fn hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Hinting { key, target, holder, why, .. } => {
             let why = match why {
-                HintCause::Suspected => text!("it believes that {target} is down"),
+                HintCause::Suspected => text!("it suspects {target}"),
                 HintCause::Silent => text!("{target} did not acknowledge in time"),
             };
             let text = if *holder == node {
@@ -164,35 +165,35 @@ fn background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         Event::HintsExpired { target, dropped, .. } => {
             let text = count!(
                 *dropped,
-                "{node} dropped # hint for {target}: too old",
-                "{node} dropped # hints for {target}: too old"
+                "{node} dropped # expired hint for {target}",
+                "{node} dropped # expired hints for {target}"
             );
             return Some((Tone::Failure, text));
         }
         Event::HandingOff { key, target, hint: true, .. } => {
-            text!("{node} brings {target} the hint of {key}")
+            text!("{node} delivers the hint for {key} to {target}")
         }
         Event::HandingOff { key, target, hint: false, .. } => {
-            text!("{node} brings {target} {key}, which is not its own any more")
+            text!("{node} hands {key} over to {target}, because it is no longer a replica")
         }
         Event::AcceptedHandoff { key, from, changed: true, .. } => {
-            return Some((Tone::Repair, text!("{node} took {key} from {from}")));
+            return Some((Tone::Repair, text!("{node} received {key} from {from}")));
         }
         Event::HandedOff { key, target, hint: true, .. } => {
-            text!("{node}: {target} has {key}, the hint is gone")
+            text!("{node} deletes its hint, because {target} has {key}")
         }
         Event::HandedOff { key, target, hint: false, .. } => {
-            text!("{node}: {target} has {key}, its own copy is gone")
+            text!("{node} deletes its own data, because {target} has {key}")
         }
         Event::Suspected { peer, silent, .. } => {
             let silent = silent.as_ms();
-            text!("{node} suspects {peer}: nothing new of it for {silent:.0} ms")
+            text!("{node} suspects {peer}: no heartbeat for {silent:.0} ms")
         }
         Event::Recovered { peer, refuted: true } => {
             text!("{node} trusts {peer} again: it has begun a new incarnation")
         }
         Event::Recovered { peer, refuted: false } => {
-            text!("{node} trusts {peer} again: it heard of it")
+            text!("{node} trusts {peer} again: a new heartbeat arrived")
         }
         Event::Refuting { peer, incarnation } => {
             text!("{node} hears that {peer} suspects it, and begins incarnation {incarnation}")
@@ -234,7 +235,7 @@ fn exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         ),
         Event::HashesCompared { peer, hashes, .. } => {
             let which = match hashes.iter().filter(|pair| pair.mine != pair.theirs).count() {
-                0 => text!("all are alike").to_owned(),
+                0 => text!("all are equal").to_owned(),
                 1 => text!("1 differs").to_owned(),
                 differing => text!("{differing} differ"),
             };
@@ -255,20 +256,23 @@ fn exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             };
             count!(
                 *same,
-                "{node} compared a bucket with {peer}: # key alike, {which}",
-                "{node} compared a bucket with {peer}: # keys alike, {which}"
+                "{node} compared a bucket with {peer}: # equal key, {which}",
+                "{node} compared a bucket with {peer}: # equal keys, {which}"
             )
         }
         Event::Exchanged { peer, key, changed: true, .. } => {
-            return Some((Tone::Repair, text!("{node} took {key} from {peer} by anti-entropy")));
+            return Some((
+                Tone::Repair,
+                text!("{node} received {key} from {peer} by anti-entropy"),
+            ));
         }
         Event::ExchangeThrottled { left, .. } => count!(
             *left,
-            "{node} leaves # key for the next exchange: the throttle",
-            "{node} leaves # keys for the next exchange: the throttle"
+            "{node} is throttled, and leaves # key for the next exchange",
+            "{node} is throttled, and leaves # keys for the next exchange"
         ),
         Event::ExchangeEnded { peer, complete: false, .. } => {
-            text!("{node} gives up comparing with {peer}: it fell silent")
+            text!("{node} abandons the exchange with {peer}, which does not answer")
         }
         _ => return None,
     };
@@ -279,10 +283,10 @@ fn exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 fn stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     let text = match event {
         Event::StreamBegan { source, resumed: false, .. } => {
-            text!("{node} asks {source} for a range that is to be its own")
+            text!("{node} asks {source} for the keys of its new range")
         }
         Event::StreamBegan { source, resumed: true, .. } => {
-            text!("{node} goes on with a range from {source}, where it had stopped")
+            text!("{node} resumes fetching a range from {source}")
         }
         Event::Streamed { source, keys, .. } if *keys > 0 => count!(
             *keys,
@@ -297,7 +301,7 @@ fn stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 
 /// Names the replica whose answer counts.
 fn whose(coordinator: NodeId, from: NodeId) -> String {
-    if coordinator == from { text!("its own copy").to_owned() } else { from.to_string() }
+    if coordinator == from { text!("its own vote").to_owned() } else { from.to_string() }
 }
 
 /// Returns the number of votes in words. Those after the quorum are late and decide nothing.

@@ -11,10 +11,10 @@ use ringside_store::{Instant, Operation, RequestId, Response, UnavailableReason}
 
 use crate::lab::Lab;
 use crate::observers::{Anomaly, joined_words};
-use crate::words::intervention_words;
 use crate::words::{
     capital, client_name, endpoint_name, kind_name, loss_reason, read_result, update_order,
 };
+use crate::words::{intervention_words, operation_name};
 
 /// A line of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,10 +117,10 @@ impl Lab {
             }
             EntryKind::Queued { message, .. } => {
                 let [kind, from, to] = names(message);
-                text!("{kind} from {from} to {to} waits for its turn")
+                text!("{kind} from {from} to {to} is queued")
             }
             EntryKind::Node { node, .. } => line(entry)
-                .map_or_else(|| text!("{node} takes a step that the log leaves out"), |it| it.text),
+                .map_or_else(|| text!("{node} takes a step that is not logged"), |it| it.text),
             _ => self.line_with(entry, &|_| None)?.text,
         })
     }
@@ -134,14 +134,14 @@ pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
             let who = capital(&client_name(ClientId::of(*request)));
             let text = match (operation, value) {
                 (Operation::Put, Some(value)) => match ttl {
-                    Some(ttl) => text!("{who}: put {key} = {value}, for {ttl}"),
-                    None => format!("{who}: put {key} = {value}"),
+                    Some(ttl) => text!("{who}: write {key} = {value}, expires after {ttl}"),
+                    None => text!("{who}: write {key} = {value}"),
                 },
                 (operation, Some(value)) => format!(
                     "{who}: {}",
                     update_order(*operation, &value.to_string(), &key.to_string())
                 ),
-                (operation, None) => format!("{who}: {operation} {key}"),
+                (operation, None) => format!("{who}: {} {key}", operation_name(*operation)),
             };
             (Tone::Step, text)
         }
@@ -195,7 +195,7 @@ fn returned(who: ClientId, outcome: &Outcome) -> (Tone, String) {
     match outcome {
         Outcome::Answered(Response::Stored { version }) => {
             let (dot, clock) = (version.dot, Siblings::of(Arc::clone(version)).clock());
-            (Tone::Success, text!("{who}: ok, stored as {dot}, its clock is {clock}"))
+            (Tone::Success, text!("{who}: ok, stored as {dot} with the clock {clock}"))
         }
         Outcome::Answered(Response::Found { siblings, .. }) => {
             (Tone::Success, format!("{who}: ok, {}", read_result(siblings)))
@@ -206,18 +206,18 @@ fn returned(who: ClientId, outcome: &Outcome) -> (Tone, String) {
                     text!("{who}: failed, {answered} of {needed} needed answers")
                 }
                 UnavailableReason::Overloaded => {
-                    text!("{who}: failed, the coordinator has too much to do")
+                    text!("{who}: failed, the coordinator is overloaded")
                 }
                 UnavailableReason::WrongType => {
                     format!("{who}: {}", text!("failed: the key has another type"))
                 }
                 UnavailableReason::TooFewNodes => {
-                    text!("{who}: failed, {asked} could be asked and {needed} were needed")
+                    text!("{who}: failed, {needed} replicas are needed but only {asked} exist")
                 }
             };
             (Tone::Failure, text)
         }
-        Outcome::Silence => (Tone::Failure, text!("{who}: no answer in time, gave up")),
-        Outcome::Refused => (Tone::Failure, text!("{who}: failed, no node took the request")),
+        Outcome::Silence => (Tone::Failure, text!("{who}: timed out")),
+        Outcome::Refused => (Tone::Failure, text!("{who}: failed, no node accepted the request")),
     }
 }

@@ -74,7 +74,7 @@ impl Invariant {
     pub fn name(self) -> &'static str {
         match self {
             Self::Durable => text!("No acknowledged write is lost"),
-            Self::Overlap => text!("Each read set meets each write set"),
+            Self::Overlap => text!("Read and write quorums overlap"),
             Self::Agreement => text!("Replicas agree"),
             Self::ReadYourWrites => text!("Read your writes"),
             Self::MonotonicReads => text!("Monotonic reads"),
@@ -89,22 +89,24 @@ impl Invariant {
     pub fn meaning(self) -> &'static str {
         match self {
             Self::Durable => {
-                text!("What a client was told is stored can be read until it is replaced.")
+                text!("An acknowledged write can be read until it is replaced.")
             }
             Self::Overlap => text!("Every read asks at least one replica that has the last write."),
-            Self::Agreement => text!("Once writes stop, all copies of a key become the same."),
+            Self::Agreement => text!("Once writes stop, all replicas of a key converge."),
             Self::ReadYourWrites => text!("A client\u{2019}s reads show its own earlier writes."),
             Self::MonotonicReads => {
                 text!("A client never reads something older than it has read before.")
             }
             Self::MonotonicWrites => {
-                text!("A client\u{2019}s writes take effect in its own order.")
+                text!("A client\u{2019}s writes take effect in the order in which it made them.")
             }
-            Self::WritesFollowReads => text!("A client\u{2019}s writes replace what it had read."),
+            Self::WritesFollowReads => {
+                text!("A client\u{2019}s writes replace the versions that it had read.")
+            }
             Self::Siblings => {
-                text!("Neither writer of two siblings had seen the other\u{2019}s version.")
+                text!("Of two siblings, neither writer had seen the other\u{2019}s version.")
             }
-            Self::Linearizable => text!("The key behaves like a single copy."),
+            Self::Linearizable => text!("The key behaves as if it were on a single server."),
         }
     }
 }
@@ -186,33 +188,33 @@ impl InvariantStatus {
             }
             Finding::Holds => text!("It has held so far.").to_owned(),
             Finding::Broken(evidence) => {
-                text!("Broken first at {at}. {why}", at = moment(evidence.at), why = evidence.why)
+                text!("First broken at {at}. {why}", at = moment(evidence.at), why = evidence.why)
             }
             Finding::Differs { keys, key } => {
                 let key = client_text(key);
                 match keys {
-                    1 => text!("The copies of {key} differ now."),
+                    1 => text!("The replicas of {key} differ now."),
                     keys => count!(
                         keys - 1,
-                        "The copies of {key} and # other key differ now.",
-                        "The copies of {key} and # other keys differ now."
+                        "The replicas of {key} and # other key differ now.",
+                        "The replicas of {key} and # other keys differ now."
                     ),
                 }
             }
-            Finding::Unknown(why) => text!("It is not known: {why}."),
+            Finding::Unknown(why) => text!("Unknown: {why}."),
         }
     }
 
     /// Describes whether it is promised now, in a sentence or two.
     pub fn promise_words(&self) -> String {
         let words = match (&self.exception, &self.finding) {
-            (Some(reason), _) => return text!("Not promised here. {reason}"),
+            (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
             // What is promised does not break: it was not promised then.
-            (None, Finding::Broken(_)) => text!("Promised now, and it was not promised then."),
+            (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
             (None, _) if self.invariant == Invariant::Agreement => {
-                text!("Promised once writes stop.")
+                text!("Guaranteed once writes stop.")
             }
-            (None, _) => text!("Promised."),
+            (None, _) => text!("Guaranteed."),
         };
         words.to_owned()
     }

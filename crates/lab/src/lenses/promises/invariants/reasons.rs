@@ -18,10 +18,8 @@ impl Lab {
             Invariant::Agreement => {
                 let off = !self.run.cluster.settings().anti_entropy.on;
                 off.then(|| {
-                    text!(
-                        "Anti-entropy is off: only reads and hints bring a replica what it missed."
-                    )
-                    .to_owned()
+                    text!("Anti-entropy is off, so only reads and hints repair a replica.")
+                        .to_owned()
                 })
             }
             Invariant::MonotonicReads => {
@@ -41,8 +39,8 @@ impl Lab {
                 let settings = self.run.cluster.settings();
                 let plain = || {
                     text!(
-                        "The key is no register: concurrent operations have no order on which all \
-                         clients agree."
+                        "The key is not a register, so clients can see concurrent operations in \
+                         different orders."
                     )
                     .to_owned()
                 };
@@ -57,15 +55,15 @@ impl Lab {
         let (settings, quorum) = (self.run.cluster.settings(), self.run.cluster.quorum());
         if settings.versions.order == Order::LastWriteWins && !settings.quorum.register {
             let dropped = text!(
-                "The last write wins: one of two concurrent writes is dropped, though both were \
+                "Last write wins drops one of two concurrent writes, although both were \
                  acknowledged."
             );
             return Some(dropped.to_owned());
         }
         if settings.versions.order == Order::Plain && !settings.quorum.register {
             let replaced = text!(
-                "Plain vectors have one clock for all siblings: a write can replace one that its \
-                 writer had not seen."
+                "Plain vectors have one clock for all siblings, so a write can replace a version \
+                 that its writer had not seen."
             );
             return Some(replaced.to_owned());
         }
@@ -80,7 +78,8 @@ impl Lab {
         }
         if settings.quorum.sloppy && settings.gossip.on {
             let with_hints = text!(
-                "The quorum is sloppy: a write that only stand-ins have is lost with their hints."
+                "The quorum is sloppy: a write that only fallback nodes have is lost if their hints \
+                 are lost."
             );
             return Some(with_hints.to_owned());
         }
@@ -94,8 +93,8 @@ impl Lab {
             let lost = count!(disks, "# disk was lost", "# disks were lost");
             let sure = count!(
                 copies,
-                "only # copy of a write is sure",
-                "only # copies of a write are sure"
+                "an acknowledged write may be on only # replica",
+                "an acknowledged write may be on only # replicas"
             );
             text!("{lost}, and {sure}.")
         })
@@ -139,7 +138,9 @@ impl Lab {
                 }
                 let quorum = self.run.cluster.quorum();
                 let (n, sum) = (quorum.n(), quorum.r() + quorum.w());
-                Some(text!("R + W is {sum}, not above N = {n}: a read can miss the last write."))
+                Some(text!(
+                    "R + W is {sum}, which is not above N = {n}, so a read can miss the last write."
+                ))
             }
         }
     }
@@ -155,13 +156,12 @@ impl Lab {
         let waits = settings.read_repair == ReadRepair::Blocking && self.reads_meet(quorum);
         let reason = if !settings.quorum.register && !waits && !all(quorum) {
             text!(
-                "A write that is still under way can be read from one replica and missed at the \
-                 next two."
+                "One read can see a write that is still in progress, and the next read can miss it."
             )
         } else if self.has_moved_keys() {
             text!(
-                "Keys have moved to other nodes: a new replica can miss a write that was under \
-                 way then and was read from an old one."
+                "Keys have moved to other nodes. A new replica can miss a write that was in \
+                 progress, although a read has already seen it."
             )
         } else {
             // A delete that has failed is read as well, however high W is.
@@ -198,8 +198,8 @@ impl Lab {
         let modifies = self.run.load.on && self.run.load.modify_share > 0.0;
         modifies.then(|| {
             text!(
-                "A client of the load has several read-modify-writes under way at once: one puts back \
-                 what it read before the other one wrote."
+                "A workload client runs several read-modify-writes at once, so one can write back a \
+                 value that is older than the other\u{2019}s write."
             )
             .to_owned()
         })
@@ -210,13 +210,14 @@ impl Lab {
         if let Some(rule) = self.run.cluster.settings().versions.truncation {
             return Some(count!(
                 rule.entries,
-                "Clocks are cut to # entry: the store forgets what a writer had seen.",
-                "Clocks are cut to # entries: the store forgets what a writer had seen."
+                "Clocks are truncated to # entry, so the store forgets what a writer had seen.",
+                "Clocks are truncated to # entries, so the store forgets what a writer had seen."
             ));
         }
         let blind = self.run.load.on && self.run.load.blind > 0.0;
         blind.then(|| {
-            text!("Some puts of the load do not say what their writer had seen.").to_owned()
+            text!("Some of the workload\u{2019}s writes do not say what their writer had seen.")
+                .to_owned()
         })
     }
 
@@ -230,8 +231,8 @@ impl Lab {
     fn keeps_replaced_siblings(&self) -> Option<String> {
         if self.run.cluster.settings().versions.order == Order::Plain {
             let stays = text!(
-                "Plain vectors have one clock for all siblings: a write can stay beside what its \
-                 writer had seen."
+                "Plain vectors have one clock for all siblings, so a write can become a sibling of \
+                 a version that its writer had seen."
             );
             return Some(stays.to_owned());
         }
