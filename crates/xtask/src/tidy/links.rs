@@ -34,7 +34,7 @@ fn is_markdown(file: &TextFile) -> bool {
 }
 
 /// Iterates over the lines outside of code blocks, with their numbers.
-fn prose(text: &str) -> impl Iterator<Item = (usize, &str)> {
+pub(super) fn prose(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let mut is_code = false;
     (1..).zip(text.lines()).filter(move |(_, line)| {
         is_code ^= line.starts_with("```");

@@ -9,6 +9,7 @@ mod length;
 mod links;
 mod manifest;
 mod portable;
+mod words;
 
 use std::fmt;
 
@@ -39,8 +40,15 @@ impl fmt::Display for Finding {
 }
 
 /// The rules. Each checks one file at a time, and skips the files that it does not apply to.
-const RULES: [fn(&TextFile) -> Vec<Finding>; 6] =
-    [length::check, portable::check, colours::check, manifest::check, arrows::check, layers::check];
+const RULES: [fn(&TextFile) -> Vec<Finding>; 7] = [
+    length::check,
+    portable::check,
+    colours::check,
+    manifest::check,
+    arrows::check,
+    layers::check,
+    words::check,
+];
 
 /// Checks the notices of libraries, and applies every rule to every text file of the project.
 pub(crate) fn tidy(project: &Project) -> Result<()> {
