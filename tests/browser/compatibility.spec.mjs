@@ -74,7 +74,7 @@ test('a page in another page can be for watching only', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'Write', exact: true })).toBeVisible();
 });
 
-test('the page shows what a screen reader finds if the address asks for it', async ({ page }) => {
+test('the page lists what a screen reader would announce if the address asks for it', async ({ page }) => {
   await page.goto('./?heard=1');
   await expect(page.getByText('heading "Ringside"')).toBeVisible();
 });

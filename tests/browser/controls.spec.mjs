@@ -57,7 +57,7 @@ test('a workload sets the mix of the load, and another mix is no longer that wor
   const ringside = await Ringside.open(page);
   await show(page, 'Workload');
   const panel = page.getByRole('region', { name: 'Workload', exact: true });
-  const workload = panel.getByRole('combobox', { name: 'Workload' });
+  const workload = panel.getByRole('combobox', { name: 'Preset' });
   const slider = (name) => panel.getByRole('slider', { name });
   await expect(workload).toHaveValue('own');
   const rate = await slider('Rate').getAttribute('aria-valuetext');

@@ -64,7 +64,7 @@ test('a put is drawn, walked through by keys, selected and explained', async ({ 
   await diagram.picture.focus();
   await page.keyboard.press('ArrowLeft');
   await expect(diagram.said).toContainText('write cart, Ann');
-  await expect(diagram.said).toContainText(/\d+ kept events? may have led to it/);
+  await expect(diagram.said).toContainText(/\d+ recorded events? may have led to it/);
   // A late acknowledgement may be the last event of all. The last one on the top lane is the answer to the client.
   for (const key of ['ArrowUp', 'ArrowUp', 'ArrowUp', 'ArrowRight']) await page.keyboard.press(key);
   await expect(diagram.said).toContainText(/^Ann, /);

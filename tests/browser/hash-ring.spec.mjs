@@ -30,7 +30,7 @@ test('the details list a key that a replica missed, until it is repaired', async
   await ringside.look('Hash ring');
   await ringside.press('Details');
   await ringside.playUntil(() => expect(cells(page, third).last()).toHaveText('1'));
-  await expect(cells(page, 'colour').last()).toHaveText(`${third} lacks the newest`);
+  await expect(cells(page, 'colour').last()).toHaveText(`${third} is stale`);
   await expect(cells(page, first).last()).toHaveText('0');
 
   await ringside.press('Heal');

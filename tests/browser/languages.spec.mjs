@@ -107,7 +107,7 @@ test('no lens, panel or dialog has a text in English that German has', async ({ 
     await look(page, left);
   }
   await page.locator('#run-title').click();
-  for (const names of [['Läufe'], ['Export'], ['Menü', 'Tasten']]) {
+  for (const names of [['Läufe'], ['Export'], ['Menü', 'Tastenkürzel']]) {
     for (const name of names) await press(name);
     await expect(page.getByRole('dialog')).toBeVisible();
     await look(page, left);

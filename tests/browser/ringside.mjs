@@ -24,7 +24,7 @@ const PANELS = {
 const ALSO_OFFERED = /^(Write|Write on the other side|Read|Partition|Heal|Restart \w+)$/;
 
 /** The entries of the bar's menu. */
-const IN_MENU = /^(Keys|(Dark|Light) colours|Deutsch|Second window|Keep for use offline)$/;
+const IN_MENU = /^(Shortcuts|(Dark|Light) colours|Deutsch|Second window|Keep for offline use)$/;
 
 /** Opens a panel, or with null closes it, and returns the one that was open. It acts within the page, which is quicker. */
 export async function show(page, name) {

@@ -42,12 +42,12 @@ export async function play(driver, address) {
   await driver.type('textbox', 'Key', 'fruit');
   await driver.type('textbox', 'Value', 'green pear');
   await driver.click('button', 'Write');
-  const put = await page.outcome(/put fruit = green pear/);
+  const put = await page.outcome(/write fruit = green pear/);
   expect(put).toMatch(/ok: 2 of 3/);
   moments.push({ put: compact(put), ...(await page.moment()) });
 
   await driver.click('button', 'Read');
-  const get = await page.outcome(/get fruit/);
+  const get = await page.outcome(/read fruit/);
   expect(get).toMatch(/ok: [23] of 3[^]*green pear/);
   moments.push({ get: compact(get), ...(await page.moment()) });
 

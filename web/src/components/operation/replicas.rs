@@ -24,7 +24,7 @@ pub(crate) struct Props {
 /// The number of replicas that have buttons of their own. The others are asked by the request form.
 const ASKED_HERE: usize = 5;
 
-/// One row per replica of the selected key, in ring order, each with buttons that put and get through it, and whether
+/// One row per replica of the selected key, in ring order, each with buttons that write and read through it, and whether
 /// they all agree.
 #[component]
 pub(crate) fn ReplicasPanel(props: &Props) -> Html {
@@ -71,7 +71,7 @@ pub(crate) fn ReplicasPanel(props: &Props) -> Html {
     }
 }
 
-/// Renders the buttons that put the value of the form and get the key, both through one replica.
+/// Renders the buttons that write the value of the form and read the key, both through one replica.
 fn asks(runtime: &Runtime, form: &RequestForm, node: NodeId) -> Html {
     let button = |verb: Verb, word: &'static str| {
         let runtime = runtime.clone();
