@@ -37,7 +37,7 @@ pub(crate) struct Advise {
     latency: LatencyArguments,
 
     /// The SLO, such as "99% fresh after 10ms, read p99.9 <= 20ms, replicas >= 2", or a scenario that has one
-    #[arg(long, value_name = "OBJECTIVE", default_value_t = Objective::default().to_string())]
+    #[arg(long, value_name = "SLO", default_value_t = Objective::default().to_string())]
     slo: String,
 
     /// The values of N to consider, such as 3 or 1..5, in one data centre [default: 1..7, at most --nodes]
@@ -166,10 +166,10 @@ fn sizes(text: &str) -> Result<RangeInclusive<u16>, String> {
 
 /// The meaning of the table's columns.
 const LEGEND: [&str; 3] = [
-    "at once, and the next column: the share of fresh reads that long after a write. stale: of all \
-     reads.",
-    "t 99.9%: the time until 99.9% of reads are fresh. msgs: the messages of a read and a write.",
-    "down: how many replicas can be down for reads, and for writes.",
+    "at once, and columns such as 500ms: the share of reads that are fresh that long after a \
+     write.",
+    "stale: the share of all reads that are stale. t 99.9%: the time until 99.9% of reads are fresh.",
+    "msgs: the messages of one read and one write. down 2/1: reads tolerate 2 replicas down, writes 1.",
 ];
 
 /// Returns the advice as a table for people, with what there is to say about its first row.

@@ -124,19 +124,19 @@ pub(crate) struct Run {
     #[arg(long, conflicts_with = "json")]
     pub(crate) link: bool,
 
-    /// Write every event to a file as JSON lines; - for stdout, also in the next three options
+    /// Write every event to a file as JSON lines; - for stdout
     #[arg(long, value_name = "FILE")]
     pub(crate) journal: Option<PathBuf>,
 
-    /// Write the clients' operations to a file for `ringside check`
+    /// Write the clients' operations to a file for `ringside check`; - for stdout
     #[arg(long, value_name = "FILE")]
     pub(crate) history: Option<PathBuf>,
 
-    /// Write a log with vector clocks for ShiViz, without background work
+    /// Write a vector clock log for ShiViz, without background messages; - for stdout
     #[arg(long, value_name = "FILE")]
     pub(crate) shiviz: Option<PathBuf>,
 
-    /// Write the measured time series to a file, as CSV
+    /// Write the measured time series to a file as CSV; - for stdout
     #[arg(long, value_name = "FILE")]
     pub(crate) series: Option<PathBuf>,
 }

@@ -10,7 +10,7 @@ use crate::values;
 // whole command.)
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct Cluster {
-    /// The size of a cluster in which any node coordinates [default: coordinators are not replicas, as in the PBS
+    /// The number of nodes, any of which can coordinate [default: coordinators are not replicas, as in the PBS
     /// paper]
     #[arg(long, value_parser = values::replicas, allow_negative_numbers = true)]
     pub(crate) nodes: Option<u16>,

@@ -53,7 +53,7 @@ enum Format {
     Prometheus,
     #[value(help = "SLOs, indicators and alert policies in OpenSLO v1 format")]
     Openslo,
-    /// Objectives for Sloth
+    /// SLOs for Sloth
     Sloth,
     /// A dashboard for Grafana
     Grafana,

@@ -20,7 +20,7 @@ pub(crate) struct OrdersOptions {
     #[arg(long, default_value_t = 0, value_name = "N", allow_negative_numbers = true)]
     duplicates: u8,
 
-    /// The number of crashes with a restart; the question about lost writes also loses the disk
+    /// The number of crashes with a restart; when checking for lost writes, a crash may also lose the disk
     #[arg(long, default_value_t = 0, value_name = "N", allow_negative_numbers = true)]
     crashes: u8,
 

@@ -103,16 +103,18 @@ fn contradiction_sentences(
         let later = name(precedence.later);
         match precedence.why {
             Why::ProgramOrder => {
-                text!("{earlier} must come before {later}, in the order of their process.")
+                text!(
+                    "{earlier} must come before {later}, because one process did them in that order."
+                )
             }
             Why::ReadsFrom => text!("{earlier} must come before {later}, which returns its value."),
             Why::StillRead(read) => text!(
-                "{earlier} must come before {later}, because a read after both, {read}, returns what {later} wrote.",
+                "{earlier} must come before {later}, because {read} follows both and returns the value of {later}.",
                 read = name(read)
             ),
             Why::NotYetReplaced => {
                 text!(
-                    "{earlier} must come before {later}, which replaces the value that it returns."
+                    "{earlier} must come before {later}, because {later} replaces the value that it returns."
                 )
             }
         }

@@ -112,7 +112,7 @@ fn a_surprising_answer_has_its_reason() {
         ),
         (
             "Ann writes x = 1, reply lost / Ann retries / Ben reads x",
-            "1 and 1 | Siblings: Ann wrote 1 again without a confirmation of the first write. Ann’s write of 1 got no reply, but it was stored.",
+            "1 and 1 | Siblings: Ann got no confirmation for 1 and wrote it again, so both writes stay. Ann’s write of 1 got no reply, but it was stored.",
         ),
         (
             "x = 0 / Ann deletes x / Ben writes x = 1 / Cy reads x",

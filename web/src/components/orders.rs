@@ -38,7 +38,7 @@ pub(crate) fn Proof(Props { answer, question, is_brief, is_excepted }: &Props) -
         }
         Some(never @ Answer::Never { scope, .. }) => html! {
             <>
-                { text!("Without faults it holds in every interleaving of {operations}.") }{ " " }{ never.words() }
+                { text!("Without faults, the guarantee holds in every interleaving of {operations}.") }{ " " }{ never.words() }
                 if *is_excepted { { " " }{ text!("This run is outside the checked scope.") } }
                 { scope_details(text!("What was checked"), scope) }
             </>

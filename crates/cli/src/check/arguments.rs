@@ -73,6 +73,6 @@ pub(super) enum Model {
 enum Order {
     /// The order in the file
     Lines,
-    /// The field time, as for the logs of several clients that share a clock
+    /// By the `time` field; use this to combine the logs of clients that share a clock
     Time,
 }

@@ -59,7 +59,7 @@ pub(crate) struct Sweep {
     #[arg(short, long, value_name = "N", value_parser = values::jobs, allow_negative_numbers = true)]
     pub(crate) jobs: Option<NonZero<usize>>,
 
-    /// One row for each seed instead of one for all seeds of a combination
+    /// Print one row per seed, instead of one per combination
     #[arg(long)]
     pub(crate) each_seed: bool,
 
@@ -71,10 +71,10 @@ pub(crate) struct Sweep {
 #[derive(Args, Debug)]
 pub(crate) struct Merge {
     /// The .jsonl files of one sweep
-    #[arg(required = true, value_name = "PART")]
+    #[arg(required = true, value_name = "SHARD")]
     pub(crate) parts: Vec<PathBuf>,
 
-    /// The file of the results: FILE.csv for the table, FILE.jsonl for all shards in one file
+    /// Write the table to FILE.csv, or all shards to one FILE.jsonl
     #[arg(short, long, value_name = "FILE")]
     pub(crate) out: Option<Out>,
 
@@ -82,7 +82,7 @@ pub(crate) struct Merge {
     #[arg(long)]
     pub(crate) partial: bool,
 
-    /// One row for each seed instead of one for all seeds of a combination
+    /// Print one row per seed, instead of one per combination
     #[arg(long)]
     pub(crate) each_seed: bool,
 

@@ -56,7 +56,7 @@ fn latencies_are_read_rightly_and_one_line_says_how() {
         ("clock.csv", &["--column", "time_ms"], [1.3, 2.4], "left out: column `elapsed_s`"),
         ("long.csv", &[], [1.0, 2.5], "reads: read; writes: write"),
         ("nb.hlog", &["--unit", "ns", "--tag", "shop.result"], [2.0, 2.0], "shop.result"),
-        ("range.json", &["--unit", "s"], [45.0, 45.0], "the time in the range"),
+        ("range.json", &["--unit", "s"], [45.0, 45.0], "the range’s time steps"),
         ("jmx-labels.prom", &["--unit", "us"], [1.1, 0.55], "microseconds (as given)"),
         ("two-metrics.prom", &["--unit", "us", "--tag", metric], [0.9, 0.9], metric),
         ("gap.csv", &[], [1.5, 2.5], "column `day`"),

@@ -184,7 +184,7 @@ impl<'run> Read<'run> {
                 )
             }
             Some(value) if is_repeated => text!(
-                "Siblings: {who} wrote {value} again without a confirmation of the first write."
+                "Siblings: {who} got no confirmation for {value} and wrote it again, so both writes stay."
             ),
             Some(value) => text!("Siblings: {who} wrote {value} without having seen {other}."),
             None => text!("The delete replaces only what {who} had seen, so {other} stays."),

@@ -66,7 +66,7 @@ fn plain_type(expected: &str) -> String {
         "i32" | "i64" => text!("a whole number").to_owned(),
         "f64" => text!("a number").to_owned(),
         "struct" | "map" => text!("an object with fields").to_owned(),
-        "newtype" => text!("an object with this name as its field").to_owned(),
+        "newtype" => text!("an object that gives this name a value").to_owned(),
         _ => match expected {
             "a sequence" => text!("a list"),
             "a boolean" => text!("true or false"),

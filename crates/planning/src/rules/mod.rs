@@ -31,7 +31,7 @@ pub enum RulesFormat {
     Prometheus,
     /// Objectives, indicators and alert policies after `OpenSLO` v1, in YAML.
     OpenSlo,
-    /// Objectives for Sloth, which generates rules for Prometheus from them, in YAML.
+    /// SLOs for Sloth, which generates rules for Prometheus from them, in YAML.
     Sloth,
     /// A dashboard for Grafana, in JSON.
     Grafana,

@@ -35,7 +35,8 @@ pub enum ConditionError {
 /// Lists the names of the conditions, as text has them.
 pub fn conditions() -> Vec<String> {
     let names = Moment::VARIANTS.iter().filter(|name| **name != "at");
-    names.map(|name| name.replace('_', "-")).collect()
+    // Files spell a lost write `lost_update`, which is the field's term for another anomaly.
+    names.map(|name| name.replace("lost_update", "lost_write").replace('_', "-")).collect()
 }
 
 /// Reads a condition: its name and any filters as one text or as several, or its JSON in the format of stories.
@@ -152,7 +153,8 @@ mod tests {
         for name in conditions() {
             let text = if name == "changed" { "changed crash".to_owned() } else { name.clone() };
             let condition = parse(&[&text]).unwrap_or_else(|error| panic!("{name}: {error}"));
-            assert_eq!(condition.name().replace('_', "-"), name);
+            let stored_name = name.replace("lost-write", "lost-update").replace('-', "_");
+            assert_eq!(condition.name(), stored_name);
             assert_eq!(parse(&[written(&condition)]), Ok(condition));
         }
     }

@@ -282,7 +282,7 @@ fn caption(frame: &GossipFrame) -> Sentence {
     match (frame.answers(), suspicious.len()) {
         (true, 0) => Sentence::new(
             text!("No node suspects {subject}."),
-            text!("Suspicion grows until gossip brings its next heartbeat."),
+            text!("Suspicion grows until its next heartbeat arrives."),
         ),
         (true, number) => Sentence::new(
             if number < frame.opinions.len() {

@@ -146,7 +146,7 @@ impl Session {
         let mut copies = self.lab().copies(frame, narration);
         if copies.topic == Topic::UnnoticedFault && self.skips_idle_time() {
             let skips = if frame.cuts.is_empty() {
-                text!("Time skips ahead until the others suspect it.")
+                text!("Time skips ahead until the other nodes suspect the failed node.")
             } else {
                 text!("Time skips ahead until the nodes suspect each other.")
             };

@@ -61,7 +61,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
     for frame in report["frames"].as_array().into_iter().flatten() {
         rows.push([
             format!(
-                "work per frame, {}, {} in flight, {}x throttle: p95 (median)",
+                "work per frame: {}, with {} messages in flight (CPU throttled {}x)",
                 frame["scene"].as_str().unwrap_or_default(),
                 frame["flying"],
                 frame["throttle"]
@@ -82,7 +82,10 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         "none".into(),
     ]);
     rows.push([
-        format!("seek to anywhere in them: p90 (median) of {}", report["ten"]["seeks"]),
+        format!(
+            "seeking within those ten minutes: p90 (median) of {} seeks",
+            report["ten"]["seeks"]
+        ),
         format!("{} ({:.1})", ms("/ten/seek_p90"), at("/ten/seek_p50")),
         "100 ms".into(),
     ]);
@@ -100,7 +103,10 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         ]);
     }
     rows.push([
-        format!("first picture that answers, 4x throttle: median of {}", at("/first/visits")),
+        format!(
+            "time until the app responds (CPU throttled 4x), median of {} visits",
+            at("/first/visits")
+        ),
         format!("{:.2} s", at("/first/p50") / 1e3),
         "0.8 s".into(),
     ]);
@@ -125,7 +131,7 @@ fn view_row(view: &Value) -> [String; 3] {
     let words = |name: &str| view[name].as_str().unwrap_or_default().to_owned();
     let beside = view.get("beside").map(|other| format!("; the other site: {}", frame_work(other)));
     [
-        format!("work per frame, {}, {}x throttle: p95 (median)", words("view"), view["throttle"]),
+        format!("work per frame: {} (CPU throttled {}x)", words("view"), view["throttle"]),
         frame_work(view) + &beside.unwrap_or_default(),
         words("aim"),
     ]
@@ -174,7 +180,7 @@ mod tests {
             "{table}"
         );
         assert!(
-            lines[2].contains("301 in flight, 4x throttle")
+            lines[2].contains("301 messages in flight (CPU throttled 4x)")
                 && lines[2].contains("5.2 ms (3.0), 58 frames a second | 16 ms"),
             "{table}"
         );

@@ -149,7 +149,7 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
                     { for assumed.map(|words| html! { <li>{ words }</li> }) }
                 </ul>
                 if splittings.len() > 1 {
-                    <p>{ text!("The one-way delays were not measured, so every figure is a range over the last {ways} of these assumptions.",
+                    <p>{ text!("The one-way delays were not measured. The last {ways} assumptions are ways to estimate them, and each figure is the range of their results.",
                         ways = splittings.len()) }</p>
                 }
             </details>

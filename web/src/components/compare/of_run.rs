@@ -38,7 +38,7 @@ pub(super) fn all_columns(runtime: &Runtime, view: &View) -> Html {
         }
     };
     let first = Head::new(text!("a read sees"), text!("the last write"));
-    let any = text!("fewest messages: one write, no faults");
+    let any = text!("shortest run, in messages: one write, no faults");
     let last = [Head::new(any, text!("a stale read")), Head::new(any, text!("new, then stale"))];
     let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).chain(last).collect();
     let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
@@ -100,7 +100,7 @@ fn legend(since: Instant) -> String {
     };
     text!(
         "Shares and times are predicted. Times include the client\u{2019}s mean round trip to its \
-         coordinator. The small lines were measured while that row was applied{since}."
+         coordinator. The small figures were measured while the cluster used that row’s settings{since}."
     )
 }
 
@@ -167,7 +167,7 @@ mod tests {
 
     #[test]
     fn measured_figures_name_their_beginning() {
-        assert!(legend(Instant::ZERO).ends_with("row was applied."));
+        assert!(legend(Instant::ZERO).ends_with("row\u{2019}s settings."));
         assert!(legend(Instant::from_us(2_500_000)).contains("since 2.500 s, when the latency"));
     }
 }

@@ -62,7 +62,7 @@ pub(crate) fn ObjectivesPanel(props: &Props) -> Html {
 fn window_words(window_ms: f64, compression: f64, speed: Option<Speed>) -> String {
     let window = if compression > 1.0 {
         text!(
-            "{window} stands for {whole} ({compression}\u{d7}).",
+            "{window} of the run represents {whole} ({compression}×).",
             window = span_ms(window_ms),
             whole = span_ms(window_ms * compression)
         )
@@ -74,7 +74,7 @@ fn window_words(window_ms: f64, compression: f64, speed: Option<Speed>) -> Strin
         return window;
     };
     text!(
-        "{window} At {speed} it takes {time} to pass: run faster to see alerts.",
+        "{window} At {speed}, the window takes {time} to pass. Run faster to see alerts.",
         speed = speed.short(),
         time = span_ms(passes_ms)
     )

@@ -76,7 +76,7 @@ impl Freshness<'_> {
             (Some(cases), None) => text!("{start} saw it in {cases}."),
             (None, Some(predicted)) => {
                 text!(
-                    "{start} sees it in {predicted} of the cases, PBS predicts. No such read was \
+                    "{start} sees it in {predicted} of the cases, according to PBS. No such read was \
                      measured yet."
                 )
             }

@@ -116,10 +116,10 @@ pub(crate) static CHARTS: [OverTime; 7] = [
             let debt = &it.measured.debt;
             count!(
                 debt.pairs,
-                "{pairs} replica is stale now. Over the last minute, {accrued} a second became \
-                 stale and {paid} were repaired.",
-                "{pairs} replicas are stale now. Over the last minute, {accrued} a second became \
-                 stale and {paid} were repaired.",
+                "{pairs} replica is stale now. Over the last minute, {accrued} replicas a second \
+                 became stale, and {paid} a second were repaired.",
+                "{pairs} replicas are stale now. Over the last minute, {accrued} replicas a second \
+                 became stale, and {paid} a second were repaired.",
                 pairs = debt.pairs,
                 accrued = format::fixed(debt.accrual_per_s, 1),
                 paid = format::fixed(debt.payoff_per_s, 1)

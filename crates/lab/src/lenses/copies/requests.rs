@@ -133,7 +133,7 @@ impl Request<'_> {
                 text!("It got {got} of the {needed} votes that it needs.")
             }
             (got, needed) => text!(
-                "It got {got} of {needed} votes, and is not undone on {nodes}.",
+                "It got {got} of {needed} votes. The write is not undone on {nodes}.",
                 nodes = names(&keepers)
             ),
         };

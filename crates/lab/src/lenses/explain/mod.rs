@@ -162,7 +162,7 @@ impl Explanation {
                 )
             } else {
                 text!(
-                    "The store ranks the returned version above the latest acknowledged write, or the two writes overlapped in time: {write}."
+                    "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time."
                 )
             };
             self.add(text, &[acknowledged], &[]);

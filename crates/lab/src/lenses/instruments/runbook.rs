@@ -173,7 +173,7 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     let held_back = frame.mechanisms.anti_entropy.throttled;
     let held_back = count!(held_back, "throttled # time", "throttled # times");
     let debt = text!(
-        "replicas fall behind at {accrual} a second and are repaired at {payoff}",
+        "each second, {accrual} replicas become stale and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
@@ -284,7 +284,7 @@ mod tests {
         let lagging = line(&lab, RunbookEntry::LaggingReplicas, &measured);
         assert!(lagging.starts_with("1 replica lacks an acknowledged write; when"), "{lagging}");
         let throttle = line(&lab, RunbookEntry::RepairThrottle, &measured);
-        assert!(throttle.contains("replicas fall behind at 2.5 a second"), "{throttle}");
+        assert!(throttle.contains("each second, 2.5 replicas become stale"), "{throttle}");
         let writes = line(&lab, RunbookEntry::WriteLoad, &measured);
         assert!(writes.ends_with("W = 2; 2 writes missed their quorum"), "{writes}");
     }

@@ -87,7 +87,7 @@ pub(in crate::latencies) fn read(
     if has_steps && is_last_only {
         reading.left_out.push(text!("all but the last step of the range").to_owned());
     } else if has_steps {
-        reading.summed.push(text!("the time in the range").to_owned());
+        reading.summed.push(text!("the range’s time steps").to_owned());
     }
     latencies(file, &histograms, is_counted, reading, options)
 }

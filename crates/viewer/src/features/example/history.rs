@@ -144,7 +144,11 @@ impl History {
                 &contradiction.operations[..],
                 text!("No order explains the red operations.").to_owned(),
             ),
-            _ => (None, &[][..], text!("Only the order within each process is given.").to_owned()),
+            _ => (
+                None,
+                &[][..],
+                text!("The history gives only the order within each process.").to_owned(),
+            ),
         };
         let shown = order.unwrap_or(&all);
         let operation = |id: &OperationId| &operations[id.0 as usize];

@@ -36,7 +36,7 @@ pub(super) fn NodeFaults(props: &FaultScope) -> Html {
                     requires={text!("select a paused node")} />
                 <CommandButton label={text!("Isolate")} {delay} commands={each(alone, Command::Isolate)}
                     effect={text!("Cuts each selected node off from all others")}
-                    requires={text!("select some nodes, but not all")} />
+                    requires={text!("select some but not all of the nodes")} />
             </div>
             <DetentSlider label={text!("Slower by")} scale={&SLOWNESS} value={*by_ms} on_set={on_by} />
             <div class="act-row">

@@ -107,7 +107,7 @@ fn common_faults(scope: &FaultScope) -> Html {
             <CommandButton label={text!("Partition")} keys="Alt+X X" {delay} commands={partition}
                 effect={text!("Cuts the selected nodes off from the others, or splits the key’s replicas if none is \
                     selected")}
-                requires={text!("select a key, or some nodes, but not all")} />
+                requires={text!("select a key, or some but not all of the nodes")} />
             <CommandButton label={text!("Heal")} keys="Alt+Shift+X Shift+X" {delay} commands={heal}
                 effect={text!("Restores every link")} requires={text!("no link is cut, clogged, slow or lossy")} />
         </>

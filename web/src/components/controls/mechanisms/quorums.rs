@@ -27,7 +27,7 @@ const SLOPPY: &[DescribedChoice<bool>] = &[
         true,
         label!("sloppy"),
         label!(
-            "The first N nodes on the ring that are not suspected count, including fallback nodes."
+            "The votes come from the first N unsuspected nodes on the ring, which may include fallback nodes."
         ),
     ),
 ];

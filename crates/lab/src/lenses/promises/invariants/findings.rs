@@ -64,7 +64,7 @@ impl Lab {
                 request: None,
                 key: Some(key.name().to_owned()),
                 why: text!(
-                    "The replicas of {key} agree on {value}, which its updates cannot explain.",
+                    "The replicas of {key} agree on {value}, but the key’s updates cannot produce that value.",
                     value = state.value()
                 ),
             })

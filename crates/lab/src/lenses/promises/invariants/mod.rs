@@ -209,7 +209,7 @@ impl InvariantStatus {
     pub fn promise_words(&self) -> String {
         let words = match (&self.exception, &self.finding) {
             (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
-            // What is promised does not break: it was not promised then.
+            // A guarantee cannot break, so it did not apply at that time.
             (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
             (None, _) if self.invariant == Invariant::Agreement => {
                 text!("Guaranteed once writes stop.")

@@ -161,7 +161,7 @@ impl Lab {
         } else if self.has_moved_keys() {
             text!(
                 "Keys have moved to other nodes. A new replica can miss a write that was in \
-                 progress, although a read has already seen it."
+                 progress during the move, even after a read has seen it."
             )
         } else {
             // A delete that has failed is read as well, however high W is.
@@ -198,8 +198,8 @@ impl Lab {
         let modifies = self.run.load.on && self.run.load.modify_share > 0.0;
         modifies.then(|| {
             text!(
-                "A workload client runs several read-modify-writes at once, so one can write back a \
-                 value that is older than the other\u{2019}s write."
+                "A workload client runs several read-modify-writes at once, so it can overwrite its own \
+                 write with an older value."
             )
             .to_owned()
         })
