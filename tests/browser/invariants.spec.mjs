@@ -14,7 +14,7 @@ test('a search tries all orders before any seed, and the invariants quote them',
   const time = await open(page, 'healthy');
   await show(page, 'Guarantees');
   const entry = (name) => page.getByRole('listitem').filter({ hasText: name });
-  await expect(entry('Read your writes')).toContainText('it holds in every interleaving of one write and one read', { timeout: 30_000 });
+  await expect(entry('Read your writes')).toContainText('the guarantee holds in every interleaving of one write and one read', { timeout: 30_000 });
   await expect(entry('Monotonic reads')).toContainText('It can break. The shortest such run takes 7 messages.');
   await time.button('Find a run that breaks it: Monotonic reads').click();
   await page.getByRole('dialog', { name: 'Find a run' }).getByRole('button', { name: 'Find', exact: true }).click();

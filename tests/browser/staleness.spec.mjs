@@ -76,7 +76,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
     'aria-checked',
     'true',
   );
-  await expect(panel).toContainText('1 min stands for 1 h (60×)');
+  await expect(panel).toContainText('1 min of the run represents 1 h (60×)');
   await expect(panel).toContainText('None yet');
   await runTo(page, 8);
   await expect(values.last()).toContainText(/warning|page/);
@@ -144,7 +144,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await openDetails(ringside, 'After a write');
   const curve = curveDetails(page);
   const says = curve.locator('.curve-sentence');
-  await expect(says).toContainText(/PBS predicts/);
+  await expect(says).toContainText(/PBS predicts|according to PBS/);
   const before = await says.innerText();
   expect(before).toMatch(/\d%/);
   await ringside.press('Increase R');
@@ -224,7 +224,7 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
   await ringside.look('Staleness');
   await ringside.press('After a write');
   const curve = figure(page, 'After a write').getByRole('img');
-  await expect(curve).toHaveAccessibleName(/PBS predicts/);
+  await expect(curve).toHaveAccessibleName(/PBS predicts|according to PBS/);
   await ringside.press('Decrease W');
   await show(page, 'Network');
   const latency = page.getByRole('combobox', { name: 'Latency' });

@@ -128,7 +128,6 @@ fn a_process_may_go_on_after_an_unknown_outcome() {
 
 #[test]
 fn errors_are_described_with_their_lines() {
-    let open = "{:process 1, :type :invoke, :f :write, :value 3}\n";
     let cases = [
         ("hello", "line 1: hello is not an event: an event is a map of process, type, f and value"),
         ("{:a 1\n", "line 1: the { here is never closed"),
@@ -165,6 +164,15 @@ fn errors_are_described_with_their_lines() {
     for (text, error) in cases {
         assert_eq!(read_error(text), error, "{text}");
     }
+    let deep = "[".repeat(50) + &"#{".repeat(100_000);
+    assert_eq!(read_error(&deep), "line 1: this value is nested too deeply");
+    assert_eq!(read_error(&"#_ ".repeat(100_000)), "line 1: this value is nested too deeply");
+    assert_eq!(read(b"\n\n\xff").unwrap_err().to_string(), "line 3: this is not UTF-8");
+}
+
+#[test]
+fn an_event_that_does_not_fit_an_earlier_one_is_described_with_its_line() {
+    let open = "{:process 1, :type :invoke, :f :write, :value 3}\n";
     let after = [
         (open, "line 2: process 1 invokes again before line 1 has a result"),
         (
@@ -195,10 +203,6 @@ fn errors_are_described_with_their_lines() {
     for (text, error) in after {
         assert_eq!(read_error(&format!("{open}{text}")), error, "{text}");
     }
-    let deep = "[".repeat(50) + &"#{".repeat(100_000);
-    assert_eq!(read_error(&deep), "line 1: this value is nested too deeply");
-    assert_eq!(read_error(&"#_ ".repeat(100_000)), "line 1: this value is nested too deeply");
-    assert_eq!(read(b"\n\n\xff").unwrap_err().to_string(), "line 3: this is not UTF-8");
 }
 
 #[cfg(not(target_arch = "wasm32"))]

@@ -94,6 +94,13 @@ fn a_refusal_names_the_field_and_the_reason() {
         ("load.rate", json!(0), "load.rate: 0 is out of bounds"),
         ("load.keys", json!(0), "load.keys: 0 is out of bounds"),
         ("load.distribution", json!({"zipf": {"exponent": 99}}), "load.distribution.zipf.exponent"),
+    ];
+    check_refusals(&cases);
+}
+
+#[test]
+fn a_refusal_of_an_event_names_the_field_and_the_reason() {
+    let cases = [
         (
             "events",
             json!([{"at": "1s", "do": {"crash": "F"}}]),

@@ -79,7 +79,7 @@ pub struct ReadError {
 /// let wrong = ringside_checker::read(b"{\"process\": 0, \"type\": \"ok\", \"f\": \"write\"}");
 /// assert_eq!(
 ///     wrong.unwrap_err().to_string(),
-///     "line 1: process 0 has a result, but no open operation that it fits"
+///     "line 1: this result matches no open operation of process 0"
 /// );
 /// # Ok::<(), ringside_checker::ReadError>(())
 /// ```

@@ -314,7 +314,7 @@ fn levels_are_predicted_for_several_data_centres() {
     let table = String::from_utf8(output.stdout).expect("text");
     let words =
         "WAN: N = 3 + 2, reads at ONE, writes at EACH_QUORUM; reads ask all replicas that count;";
-    assert!(table.contains(words) && !table.contains("newest"), "{table}");
+    assert!(table.contains(words) && !table.contains("k-staleness"), "{table}");
 }
 
 #[test]

@@ -9,7 +9,7 @@
 //!
 //! let raw: String = (1..=2_000).map(|us| format!("READ,1700000000000,{us}\n")).collect();
 //! let latencies = latencies::read("raw.csv", raw.as_bytes(), &Options::default()).unwrap();
-//! assert!(latencies.found.ends_with("microseconds (usual for this program); reads: READ; nothing is left out"));
+//! assert!(latencies.found.ends_with("microseconds (the default for this tool); reads: READ; nothing is left out"));
 //! let models = latencies.models(&Setup::default()).unwrap();
 //! assert_eq!(models.all[0].assumption, "W takes as long as A, and R as long as S");
 //! ```

@@ -11,7 +11,7 @@
 //! assert_eq!((load.keys, load.clients, load.rate), (500, 8, 20.0));
 //!
 //! let error = workload::read("workloadx", "readproportion=most").unwrap_err();
-//! assert_eq!(error.to_string(), "line 1: readproportion takes a number of 0 or more, not most");
+//! assert_eq!(error.to_string(), "line 1: readproportion must be a number of 0 or more, not most");
 //! ```
 
 mod stress;
