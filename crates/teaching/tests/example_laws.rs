@@ -72,6 +72,12 @@ fn mistyped() -> impl Strategy<Value = String> {
     )
 }
 
+#[test]
+fn a_correction_keeps_a_quoted_name_apart_from_its_neighbours() {
+    let error = compile("nodes\"Copenhagen\"Oslo").expect_err("a name that is too long");
+    assert_eq!(error.suggestion, Suggestion::Correction("nodes Copenhag Oslo".to_owned()));
+}
+
 fn assert_is_run_or_refused(text: &str) {
     is_typed(text);
     let normalized = normalized(text);

@@ -238,7 +238,16 @@ impl Line {
         reason: impl Into<String>,
         replacement: &str,
     ) -> ExampleError {
-        let corrected = [&self.text[..token.start], replacement, &self.text[token.end..]].concat();
+        let mut corrected = self.text[..token.start].to_owned();
+        for piece in [replacement, &self.text[token.end..]] {
+            // The quotes of the replaced token may have been all that separated it from its neighbour.
+            if corrected.ends_with(char::is_alphanumeric)
+                && piece.starts_with(char::is_alphanumeric)
+            {
+                corrected.push(' ');
+            }
+            corrected.push_str(piece);
+        }
         ExampleError {
             suggestion: Suggestion::Correction(corrected),
             ..self.error(token, reason, "")
