@@ -14,6 +14,8 @@ use crate::format;
 /// The height of a run's name above its ring, and of its count below.
 const NAME_HEIGHT: f64 = 30.0;
 const COUNT_HEIGHT: f64 = 62.0;
+/// The smallest radius of a client that has room for its answer.
+const MIN_CLIENT_RADIUS: f64 = 33.0;
 
 pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
@@ -59,7 +61,14 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         is_partitioned: side.is_partitioned,
         drawn_line: None,
     };
-    let ring = InnerRing::new(plan, centre, reach);
+    let mut ring = InnerRing::new(plan, centre, reach);
+    // During a partition a client may stand outside the ring, which then shrinks to make room.
+    for seat in &ring.arrangement.seats {
+        let offset = seat.centre.x.abs().max(seat.centre.y.abs()).max(1.0);
+        let largest_scale =
+            ((reach - MIN_CLIENT_RADIUS) / offset).min(reach / (offset + seat.radius));
+        ring.scale = ring.scale.min(largest_scale);
+    }
     ring.draw_track(scene, side.is_partitioned);
     let answer = side.copies.answer.as_ref();
     let seat = answer
@@ -87,7 +96,7 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
             draw_replica(scene, copy, marks, at, radius);
         }
     }
-    draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(33.0));
+    draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(MIN_CLIENT_RADIUS));
 }
 
 fn draw_replica(scene: &mut Scene, copy: &CopyFrame, marks: &ValueMarks, at: Point, radius: f64) {

@@ -1,6 +1,6 @@
 //! Every scene can be read: in every built-in scenario, and on a laptop, on Stage and on a phone.
 
-use ringside_lab::BUILT_IN;
+use ringside_lab::{BUILT_IN, Command, NodeId};
 use ringside_viewer::Shortcut;
 use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
@@ -106,6 +106,24 @@ fn large_clusters_can_be_read() {
         for lens in VIEWS {
             tab.look(lens);
             assert_readable(&tab, &cluster);
+        }
+    }
+}
+
+/// The client of a small side stands outside the ring, where Twins has little room.
+#[test]
+fn every_view_can_be_read_with_a_client_on_either_side_of_any_partition() {
+    let nodes = || (0..5).map(NodeId);
+    for bits in 1..16 {
+        let mut tab = Tab::quiet();
+        let side = nodes().filter(|node| bits & (1 << node.0) != 0);
+        tab.send(Command::Partition(side.collect()));
+        for coordinator in nodes() {
+            tab.write_at(coordinator, "green");
+            for lens in VIEWS {
+                tab.look(lens);
+                assert_readable(&tab, &format!("partition {bits:05b}, write at {coordinator}"));
+            }
         }
     }
 }
