@@ -248,7 +248,12 @@ impl Session {
     fn overlap_with_own_write(&self, command: &Command) -> Option<Cause> {
         let UserRequest { key, client, .. } =
             write_of(command).filter(|write| !write.operation.is_update())?;
-        self.lab().is_writing(key, client).then(|| Cause::Write(key.to_owned(), client))
+        let command = self.lab().commands().len();
+        self.lab().is_writing(key, client).then(|| Cause::Write {
+            key: key.to_owned(),
+            client,
+            command,
+        })
     }
 
     /// Executes a command on a new branch, and keeps the run as it was. A refused command starts no branch.

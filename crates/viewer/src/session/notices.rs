@@ -31,8 +31,8 @@ pub(crate) enum Cause {
     Position(Position),
     /// The schedule had a command at this moment. This ends when the run goes back before it.
     Schedule(Instant),
-    /// This client is writing this key.
-    Write(String, ClientId),
+    /// This client is writing this key again, with the command that has this index in the run.
+    Write { key: String, client: ClientId, command: usize },
     /// No link has a fault.
     HealthyLinks,
     /// The key field is empty.
@@ -100,7 +100,9 @@ impl Session {
             Cause::Event | Cause::Action | Cause::Refusal => true,
             Cause::Position(position) => *position == self.run.position(),
             Cause::Schedule(at) => self.lab().refusals().last().is_some_and(|last| last.at >= *at),
-            Cause::Write(key, client) => self.lab().is_writing(key, *client),
+            Cause::Write { key, client, command } => {
+                *command < self.lab().commands().len() && self.lab().is_writing(key, *client)
+            }
             Cause::HealthyLinks => self.are_links_healthy(),
             Cause::NoKey => self.selection.key.is_empty(),
             Cause::MissingPart(part) => !self.parts.is_installed(*part),

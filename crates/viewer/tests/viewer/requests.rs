@@ -3,7 +3,8 @@
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_viewer::state::notice::Tone;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{Effect, FormMessage, Message, SelectionMessage};
+use ringside_viewer::state::time::Stride;
+use ringside_viewer::{Effect, FormMessage, Message, SelectionMessage, Shortcut, TimeMessage};
 
 use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
 
@@ -85,6 +86,18 @@ fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
     tab.play_for_ms(200);
     assert_eq!(tab.notice(), "");
     assert_eq!(tab.values_at(E).len(), 2, "they are siblings");
+}
+
+#[test]
+fn a_step_back_before_the_second_write_removes_the_notice_about_it() {
+    let mut tab = Browser::default().open("?lesson=stale");
+    tab.wait_until(|view| view.lesson.is_some());
+    tab.send(Shortcut::Stride { forward: true });
+    tab.send(TimeMessage::StepForward(Stride::Event));
+    tab.click_write();
+    assert_says(tab.notice(), "The last write is still on its way");
+    tab.send(TimeMessage::StepBack(Stride::Event));
+    assert_eq!(tab.notice(), "");
 }
 
 #[test]
