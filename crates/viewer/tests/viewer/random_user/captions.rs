@@ -110,9 +110,9 @@ impl Claims<'_> {
         } else if let Some([value]) = parts(text, "The read gets *.") {
             gets(value) && !is_stale
         } else if let Some([nodes]) = parts(text, "The answer came from *.") {
-            items(nodes) == voters(operation)
+            names_voters(nodes, operation)
         } else if let Some((nodes, _)) = text.split_once(" confirmed it.") {
-            items(nodes) == voters(operation)
+            names_voters(nodes, operation)
         } else if let Some([node]) = parts(text, "Sloppy quorum: the fallback * counts as a vote.")
         {
             voters(operation).contains(&node.to_owned()) && !operation.hints.is_empty()
@@ -214,6 +214,15 @@ impl Claims<'_> {
             return None;
         })
     }
+}
+
+/// Whether a caption names all voters, or names some and counts the others: `A, B and 2 more`.
+fn names_voters(named: &str, operation: &OperationFrame) -> bool {
+    let voters = voters(operation);
+    let Some([first, more]) = parts(named, "* and * more") else { return items(named) == voters };
+    let first = items(first);
+    let others = voters.iter().filter(|voter| !first.contains(voter)).count();
+    more.parse() == Ok(others) && first.len() + others == voters.len()
 }
 
 fn voters(operation: &OperationFrame) -> Vec<String> {
