@@ -1,4 +1,4 @@
-//! `ringside advise`.
+//! `ringside advise`: recommends N, R and W for a set of latencies and an SLO.
 
 use std::num::NonZero;
 use std::ops::RangeInclusive;
@@ -23,11 +23,11 @@ use crate::source::Source;
 use crate::terminal::{note, print, print_wrapped};
 use crate::values;
 
-/// The most replicas that are considered unless told otherwise.
+/// The largest N that is considered if `-n` is not given.
 const MOST_REPLICAS: u16 = 7;
-/// The most rows of the table for people.
+/// The maximum number of choices in the text table.
 const ROWS: usize = 20;
-/// The width of a terminal in characters.
+/// The assumed width of a terminal, in characters.
 const TERMINAL: usize = 80;
 
 #[derive(Args, Debug)]
@@ -138,7 +138,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     Ok(if advice.met() > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// Reads an objective, or that of a scenario.
+/// Parses the value of `--slo`, which is either an SLO as text or the name of a scenario that has an SLO.
 fn objective(text: &str) -> Result<Objective, Problem> {
     let path = Path::new(text);
     if BuiltIn::find(text).is_none() && !input::is_standard(path) && !path.exists() {
@@ -157,14 +157,14 @@ fn objective(text: &str) -> Result<Objective, Problem> {
     objective.ok_or_else(|| format!("--slo {text}: none of its SLOs can be predicted"))
 }
 
-/// Reads a range of numbers of replicas.
+/// Parses a range of replica counts, such as `3` or `1..5`. Both ends are included.
 fn sizes(text: &str) -> Result<RangeInclusive<u16>, String> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let (from, to) = (values::replicas(from)?, values::replicas(to.trim_start_matches('='))?);
     if from <= to { Ok(from..=to) } else { Err(format!("{from} is above {to}")) }
 }
 
-/// The meaning of the table's columns.
+/// The legend that explains the table's columns.
 const LEGEND: [&str; 3] = [
     "at once, and columns such as 500ms: the share of reads that are fresh that long after a \
      write.",
@@ -172,7 +172,8 @@ const LEGEND: [&str; 3] = [
     "msgs: the messages of one read and one write. down 2/1: reads tolerate 2 replicas down, writes 1.",
 ];
 
-/// Returns the advice as a table for people, with what there is to say about its first row.
+/// Formats the advice as a text table, followed by details on the best choice. `names` names the latencies and the
+/// assumptions made about them.
 fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
     let met = advice.met();
     let down = match advice.down {
@@ -226,14 +227,14 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
     lines.join("\n")
 }
 
-/// Returns the reasons against a row, if there are any.
+/// Explains why a choice misses the SLO, or returns `None` if the choice meets it.
 fn misses(row: &Row) -> Option<String> {
     let verdict = if row.is_undecided() { "It may miss" } else { "It misses" };
     (!row.meets()).then(|| format!("{verdict} the SLO: {}.", row.reasons().join("; ")))
 }
 
-/// Returns the lines of the table. Each column is as wide as its widest cell, and columns move together if the table would
-/// be wider than a terminal.
+/// Returns the lines of the table. Each column is as wide as its widest cell. The gaps between columns shrink if the
+/// table would be wider than a terminal.
 fn table(advice: &Advice) -> Vec<String> {
     let mut cells = advice.table();
     cells.truncate(ROWS + 1);
@@ -242,7 +243,7 @@ fn table(advice: &Advice) -> Vec<String> {
     let is_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL + 3;
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, width))| {
-            // N, R and W are one name.
+            // The first three columns (N, R and W) identify the choice, so they stay close together.
             let gap = if column < 3 || is_wide { 1 } else { 2 };
             format!("{cell:>width$}", width = width + gap)
         });

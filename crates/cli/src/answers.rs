@@ -100,7 +100,7 @@ pub(crate) fn with_times(answers: &[Answer]) -> Vec<String> {
     table(&answers.iter().map(timed).collect::<Vec<_>>())
 }
 
-/// A place, a question, and the answer if there is one.
+/// A request's location (its line or its time), its question, and its answer if there is one.
 type Row<'answer> = (String, String, Option<&'answer Answer>);
 
 fn timed(answer: &Answer) -> Row<'_> {

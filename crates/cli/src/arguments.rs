@@ -81,7 +81,7 @@ pub(crate) enum Task {
     Licences,
 }
 
-// The run that a command is about. (Clap would take a doc comment for the help of the whole command.)
+// The arguments that select a run. This is not a doc comment, because clap would use it as the command's help.
 #[derive(Args, Debug)]
 pub(crate) struct ChosenRun {
     /// A built-in scenario, a scenario file, a typed example, or a link in quotes; - for stdin

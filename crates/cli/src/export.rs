@@ -91,7 +91,7 @@ impl From<StoreName> for Store {
     }
 }
 
-/// Writes the objectives of a scenario in a format, and a test of its rules.
+/// Writes a scenario's SLOs in the chosen format, and a test of the rules.
 pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
     let Export { format, chosen, store, out, test, until, compressed } = arguments;
     if test.is_some() && *format != Format::Prometheus {

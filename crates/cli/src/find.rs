@@ -1,4 +1,4 @@
-//! `ringside find`.
+//! `ringside find`: searches seeds or message interleavings for a run that meets a condition.
 
 use std::num::NonZero;
 use std::process::ExitCode;
@@ -24,16 +24,16 @@ use crate::stop::{STOPPED, Stop};
 use crate::terminal::{note, print_wrapped, warn};
 use crate::values;
 
-/// The exit status of a search without a result.
+/// The exit status if no run meets the condition.
 const NOTHING: u8 = 1;
 
-/// The exit status of a search through orders that has no answer.
+/// The exit status if model checking cannot decide.
 const UNDECIDED: u8 = 3;
 
-/// The number of journal entries that a thread examines before it looks whether it should stop.
+/// The number of journal entries that a thread examines before it checks whether it should stop.
 const SLICE: u64 = 20_000;
 
-/// The most slices of a scenario's own run that are examined after model checking has found nothing.
+/// The maximum number of slices of the scenario's own run to examine after model checking has found nothing.
 const OWN_RUN_SLICES: u32 = 250;
 
 #[derive(Args, Debug)]
@@ -93,9 +93,9 @@ pub(crate) struct Find {
 /// The result of a search, as JSON.
 #[derive(Serialize)]
 struct Answer {
-    /// The condition in words.
+    /// A description of the condition.
     condition: String,
-    /// The number of seeds up to the one that was found, or of all.
+    /// The number of seeds searched, up to and including the matching seed if there is one.
     searched: u64,
     found: Option<Run>,
 }
@@ -159,7 +159,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
     Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(NOTHING) })
 }
 
-/// Searches every interleaving of a few requests of a scenario.
+/// Model checks the scenario's requests: searches every message interleaving for the condition, and prints the result.
 fn in_all_orders(
     arguments: &Find,
     scenario: Scenario,
@@ -230,7 +230,8 @@ fn in_all_orders(
     Ok(ExitCode::from(answer.is_possible().map_or(UNDECIDED, |it| if it { 0 } else { NOTHING })))
 }
 
-/// Whether the run of a scenario shows the anomaly of a question. Of a very long run only the beginning is examined.
+/// Whether the scenario's own run shows the anomaly that `question` asks about. If the run is very long, only its
+/// beginning is examined.
 fn shows(lab: &mut Lab, question: Question) -> bool {
     let end = Instant::ZERO + lab.scenario().duration;
     for _ in 0..OWN_RUN_SLICES {
@@ -249,7 +250,7 @@ impl From<Found> for Run {
     }
 }
 
-/// Returns the scenario that the command line names. What a link has by hand is part of its schedule.
+/// Returns the scenario that the command line names. For a link, the user's commands become scheduled events.
 fn scenario(source: &Source) -> Result<Scenario, Problem> {
     let Some((mut lab, moment)) = source.open_link()? else {
         return source.checked();
@@ -258,18 +259,18 @@ fn scenario(source: &Source) -> Result<Scenario, Problem> {
     Ok(scenario_of(&lab))
 }
 
-/// The end of a search.
+/// The outcome of a search through seeds.
 enum SearchResult {
     /// The run of the lowest seed that meets the condition.
     Found(Found),
-    /// No run meets it.
+    /// No run meets the condition.
     Nothing,
-    /// The search was stopped after the runs of this many seeds.
+    /// The search was interrupted after this many seeds.
     Stopped(u64),
 }
 
-/// Searches this many seeds from `from` on, on several threads. The result does not depend on their number: a seed is
-/// left out only if a lower one has met the condition.
+/// Searches consecutive seeds on several threads. The result does not depend on the number of threads, because a seed
+/// is skipped only if a lower seed has already met the condition.
 fn search(
     query: &Query,
     from: u64,
@@ -277,6 +278,7 @@ fn search(
     threads: NonZero<usize>,
     stop: &Stop,
 ) -> Result<SearchResult, ScenarioError> {
+    // Seeds are identified by their offset from the first seed. The best offset is the lowest that has ended the search.
     let (next, best) = (AtomicU64::new(0), AtomicU64::new(seeds));
     let run = |place: u64| -> Result<Option<Progress>, ScenarioError> {
         let mut run = query.begin(from.wrapping_add(place))?;
@@ -335,7 +337,7 @@ fn search(
     }
 }
 
-/// Creates a progress bar on the error stream, which is visible only on a terminal.
+/// Creates a progress bar on stderr. The bar is visible only on a terminal.
 fn new_bar(seeds: u64) -> ProgressBar {
     let bar = ProgressBar::new(seeds);
     match ProgressStyle::with_template("{bar:40} {pos} of {len} seeds  {eta} left") {

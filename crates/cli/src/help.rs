@@ -12,11 +12,11 @@ use crate::terminal::WIDEST;
 /// The help of one command, beyond its options.
 pub(crate) struct Topic {
     pub(crate) name: &'static str,
-    /// Two command lines. A test runs all of them in one folder, in this order.
+    /// Two example command lines. A test runs the examples of all topics in one folder, in the order listed here.
     pub(crate) examples: [&'static str; 2],
-    /// The exit statuses other than 0 and 2.
+    /// A description of the exit statuses other than 0 and 2, or an empty string if there are none.
     statuses: &'static str,
-    /// The page of the manual.
+    /// The name of the command's manual page in `docs/`, without the extension.
     pub(crate) page: &'static str,
 }
 
@@ -31,6 +31,7 @@ const fn topic(
 
 const STOPPED: &str = "130 if it was interrupted";
 
+/// The commands, under the headings that `ringside --help` groups them by.
 const GROUPS: [(&str, &[Topic]); 5] = [
     (
         "Simulate",
@@ -217,7 +218,7 @@ const HEADING: Style = Style::new().bold().underline();
 const LITERAL: Style = Style::new().bold();
 
 impl Topic {
-    /// Says what the exit statuses mean.
+    /// Describes all exit statuses of the command.
     pub(crate) fn statuses(&self) -> String {
         let others =
             if self.statuses.is_empty() { String::new() } else { format!("; {}", self.statuses) };
@@ -230,7 +231,7 @@ pub(crate) fn topics() -> impl Iterator<Item = &'static Topic> {
     GROUPS.iter().flat_map(|(_, topics)| *topics)
 }
 
-/// Returns the command line with its whole help.
+/// Builds the clap command with its complete help.
 pub(crate) fn command() -> Command {
     let mut command = Arguments::command().max_term_width(WIDEST);
     let mut list = String::new();
@@ -253,6 +254,7 @@ pub(crate) fn command() -> Command {
         .after_help("Start with `ringside tell partition`. `ringside help COMMAND` explains a command, and docs/ has the manual.")
 }
 
+/// Returns the help text that follows a command's options: examples, exit statuses and the manual page.
 fn after_options(topic: &Topic) -> String {
     let mut text = String::new();
     if topic.name == "find" {
@@ -268,7 +270,7 @@ fn after_options(topic: &Topic) -> String {
     text
 }
 
-/// Returns a hint for a command line that a newcomer may try, and that is not a command.
+/// Returns a hint for a common mistake, such as a misspelt subcommand, or `None` if no hint applies.
 pub(crate) fn hint(words: &[String]) -> Option<String> {
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match words[..] {

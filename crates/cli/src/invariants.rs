@@ -35,7 +35,7 @@ struct Row<'a> {
     id: &'static str,
     name: &'static str,
     promised: bool,
-    /// The reason why it is not promised.
+    /// The reason why the invariant is not guaranteed.
     exception: Option<&'a str>,
     /// Whether it has held, or `None` if this is not known.
     holds: Option<bool>,
@@ -44,7 +44,7 @@ struct Row<'a> {
     why: Option<String>,
 }
 
-/// Runs a scenario and lists what its configuration promises, and what has held.
+/// Runs a scenario, and lists which invariants its configuration guarantees and which have held.
 pub(crate) fn list(arguments: &Invariants) -> Result<(), Problem> {
     let (mut lab, until) = arguments.chosen.open(arguments.until)?;
     lab.advance_to(until);

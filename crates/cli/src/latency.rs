@@ -1,4 +1,4 @@
-//! The latencies that commands take: presets, built-in scenarios, and files in many formats.
+//! Reads the latencies that `--latency` names: a preset, a built-in scenario, or files in many formats.
 
 use std::path::Path;
 
@@ -15,7 +15,7 @@ use crate::input;
 use crate::problem::Problem;
 use crate::terminal::{note, warn};
 
-// The latencies of a command. (Clap would take a doc comment for the help of the whole command.)
+// The arguments that select latencies. This is not a doc comment, because clap would use it as the command's help.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct LatencyArguments {
     /// A preset (LNKD-SSD, LNKD-DISK, YMMR, WAN), a file with measurements, or a scenario
@@ -29,7 +29,7 @@ pub(crate) struct LatencyArguments {
     pub(crate) options: LatencyOptions,
 }
 
-// What a file does not say about itself.
+// Options that supply information which is missing from a latency file.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct LatencyOptions {
     /// The file format, if auto-detection is ambiguous: hdr, nodetool, prometheus, ycsb, json, delays, percentiles or
@@ -73,7 +73,7 @@ pub(crate) struct LatencyOptions {
 }
 
 impl LatencyOptions {
-    /// Lists the options that were given.
+    /// Lists the flags that were given on the command line.
     pub(crate) fn given(&self) -> Vec<&'static str> {
         let all = [
             ("--format", self.format.is_some()),
@@ -99,7 +99,7 @@ enum ReadsTo {
     Quorum,
 }
 
-/// A part of a log, in seconds after its beginning.
+/// A time range within a log, in seconds since the log's start.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Interval {
     from_s: Option<f64>,
@@ -108,18 +108,18 @@ pub(crate) struct Interval {
 
 /// The latencies that a command was given.
 pub(crate) struct Chosen {
-    /// The name of the preset, or those of the files.
+    /// The name of the preset, or the names of the files.
     pub(crate) name: String,
-    /// The delays of the four legs, for each assumption that the files allow.
+    /// The delays of the four message legs (W, A, R and S), with one model for each assumption that the files allow.
     pub(crate) models: Models,
-    /// The notes on the files: their content, what was left out, and what is assumed.
+    /// Notes on the files: what they contain, what was left out, and what is assumed.
     notes: Vec<String>,
-    /// The options that were given with a preset, on which they have no effect.
+    /// The options that were given together with a preset, and so have no effect.
     unused_options: Vec<&'static str>,
 }
 
 impl Chosen {
-    /// Prints the notes to the standard error.
+    /// Prints the warnings and notes to stderr.
     pub(crate) fn print_notes(&self) {
         for option in &self.unused_options {
             warn(&format!("{option} has no effect on a preset"));
@@ -129,7 +129,7 @@ impl Chosen {
         }
     }
 
-    /// Names the data centre of all delays.
+    /// Prefixes the assumption of each model with the data centre's tag.
     fn of_centre(mut self, tag: &str) -> Self {
         for words in self.models.all.iter_mut().map(|it| &mut it.assumption) {
             *words = if words.is_empty() { tag.to_owned() } else { format!("{tag}, {words}") };
@@ -149,11 +149,11 @@ impl Chosen {
     }
 }
 
-/// Reads the latencies of a command.
+/// Reads the latencies that the arguments name. Several tags give one set of models for each data centre.
 ///
 /// # Errors
 ///
-/// Names the file at fault with the line, or the option that is missing.
+/// Returns an error that names the invalid file and line, or the missing option.
 pub(crate) fn read(arguments: &LatencyArguments) -> Result<Chosen, Problem> {
     let (first, others) = match &arguments.options.tag[..] {
         [] => return read_tag(arguments, None),
@@ -164,7 +164,7 @@ pub(crate) fn read(arguments: &LatencyArguments) -> Result<Chosen, Problem> {
     others.iter().try_fold(of(first)?, |chosen, tag| Ok(chosen.and(of(tag)?)))
 }
 
-/// Reads the latencies of one tag, or all of them.
+/// Reads the series with this tag, or all series if `tag` is `None`.
 fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, Problem> {
     let LatencyArguments { latency, options } = arguments;
     let name = latency.join(" and ");
@@ -237,7 +237,7 @@ const fn option(setting: Setting) -> &'static str {
     }
 }
 
-/// Returns the reason why a file was refused, with the option that settles it.
+/// Explains why a file was refused, and names the option that would fix the problem.
 fn refusal(name: &str, error: &Unread) -> Problem {
     let Some(setting) = error.setting else { return format!("--latency {name}: {error}") };
     let values = match setting {

@@ -35,7 +35,7 @@ fn command() -> Command {
     command
 }
 
-/// Renders the page of a command, with the examples and exit statuses of its topic.
+/// Renders a command's man page, with the examples and exit statuses of its topic.
 fn page(command: &Command, topic: Option<&Topic>) -> io::Result<String> {
     let mut page = Vec::new();
     Man::new(command.clone()).render(&mut page)?;

@@ -34,7 +34,7 @@ pub(crate) struct OrdersOptions {
     states: u32,
 }
 
-/// The default limit of states. Three copies with the default settings need fewer.
+/// The default limit on states. Three replicas with the default settings need fewer.
 const STATES: u32 = 300_000;
 
 /// An answer, as JSON.
@@ -46,7 +46,7 @@ pub(crate) struct Summary {
     moves: Option<u32>,
     states: Option<u32>,
     link: Option<String>,
-    /// The moves of the shortest run, or else what the answer rests on.
+    /// The steps of the shortest run, or an explanation of the answer if there is no such run.
     words: Vec<String>,
     /// The starting state of the shortest run in sentences, if it is unusual.
     #[serde(skip_serializing_if = "Vec::is_empty")]

@@ -24,7 +24,7 @@ struct Summary<'a> {
     #[serde(flatten)]
     report: Report,
     ring: RingReport,
-    /// The read-modify-writes, if there are any.
+    /// The counts of read-modify-write updates, if any succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     updates: Option<Updates>,
     #[serde(flatten)]
@@ -34,7 +34,7 @@ struct Summary<'a> {
     requests: Vec<Entry<'a>>,
 }
 
-/// A command of the schedule that was refused.
+/// A scheduled command that was refused.
 #[derive(Serialize)]
 struct Refused<'a> {
     at_ms: f64,
@@ -42,14 +42,14 @@ struct Refused<'a> {
     reason: &'a str,
 }
 
-/// The state of the SLO, on both windows.
+/// The SLO status for both the full and the compressed window.
 #[derive(Serialize)]
 struct Boards {
     full: BoardOutput,
     compressed: BoardOutput,
 }
 
-/// The state of the SLO on one window.
+/// The SLO status for one window.
 #[derive(Serialize)]
 struct BoardOutput {
     window_ms: f64,
@@ -78,7 +78,7 @@ impl From<Board> for BoardOutput {
     }
 }
 
-/// Prints the link that opens the run in the page at its current moment.
+/// Prints a link that opens the run in the app at its current time.
 pub(crate) fn link(lab: &mut Lab) -> Result<(), Problem> {
     print(&format!("#{}", lab.link()))?;
     explain_link();
@@ -90,7 +90,7 @@ pub(crate) fn explain_link() {
     note("to open the link, append it to the app's address, as in http://127.0.0.1:8080/#...");
 }
 
-/// Prints the link that opens a scenario in the page at its beginning.
+/// Prints a link that opens a scenario in the app at its start.
 pub(crate) fn print_link(scenario: Scenario) -> Result<(), Problem> {
     link(&mut Lab::open(scenario).map_err(|error| error.to_string())?)
 }
@@ -118,7 +118,7 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
         requests: answers.iter().map(Entry::of).collect(),
     };
     let mut summary = serde_json::to_value(&summary).map_err(|error| error.to_string())?;
-    // The counters of hinted handoff and the hints that are left belong together for a reader.
+    // Move the figures of the hint queue into the `hints` object, where a reader expects them.
     if let (Some(queue), Some(hints)) = (
         summary.as_object_mut().and_then(|it| it.remove("hint_queue")),
         summary["hints"].as_object_mut(),
@@ -129,8 +129,8 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
     print_json(&summary)
 }
 
-/// Prints the answers of the run's requests. A typed example without a workload needs no more. Any other run gets a table
-/// with a section for each active mechanism, and with percentiles and SLOs if it has a workload.
+/// Prints the run as text. For a typed example without a workload, only the answers to its requests are printed. Any
+/// other run also gets a section for each active mechanism, and percentiles and SLOs if it has a workload.
 pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
     let answers = recorder.answers(lab);
     let has_workload = recorder.has_workload() || lab.load().on;
@@ -206,7 +206,7 @@ fn describe(Refusal { at, command, reason }: &Refusal) -> String {
     format!("{at}: {command}: {reason}")
 }
 
-/// Reports the refused commands of the schedule where no summary does.
+/// Prints a warning for each scheduled command that was refused. Use this if the output does not list them.
 pub(crate) fn note_refusals(lab: &Lab) {
     for refusal in lab.refusals() {
         warn(&format!("refused at {}", describe(refusal)));
@@ -263,7 +263,7 @@ fn staleness(lab: &Lab) -> Vec<String> {
     lines
 }
 
-/// Counts the anomalies that have occurred, other than stale reads.
+/// Returns a line with the count of each kind of anomaly that occurred, other than stale reads.
 fn anomalies(lab: &Lab) -> Vec<String> {
     let Measured { convergence_ms: convergence, sessions, conflicts, .. } = lab.measured();
     let broken = [
@@ -279,8 +279,8 @@ fn anomalies(lab: &Lab) -> Vec<String> {
         .collect()
 }
 
-/// Returns the lines about the SLO: on the compressed window if the run is shorter than the full one,
-/// which could not judge it.
+/// Returns the lines about the SLOs. A run that is shorter than the full window is too short to evaluate on that
+/// window, so the compressed window is used.
 fn objectives(lab: &Lab) -> Vec<String> {
     let full = lab.board(Timescale::Full);
     let is_short = lab.now().as_ms() < full.window_ms;
@@ -329,8 +329,8 @@ pub(crate) fn print_json(value: &impl Serialize) -> Result<(), Problem> {
     print(&serde_json::to_string_pretty(value).map_err(|error| error.to_string())?)
 }
 
-/// Returns a text for a cell of a CSV file. A spreadsheet would run one that begins like a formula, so that gets an
-/// apostrophe before it. A signed number, with or without a unit, stays as it is.
+/// Escapes text for a CSV cell. Text that begins like a formula gets a leading apostrophe, because a spreadsheet would
+/// otherwise evaluate it. A signed number, with or without a unit, stays unchanged.
 pub(crate) fn spreadsheet_text(text: &str) -> String {
     let number = text.trim_end_matches(char::is_alphabetic);
     let is_formula =

@@ -1,4 +1,4 @@
-//! `ringside quorum`.
+//! `ringside quorum`: shows what a choice of N, R and W guarantees.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ use crate::problem::Problem;
 use crate::terminal::{print_wrapped, warn};
 use crate::{values, warnings};
 
-/// The number of trials behind the chance with delays.
+/// The number of trials used to estimate the chance of a stale read with `--latency`.
 const TRIALS: u32 = 200_000;
 
 #[derive(Args, Debug)]
@@ -64,26 +64,26 @@ pub(crate) struct Quorum {
     orders: OrdersOptions,
 }
 
-/// The facts about a choice, as JSON.
+/// The facts about a choice of N, R and W, as JSON.
 #[derive(Serialize)]
 struct Summary {
     #[serde(flatten)]
     facts: QuorumFacts,
-    /// The chance that a read right after the write is stale, with the delays of `--latency`. If these allow several
-    /// assumptions, the greatest chance.
+    /// The chance that a read right after the write is stale, with the delays of `--latency`. If the delays allow
+    /// several assumptions, this is the highest chance.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale: Option<f64>,
-    /// The least chance under any of several assumptions.
+    /// The lowest chance of a stale read, if the delays allow several assumptions.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale_least: Option<f64>,
-    /// The answers of the search through all orders, or `None` if orders are not tried.
+    /// The answers from model checking, or `None` if model checking does not support this configuration.
     orders: Option<BTreeMap<&'static str, orders::Summary>>,
-    /// The reason why they are not.
+    /// The reason why model checking does not support this configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
     orders_reason: Option<String>,
 }
 
-/// Prints what N, R and W buy.
+/// Prints the guarantees and the fault tolerance of a choice of N, R and W.
 pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     let (n, r, w) = (arguments.n, arguments.r, arguments.w);
     let facts = QuorumFacts::new(n, r, w).map_err(|error| format!("--{error}"))?;
@@ -143,7 +143,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     print_wrapped(&lines.join("\n"))
 }
 
-/// Returns a scenario with the changes of `--set`.
+/// Returns a copy of a scenario with the changes of `--set` applied.
 fn changed(base: &Scenario, settings: &[String]) -> Result<Scenario, Problem> {
     let mut file = serde_json::to_value(base).map_err(|error| error.to_string())?;
     apply_settings(&mut file, settings)?;
@@ -157,7 +157,7 @@ fn changed(base: &Scenario, settings: &[String]) -> Result<Scenario, Problem> {
 
 /// Returns the scenario whose settings are model checked: the store's defaults with the changes of `--set`.
 fn checked_scenario(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario, Problem> {
-    // A scenario can't have as many replicas as the other facts allow, and model checking supports only a few of them.
+    // N may exceed a scenario's limit on nodes. Clamping is harmless, because model checking supports far fewer replicas.
     let n = facts.n.min(MAX_NODES);
     let sizes = QuorumFacts { n, r: facts.r.min(n), w: facts.w.min(n), ..*facts };
     let mut base = sizes.scenario().map_err(|error| error.to_string())?;
@@ -171,7 +171,7 @@ fn checked_scenario(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario,
     Ok(scenario)
 }
 
-/// Returns the setting that is model checked, or the reason why it can't be.
+/// Returns the configuration to model check. The inner error explains why model checking does not support it.
 fn setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<Setting, String>, Problem> {
     let lab = Lab::open(scenario).map_err(|error| format!("--set: {error}"))?;
     Ok(Setting::of_run(&lab).and_then(|setting| setting.with_faults(arguments.orders.faults())))

@@ -16,7 +16,7 @@ struct Row {
     group: String,
     title: String,
     description: String,
-    /// The sight that the card promises, for a scenario of the gallery.
+    /// A description of what the scenario shows, if the scenario is in the gallery.
     #[serde(skip_serializing_if = "Option::is_none")]
     shows: Option<String>,
 }

@@ -15,17 +15,17 @@ use crate::terminal::warn;
 use crate::warnings;
 use crate::workload::replace_load;
 
-/// The least similarity, from 0 to 1, of a name to the one that is proposed instead.
+/// The minimum similarity, from 0 to 1, at which a built-in scenario is suggested for an unknown name.
 const SIMILAR: f64 = 0.8;
 
 /// The text of a scenario or a link.
 pub(crate) struct Source<'a> {
-    /// The name for messages.
+    /// The name used in error messages and warnings.
     name: String,
     text: String,
-    /// Whether the text stood on the command line, so that it can only be a link.
+    /// Whether the text was itself a command-line argument, in which case it can only be a link.
     is_argument: bool,
-    /// The workload that replaces the load, before the changes of `--set`.
+    /// The value of `--workload`. It replaces the scenario's workload before `--set` is applied.
     workload: Option<&'a str>,
     /// The changes of `--set`.
     settings: Vec<String>,
@@ -56,7 +56,7 @@ impl Source<'_> {
         Ok(Self { name, text, is_argument, workload: None, settings: changes.settings() })
     }
 
-    /// Returns the text if it is a link. A file may hold one, too.
+    /// Returns the text if it is a link, whether it came from the command line or from a file.
     pub(crate) fn link(&self) -> Option<&str> {
         let is_link = !is_json_object(&self.text)
             && (self.is_argument
@@ -65,7 +65,7 @@ impl Source<'_> {
         is_link.then_some(&self.text)
     }
 
-    /// Returns the scenario with its settings. It is not checked yet.
+    /// Returns the scenario as JSON, with `--workload` and `--set` applied. The scenario is not validated yet.
     pub(crate) fn scenario(&self) -> Result<Value, Problem> {
         let is_json = matches!(self.text.trim_start().chars().next(), Some('{' | '[' | '/') | None);
         let mut scenario = match read_json(&self.text) {
@@ -83,7 +83,8 @@ impl Source<'_> {
         Ok(scenario)
     }
 
-    /// Compiles the text as a typed example. Its lines get their times with the changed cluster, store and network.
+    /// Compiles the text as a typed example. Changes to the cluster, store, network and seed are applied first, because
+    /// they affect the time at which each line runs.
     fn typed_example(&self) -> Result<Value, Problem> {
         let name = &self.name;
         if TextbookHistory::is_one(&self.text) {
@@ -115,8 +116,8 @@ impl Source<'_> {
         as_file(&script.compile_on(setup).map_err(|error| format!("{name}: {error}"))?.scenario)
     }
 
-    /// Returns the checked scenario with its settings, and prints the warnings about it. All output uses its names
-    /// from then on.
+    /// Returns the validated scenario with all changes applied, and prints any warnings. From then on, all output uses
+    /// the scenario's names.
     pub(crate) fn checked(&self) -> Result<Scenario, Problem> {
         let scenario =
             Scenario::from_value(self.scenario()?).map_err(|error| self.problem(&error))?;
@@ -127,7 +128,7 @@ impl Source<'_> {
         Ok(scenario)
     }
 
-    /// Opens the run of a link, and returns it with its moment, or `None` if the text is no link.
+    /// Opens a link, and returns its run and the time that it points to. Returns `None` if the text is not a link.
     pub(crate) fn open_link(&self) -> Result<Option<(Lab, Instant)>, Problem> {
         let Some(link) = self.link() else { return Ok(None) };
         if !self.settings.is_empty() {
@@ -144,11 +145,11 @@ impl Source<'_> {
         Ok(Some((lab, moment)))
     }
 
-    /// Returns an error of the scenario with its place: the file, the line and the field.
+    /// Formats a scenario error with its location: the file, the line and the field.
     pub(crate) fn problem(&self, error: &ScenarioError) -> Problem {
         let name = &self.name;
         let path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
-        // The text of a field that was set is not in the file.
+        // A field that came from `--set` has no line in the file.
         let mut paths =
             self.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
         let set = paths.rfind(|set| path.starts_with(set) || set.starts_with(&path));
@@ -169,7 +170,7 @@ impl ChosenRun {
         Ok(Source { workload: self.workload.as_deref(), ..source })
     }
 
-    /// Opens the run, and returns it with the moment to run it to.
+    /// Opens the run, and returns it with the time at which it should stop.
     pub(crate) fn open(&self, until: Option<Duration>) -> Result<(Lab, Instant), Problem> {
         let source = self.source()?;
         let until = until.map(|until| Instant::ZERO + until);
@@ -193,12 +194,13 @@ impl ChosenRun {
     }
 }
 
-/// Whether a text has the part of an address that holds a run.
+/// Whether a text contains a URL fragment, which is where a link stores its run.
 fn has_fragment(text: &str) -> bool {
     text.contains('#') || text.contains("%23")
 }
 
-/// Returns the end of the error of an unknown name: the most similar built-in scenario, and how to list them.
+/// Returns the end of the error message for an unknown scenario. It suggests the most similar built-in scenario, and
+/// says how to list them all.
 pub(crate) fn proposal(name: &str) -> String {
     let lower = name.to_lowercase();
     let similar = BUILT_IN

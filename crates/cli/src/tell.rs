@@ -1,4 +1,4 @@
-//! `ringside tell`.
+//! `ringside tell`: prints a scenario's story step by step.
 
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::source::Source;
 use crate::terminal::{note, print_wrapped, warn};
 use crate::values;
 
-/// The exit status of a story with a step whose moment did not come.
+/// The exit status if the run never reaches a step of the story.
 const UNTOLD: u8 = 1;
 
 #[derive(Args, Debug)]
@@ -36,7 +36,7 @@ pub(crate) struct Tell {
     json: bool,
 }
 
-/// A told story, as JSON.
+/// A story with the time of each step, as JSON.
 #[derive(Serialize)]
 struct Story<'a> {
     title: &'a str,
@@ -44,25 +44,25 @@ struct Story<'a> {
     rules: &'a [String],
     #[serde(rename = "try")]
     suggestion: &'a str,
-    /// The real length at the default pace. Events without a story have none.
+    /// The playback time at the default pace, or `None` if the scenario has no story.
     length_ms: Option<f64>,
-    /// The reason why the story is not complete, or `None` if it is.
+    /// The reason why a step was not reached, or `None` if all steps were reached.
     untold: Option<String>,
 }
 
-/// A step with its moment.
+/// A step of a story, as JSON.
 #[derive(Serialize)]
 struct Step<'a> {
-    /// The virtual time.
+    /// The virtual time of the step.
     at_ms: f64,
     caption: &'a str,
     lens: Option<View>,
     key: Option<&'a str>,
-    /// The real time since the beginning of the story, at the default pace.
+    /// The playback time at which the step appears, at the default pace.
     shown_at_ms: Option<f64>,
 }
 
-/// Runs a scenario and prints its story, with the moment of each step.
+/// Runs a scenario and prints its story, with the time of each step.
 pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
     let ChosenRun { scenario: name, seed, .. } = &arguments.chosen;
     let source = arguments.chosen.source()?;
@@ -106,7 +106,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Tells a scenario without a story: its events, and the answers of its requests.
+/// Prints the events of a scenario that has no story, and the answers to its requests.
 fn tell_events(
     arguments: &Tell,
     source: &Source<'_>,
@@ -168,7 +168,7 @@ fn steps<'a>(telling: &'a Telling, shown_at_ms: &[f64]) -> Vec<Step<'a>> {
     steps.map(step).collect()
 }
 
-/// Returns the story as a text.
+/// Formats the story for a terminal.
 fn text(story: &Story) -> String {
     let mut lines = vec![story.title.to_owned(), String::new()];
     lines.extend(

@@ -64,7 +64,7 @@ pub(crate) fn until(text: &str) -> Result<Duration, String> {
     if until > LONGEST { Err(format!("the maximum duration is {LONGEST}")) } else { Ok(until) }
 }
 
-/// Reads the address of a page.
+/// Parses the URL of a web page.
 pub(crate) fn address(text: &str) -> Result<String, String> {
     let text = text.trim();
     let is_page = ["https://", "http://", "file://"].iter().any(|it| {

@@ -12,11 +12,11 @@ use crate::input;
 use crate::problem::Problem;
 use crate::terminal::note;
 
-/// Replaces the load of a scenario in its JSON form by a built-in workload or that of a file, and prints how it differs
-/// from where it comes from.
+/// Replaces the workload in a scenario's JSON by a built-in workload or one from a file. Prints notes on how the
+/// simulated workload differs from the original.
 pub(crate) fn replace_load(scenario: &mut Value, name: &str) -> Result<(), Problem> {
     let workload = find(name)?;
-    // What is no object is refused when the scenario is read.
+    // JSON that is not an object is refused later, when the scenario is read.
     let Some(fields) = scenario.as_object_mut() else { return Ok(()) };
     let present = fields.get("load").cloned().map(serde_json::from_value).transpose();
     let present: Load = present.map_err(|error| format!("load: {error}"))?.unwrap_or_default();

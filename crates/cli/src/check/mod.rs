@@ -27,9 +27,9 @@ use crate::output::print_json;
 use crate::problem::Problem;
 use crate::terminal::{print_wrapped, warn};
 
-/// The exit status if the promise does not hold.
+/// The exit status if the history violates the consistency model.
 const DOES_NOT_HOLD: u8 = 1;
-/// The exit status if it is unknown whether the promise holds.
+/// The exit status if it is unknown whether the history satisfies the consistency model.
 const UNKNOWN: u8 = 3;
 
 /// The files of a folder that may be the history: Jepsen's own first. `latest` is its link to the last test.
@@ -47,8 +47,7 @@ struct Summary<'a> {
     time_ms: f64,
 }
 
-/// The result of a checker: whether the promise holds (`None` if unknown), as JSON, and as lines for
-/// people.
+/// The result of a checker: whether the model holds (`None` if unknown), with the details as JSON and as lines of text.
 struct CheckResult {
     holds: Option<bool>,
     json: Value,

@@ -42,7 +42,7 @@ impl HistorySize {
         }
     }
 
-    /// Returns a remark on a promise that holds only because nothing was read.
+    /// Returns a remark if the model holds only because nothing was read.
     pub(super) fn remark(&self, holds: Option<bool>) -> Option<&'static str> {
         let is_empty = holds == Some(true) && self.reads == 0;
         is_empty

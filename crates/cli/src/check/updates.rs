@@ -7,8 +7,8 @@ use serde_json::json;
 use super::CheckResult;
 use super::witness::{lines, to_json};
 
-/// Adds the judgement on the read-modify-writes of a history to a result, if there are any. A promise does not hold if an
-/// update was lost, whatever the registers did.
+/// Adds the verdict on the history's read-modify-writes to a result, if there are any. A lost update violates the
+/// model, whatever the verdict on the registers is.
 pub(super) fn add(record: &RecordedHistory, initial: &Datum, result: &mut CheckResult) {
     let report = updates::check(&record.history, initial, Datum::as_list);
     let UpdateReport { updates, conflicting, undecided, keeps_siblings, is_lost, witness } = report;

@@ -1,32 +1,33 @@
-//! Class lists: one line or row for each student, with a link somewhere in it.
+//! Reads class lists, which have one line or row for each student, with a link somewhere in it.
 
 use ringside_lab::{Lab, has_link};
 
-/// Words in the headers of the columns with a student's name.
+/// Words that mark a column header as a student's name, in English and German.
 const NAMES: [&str; 8] =
     ["name", "surname", "firstname", "lastname", "fullname", "student", "vorname", "nachname"];
-/// Words in the header of the column with the links.
+/// Words that mark a column header as the link, in English and German.
 const LINKS: [&str; 5] = ["link", "links", "url", "submission", "abgabe"];
-/// The fewest letters of a link without an address.
+/// The minimum length of a bare link, which is an encoded run without a URL in front.
 const BARE_LINK: usize = 40;
-/// The most lines over which a mail has broken a link.
+/// The maximum number of extra lines over which a mail program may have wrapped a link.
 const BROKEN_LINES: usize = 200;
 
 /// A student's entry.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Entry {
-    /// The name, which is empty if the list has none.
+    /// The student's name, which is empty if the list has no names.
     pub(super) name: String,
     pub(super) link: Option<String>,
 }
 
-/// Reads the entries of a list. Its cells may be separated by tabs, semicolons or commas, and its first row may be a header.
+/// Reads the entries of a class list. Cells may be separated by tabs, semicolons or commas, and the first row may be a
+/// header.
 pub(super) fn read(text: &str) -> Vec<Entry> {
     let text = with_whole_links(text);
     let separator = separator(&text);
     let mut reader = csv::ReaderBuilder::new();
     reader.has_headers(false).flexible(true).delimiter(separator as u8);
-    // A text in memory has no errors if rows may differ in length.
+    // Reading cannot fail, because the text is in memory and rows may differ in length.
     let records = reader.from_reader(text.as_bytes()).into_records().flatten();
     let rows = records.map(|record| record.iter().map(str::to_owned).collect::<Vec<_>>());
     let is_filled = |row: &Vec<String>| row.iter().any(|cell| !cell.trim().is_empty());
@@ -38,7 +39,7 @@ pub(super) fn read(text: &str) -> Vec<Entry> {
     rows.map(|row| entry(row, &names, separator)).collect()
 }
 
-/// Returns how much a word looks like a link: 2 for a packed run, 1 for any other address, and 0 for neither.
+/// Scores how much a word looks like a link: 2 for an encoded run, 1 for any other URL, and 0 for anything else.
 pub(super) fn likeness(word: &str) -> u8 {
     let run = word.split('?').next().unwrap_or_default();
     let is_bare = run.len() >= BARE_LINK
@@ -53,6 +54,8 @@ pub(super) fn likeness(word: &str) -> u8 {
     }
 }
 
+/// Extracts the name and the link from a row. If no name columns are known, the name is the text before the link, or
+/// else the first text after it.
 fn entry(mut row: Vec<String>, names: &[usize], separator: char) -> Entry {
     let words = row
         .iter()
@@ -86,6 +89,7 @@ fn entry(mut row: Vec<String>, names: &[usize], separator: char) -> Entry {
     Entry { name, link: found.map(|(_, link)| link.trim_matches('"').to_owned()) }
 }
 
+/// Whether a row holds column headers. A cell such as "Student 1" counts as a name, not as a header.
 fn is_header(row: &[String]) -> bool {
     let has_links =
         row.iter().flat_map(|cell| cell.split_whitespace()).any(|word| likeness(word) > 0);
@@ -101,9 +105,10 @@ fn has_word(cell: &str, wanted: &[&str]) -> bool {
         .any(|word| wanted.contains(&&*word.to_lowercase()))
 }
 
-/// Returns the separator that most lines have.
+/// Returns the separator that occurs in the most lines.
 fn separator(text: &str) -> char {
     let lines = |separator: &char| {
+        // Proofpoint's mail filter adds `__;` to links, and that semicolon is not a separator.
         text.lines().filter(|line| line.replace("__;", "").contains(*separator)).count()
     };
     let most =
@@ -111,7 +116,7 @@ fn separator(text: &str) -> char {
     most.unwrap_or(',')
 }
 
-/// Joins the lines over which a mail has broken a link. The link's checksum tells where it ends.
+/// Joins links that a mail program has wrapped over several lines. A link is complete once its checksum is valid.
 fn with_whole_links(text: &str) -> String {
     let lines: Vec<&str> = text.lines().collect();
     let mut whole = String::new();

@@ -1,4 +1,4 @@
-//! `ringside grade`.
+//! `ringside grade`: grades the links that students hand in for a lesson's challenge.
 
 mod class_list;
 
@@ -43,17 +43,17 @@ pub(crate) struct Grade {
     json: bool,
 }
 
-/// A link to be graded.
+/// A student's submission.
 struct Work {
-    /// The name of the student or of the file, or else a number.
+    /// The student's name. If it is unknown, the file name or a running number is used.
     name: String,
     link: Option<String>,
 }
 
-/// A graded link, or the reason why it is not graded.
+/// The grading of a link, or the reason why the link could not be graded.
 type Graded = Result<Grading, String>;
 
-/// Repeats the run of each link, and judges it by the criteria of the lesson's challenge.
+/// Replays the run of each link, and grades it by the criteria of the lesson's challenge.
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
     let lesson = Arc::new(open(&arguments.lesson)?);
     if lesson.challenge.is_none() {
@@ -93,7 +93,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
     Ok(if all { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
-/// Adds a link, or those of a file.
+/// Adds the submissions of one command-line argument, which is either a link or a file of links.
 fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
     let path = Path::new(argument);
     let number = |works: &[Work]| (works.len() + 1).to_string();
@@ -115,7 +115,7 @@ fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Returns the reason why a link does not pass, or `None` if it does.
+/// Returns the reason why a link does not pass, or `None` if the link passes.
 fn reason(graded: &Graded) -> Option<String> {
     match graded {
         Ok(grading) => {

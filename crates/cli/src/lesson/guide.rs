@@ -10,14 +10,14 @@ use super::open;
 use super::roles::roles;
 use crate::problem::Problem;
 
-/// A question with the index of its right choice, and the moment that showed it.
+/// A question with the index of its correct choice, and the time at which the run shows that answer.
 pub(super) struct Answered<'a> {
     pub(super) question: &'a Question,
     pub(super) right: usize,
     pub(super) at: Instant,
 }
 
-/// Returns the list of what is simplified.
+/// Returns the Markdown page that lists how Ringside differs from a production store.
 pub(super) fn simplified() -> Result<String, Problem> {
     let rows = lesson::simplified().map_err(|error| error.to_string())?;
     let rows = rows.iter().map(|it| format!("| {} | {} | {} |", it.about, it.here, it.there));
@@ -33,7 +33,7 @@ pub(super) fn simplified() -> Result<String, Problem> {
     Ok(head.map(str::to_owned).into_iter().chain(rows).collect::<Vec<_>>().join("\n") + "\n")
 }
 
-/// Returns the guide.
+/// Returns the teacher's guide to a lesson, as Markdown.
 pub(super) fn guide(lesson: &Lesson) -> Result<String, Problem> {
     let text = &lesson.text;
     let mut lines = vec![
@@ -81,12 +81,12 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String, Problem> {
     Ok(lines.join("\n") + "\n")
 }
 
-/// Returns a lesson's text so that it stays text in Markdown. The sign of `R + W > N` needs no escape.
+/// Escapes a lesson's text for Markdown. A `>` between spaces, as in `R + W > N`, needs no escape.
 fn markdown_text(text: &str) -> String {
     report::markdown_text(text).replace(r" \> ", " > ")
 }
 
-/// Returns how a lesson is opened: the page knows the built-in ones by name.
+/// Explains how to open a lesson. The app can open built-in lessons by name, and other lessons from a file.
 fn way_in(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
         format!("In the app, open it from Runs, or append `#?lesson={name}` to the app's address.")
@@ -100,7 +100,7 @@ fn section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Item = S
     lines.extend(content);
 }
 
-/// Answers the questions of a run by running it.
+/// Finds the correct answer to each question of a run by simulating the run.
 pub(super) fn answers<'a>(lesson: &Lesson, run: &'a Run) -> Result<Vec<Answered<'a>>, Problem> {
     let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
     let scenario = run.scenario(&lesson.text).map_err(problem)?;
@@ -146,7 +146,7 @@ fn title_of(name: &str) -> Option<String> {
     Some(BuiltIn::find(name)?.scenario().ok()?.title)
 }
 
-/// Returns the role cards of the first run, with the command that shows it afterwards.
+/// Returns the section "Acting it out", with role cards for the lesson's first run. It is empty if there are no cards.
 fn acted(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     let Some(run) = lesson.runs.first() else { return Ok(Vec::new()) };
     let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
@@ -206,7 +206,8 @@ fn challenge(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     Ok(lines)
 }
 
-/// Returns a command of a solution in words. Of the store's settings, it names those that differ from the scenario's.
+/// Describes a command of the challenge's solution. For a change of settings, it names only the settings that differ
+/// from the scenario.
 fn order(command: &Command, scenario: &Scenario) -> String {
     let settings = match command {
         Command::Settings(settings) => settings,

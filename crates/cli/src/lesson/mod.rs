@@ -19,7 +19,7 @@ use crate::output::print_json;
 use crate::problem::Problem;
 use crate::terminal::{print, warn};
 
-/// The exit status of a lesson with flaws.
+/// The exit status if a checked lesson has flaws.
 const FLAWED: u8 = 1;
 
 #[derive(Args, Debug)]
@@ -65,7 +65,7 @@ struct Check {
     json: bool,
 }
 
-/// The findings on a lesson, as JSON.
+/// The result of `ringside lesson check`, as JSON.
 #[derive(Serialize)]
 struct Findings<'a> {
     name: &'a str,
@@ -78,7 +78,7 @@ struct Findings<'a> {
 struct Found<'a> {
     question: &'a str,
     choices: Vec<&'a str>,
-    /// The index of the choice that the run makes right.
+    /// The index of the choice that the run shows to be correct.
     right: usize,
 }
 
@@ -121,7 +121,7 @@ pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
     print(&rows.iter().map(line).collect::<Vec<_>>().join("\n"))
 }
 
-/// Checks a lesson, or prints what is made from it.
+/// Runs a subcommand of `ringside lesson`.
 pub(crate) fn lesson(arguments: &LessonTask) -> Result<ExitCode, Problem> {
     match &arguments.task {
         Task::Check(arguments) => return check(&arguments.named.lesson, arguments.json),
@@ -133,7 +133,7 @@ pub(crate) fn lesson(arguments: &LessonTask) -> Result<ExitCode, Problem> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Opens a built-in lesson or a file.
+/// Opens a built-in lesson or a lesson file.
 pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
     if let Some(lesson) = built_in(name) {
         return lesson.map_err(|error| format!("{name}: {error}"));
@@ -154,7 +154,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
     Ok(lesson)
 }
 
-/// Returns an error of a lesson with its line.
+/// Formats an error in a lesson file with the file's name and the line number.
 fn problem(name: &str, text: &str, error: &ScenarioError) -> Problem {
     format!("{name}: {}", error.with_line(text))
 }

@@ -8,7 +8,7 @@ use ringside_lab::{
     RequestId, Response, Scenario, ScenarioError,
 };
 
-/// The most operations that are acted out.
+/// The maximum number of operations that are acted out.
 const MOST: usize = 3;
 
 /// The card of one person.

@@ -1,4 +1,4 @@
-//! `ringside predict`.
+//! `ringside predict`: predicts staleness and latency from message delays, by Monte Carlo trials.
 
 mod table;
 
@@ -22,11 +22,11 @@ use crate::problem::Problem;
 use crate::terminal::print_wrapped;
 use crate::trials::Trials;
 
-/// The fewest trials that a thread takes at a time.
+/// The minimum number of trials that a thread takes at a time.
 const PART_MIN: u32 = 20_000;
-/// The most parts that the trials are cut into, give or take one.
+/// The approximate maximum number of batches that the trials are split into.
 const PARTS: u32 = 1_000;
-/// The number of trials from which on a progress bar is shown.
+/// A progress bar is shown for this many trials or more.
 const LONG: u32 = 2_000_000;
 
 /// The JSON object of a prediction.
@@ -50,7 +50,7 @@ struct Summary<'a> {
     results: Results,
 }
 
-/// The results: one, or one for each assumption that the latencies allow.
+/// The results of a prediction. There are several if the latencies allow several assumptions.
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Results {
@@ -61,10 +61,10 @@ enum Results {
 /// The results under one assumption.
 #[derive(Serialize)]
 struct Predicted {
-    /// The assumption on how round trips are split into legs; empty if there is none.
+    /// The assumption about how round trips split into one-way legs, or an empty string if none was needed.
     #[serde(skip_serializing_if = "String::is_empty")]
     splitting: String,
-    /// The mean delay of each leg.
+    /// The mean delay of each leg, as text.
     #[serde(skip)]
     means: String,
     #[serde(flatten)]
@@ -155,8 +155,8 @@ fn means(legs: &Legs) -> String {
     legs.map(mean).join(", ")
 }
 
-/// Runs the trials on a number of threads. Each takes one part after the other and merges its own; the
-/// total does not depend on which thread took which part.
+/// Runs the trials in batches on several threads. Each thread accumulates its own results, which are merged at the end.
+/// The total does not depend on which thread ran which batch.
 pub(crate) fn run<T: Trials>(empty: T, trials: u32, threads: NonZero<usize>) -> Result<T, Problem> {
     let part = PART_MIN.max(trials / PARTS);
     let parts = trials.div_ceil(part);

@@ -96,7 +96,7 @@ pub(crate) struct Merge {
 pub(crate) enum Out {
     /// The table, as CSV.
     Table(PathBuf),
-    /// The finished runs, as a part file.
+    /// The finished runs, as a shard file.
     Part(PathBuf),
 }
 
@@ -107,7 +107,7 @@ impl Out {
         }
     }
 
-    /// Returns the part file that keeps the finished runs until the sweep is complete.
+    /// Returns the path of the shard file that keeps the finished runs until the sweep is complete.
     pub(crate) fn part(&self) -> PathBuf {
         match self {
             Self::Part(path) => path.clone(),

@@ -22,7 +22,7 @@ pub(super) struct Summary<'a> {
     pub(super) programs: BTreeSet<String>,
     /// Combinations that were left out.
     pub(super) skipped: &'a [Impossible],
-    /// `None` if a part file is written instead of a table.
+    /// The table, or `None` if a shard file is written instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) rows: Option<&'a Table>,
 }

@@ -8,14 +8,14 @@ use ringside_planning::sweep::{Cells, Shard, Sweep};
 
 use crate::problem::Problem;
 
-/// A part file that is being written, under a lock against other processes.
+/// A shard file that is being written, under a lock against other processes.
 pub(super) struct PartFile {
     path: PathBuf,
     file: File,
 }
 
 impl PartFile {
-    /// Opens or creates a part file and reads its finished runs.
+    /// Opens or creates a shard file and reads its finished runs.
     ///
     /// A file that is not part of this sweep is left as it is.
     pub(super) fn open(

@@ -7,7 +7,7 @@ pub(crate) struct CommandLine {
     pub(crate) arguments: Vec<String>,
     /// The file after `<`, which the program reads.
     input: Option<String>,
-    /// The file after `>`. The program writes it, and the promise is about its content.
+    /// The file after `>`. The program writes it, and the compatibility guarantee covers its content.
     pub(crate) output: Option<String>,
 }
 

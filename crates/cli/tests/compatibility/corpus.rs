@@ -44,7 +44,7 @@ pub(crate) fn links(file: &str) -> Vec<(String, String)> {
 
 /// A command line of `calls.txt`, with what it must do.
 pub(crate) struct Call {
-    /// The kind of promise, such as `accept` or `json`.
+    /// The kind of compatibility guarantee, such as `accept` or `json`.
     pub(crate) kind: String,
     /// The name of an output, or an exit status.
     pub(crate) name: String,

@@ -56,7 +56,7 @@ impl Fields {
     }
 
     /// Returns the fields in the form in which they are recorded: `{".keys": "integer null"}`. With `marks_rare`, those
-    /// that occur too seldom to be promised are marked.
+    /// that occur too seldom to be guaranteed are marked.
     pub(crate) fn recorded(mut self, marks_rare: bool) -> Value {
         for types in self.0.values_mut() {
             if marks_rare && types.values().sum::<usize>() < OFTEN {

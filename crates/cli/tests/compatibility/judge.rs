@@ -10,7 +10,7 @@ use crate::corpus::{Call, calls};
 use crate::differences::differences;
 use crate::recorded::{self, EXPECTED, RESULTS};
 
-/// The most reasons that are given for one broken promise.
+/// The maximum number of reasons given for one broken guarantee.
 const REASONS_MAX: usize = 5;
 
 /// The result of a stored file or a call on this build.
@@ -21,19 +21,19 @@ pub(crate) struct Found {
     pub(crate) may: Value,
 }
 
-/// A promise that was tried: its name, and what was found, or the reason why it is broken.
+/// A tested guarantee: its name, with either the result or the reason why the guarantee is broken.
 pub(crate) type Tried = (String, Result<Found, String>);
 
 /// The difference between what is expected and what was found.
 #[derive(Default)]
 pub(crate) struct Compared {
-    /// The broken promises.
+    /// The broken guarantees.
     pub(crate) missing: Vec<String>,
-    /// The differences that break no promise.
+    /// The differences that break no guarantee.
     pub(crate) notes: Vec<String>,
 }
 
-/// Tries each call of a kind. Fails with those whose promise is broken.
+/// Tries each call of a kind. Fails with a list of the calls whose guarantee is broken.
 pub(crate) fn all_hold(kind: &str, attempt: impl Fn(&Call) -> Result<(), String> + Sync) {
     let calls = calls(kind);
     let tried = in_threads(&calls, attempt);
@@ -44,7 +44,7 @@ pub(crate) fn all_hold(kind: &str, attempt: impl Fn(&Call) -> Result<(), String>
     report(&broken.collect::<Vec<_>>());
 }
 
-/// Tries promises, and compares what is found with what is recorded. Returns those that are broken, each as a line.
+/// Compares the results of tested guarantees with the recorded results. Returns one line for each broken guarantee.
 pub(crate) fn judge(tried: &[Tried], compare: fn(&Value, &Value) -> Compared) -> Vec<String> {
     if recorded::is_blessing() {
         let found = || tried.iter().filter_map(|(name, found)| Some((name, found.as_ref().ok()?)));
@@ -82,7 +82,7 @@ pub(crate) fn judge(tried: &[Tried], compare: fn(&Value, &Value) -> Compared) ->
     broken
 }
 
-/// Fails if a promise is broken, and names them all.
+/// Fails if any guarantee is broken, and names all broken guarantees.
 pub(crate) fn report(broken: &[String]) {
     let (count, lines) = (broken.len(), broken.join("\n  "));
     assert!(broken.is_empty(), "promises that are broken: {count}\n  {lines}\n");

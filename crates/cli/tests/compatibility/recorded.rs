@@ -15,7 +15,7 @@ pub(crate) const EXPECTED: &str = "expected.json";
 /// What a correction may change.
 pub(crate) const RESULTS: &str = "results.json";
 
-/// The rows of a file by the names of their promises.
+/// The rows of a file, by the name of their guarantee.
 type Rows = BTreeMap<String, Value>;
 
 /// Whether this run records what it finds.
@@ -31,10 +31,10 @@ pub(crate) fn rows(file: &str) -> Rows {
     read(&file)
 }
 
-/// Replaces the rows whose promises are of the same kinds as these.
+/// Replaces all recorded rows of the kinds that occur in `new`.
 pub(crate) fn replace(file: &str, new: impl Iterator<Item = (String, Value)>) {
     let new: Rows = new.collect();
-    // Tests run at the same time, each with its own kinds of promises.
+    // Tests run at the same time, each with its own kinds of guarantees.
     let mut file = open(file, File::options().read(true).write(true));
     file.lock().expect("the file can be locked");
     let (mut rows, kinds) = (read(&file), kinds(new.keys().map(String::as_str)));
@@ -46,7 +46,7 @@ pub(crate) fn replace(file: &str, new: impl Iterator<Item = (String, Value)>) {
     write!(file, "{{\n{}\n}}\n", lines.join(",\n")).expect("the file can be written");
 }
 
-/// Names the rows of the tried kinds whose own promise was not tried: a link or a file was removed.
+/// Names the recorded rows that were not tested although their kind was. This means that a link or a file was removed.
 pub(crate) fn untried<'a>(rows: &Rows, tried: impl Iterator<Item = &'a str>) -> Vec<String> {
     let tried: BTreeSet<&str> = tried.collect();
     let kinds = kinds(tried.iter().copied());
@@ -70,7 +70,7 @@ fn kinds<'a>(names: impl Iterator<Item = &'a str>) -> BTreeSet<&'a str> {
     names.map(kind).collect()
 }
 
-/// Returns the first word of a promise's name.
+/// Returns the first word of a guarantee's name.
 fn kind(name: &str) -> &str {
     name.split([' ', ',']).next().unwrap_or(name)
 }

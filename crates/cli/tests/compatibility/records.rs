@@ -15,7 +15,7 @@ use crate::teaching::all_open;
 /// A journal, as the release wrote it. No command reads journals, but people's programs do.
 const JOURNAL: &str = "histories/journal.jsonl";
 
-/// The part files of a sweep that three machines have run.
+/// The shard files of a sweep that three machines have run.
 const PARTS: [&str; 3] = ["sweeps/part-1.jsonl", "sweeps/part-2.jsonl", "sweeps/part-3.jsonl"];
 
 /// The columns of a sweep that are counts.

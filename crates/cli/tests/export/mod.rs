@@ -175,7 +175,8 @@ fn every_reference_in_openslo_leads_to_an_object() {
         let target = &policy["spec"]["notificationTargets"][0]["targetRef"];
         assert_eq!(named("AlertNotificationTarget", target), 1);
     }
-    // Three objectives in two forms, lost writes in one, and one more, because the warning of convergence has a limit of its own.
+    // Three SLOs have two forms, and lost writes have one. The convergence warning adds another SLO, because it has its
+    // own limit.
     assert_eq!(objects.iter().filter(|it| it["kind"] == "SLO").count(), 8);
 }
 

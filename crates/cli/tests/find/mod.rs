@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::{json, refused, ringside};
 
-/// Searches one seed after the other, as the page does in its worker.
+/// Searches one seed after the other, as the app does in its worker.
 fn as_on_the_page(name: &str, condition: &str, seeds: u32) -> Option<Found> {
     let scenario = BuiltIn::find(name).expect("built in").scenario().expect("a scenario");
     let condition = parse(&[condition]).expect("a condition");

@@ -93,7 +93,7 @@ fn a_sample_with_a_wrong_status_or_stale_output_is_noticed() {
     assert_ne!(with_output(page, |script| folder.run(script).expect("it succeeds")), page);
 }
 
-/// Runs the samples of a page, and returns the page with their output in the `text` blocks that follow them.
+/// Runs the samples of a manual page, and returns that page with each sample's output in the `text` block after it.
 fn with_output(page: &str, mut run: impl FnMut(&str) -> String) -> String {
     let mut result = String::new();
     let mut rest = page;

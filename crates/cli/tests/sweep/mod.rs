@@ -113,7 +113,7 @@ fn parts_may_be_merged_stepwise_and_concatenated() {
         ["some.jsonl", "all.jsonl", "whole.jsonl", "again.jsonl"].map(|name| folder.file(name));
     let merged = merge(&parts[1..], &["--out", &some]);
     assert!(String::from_utf8_lossy(&merged.stderr).contains("4 of 12 runs are missing"));
-    // Merging another part into a part file keeps all of its runs.
+    // Merging another shard into a shard file keeps all of the file's runs.
     merge(&parts[..1], &["--out", &some]);
     fs::write(&all, parts.iter().map(text).collect::<String>()).expect("it can be written");
     merge(&[all], &["--out", &again]);

@@ -21,7 +21,7 @@ const LONG: [&str; 9] = [
     "--out",
 ];
 
-/// Starts a sweep and waits until the part file has a number of lines.
+/// Starts a sweep and waits until the shard file has the given number of lines.
 fn start(out: &str, part: &str, lines: usize) -> Child {
     let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
     command.args(LONG).arg(out).stdout(Stdio::piped()).stderr(Stdio::piped());
