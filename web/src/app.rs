@@ -41,7 +41,7 @@ pub(crate) fn App(Props { runtime }: &Props) -> Html {
     use_effect_with(view.scenario.title.clone(), |title| {
         gloo::utils::document().set_title(&format!("{} \u{b7} Ringside", translated(title)));
     });
-    // A dialog that has been loaded stays on the page, so that closing it returns the focus.
+    // A loaded dialog stays in the document, so that closing it returns the focus.
     let loaded = |part| runtime.render(part, &view).unwrap_or_default();
     html! {
         <ContextProvider<Runtime> context={runtime.clone()}>

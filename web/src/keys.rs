@@ -5,7 +5,7 @@ use ringside_viewer::Shortcut;
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
 
-/// The action of a key inside the part of the page that has the focus.
+/// The action of a key within the focused component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Navigation {
     /// Moves to the previous item, or to the left.
@@ -36,11 +36,11 @@ pub(crate) enum Navigation {
     Now,
     /// Fits the window to the selected operation.
     Fit,
-    /// Deselects, or leaves the part of the page.
+    /// Clears the selection, or leaves the component.
     Leave,
 }
 
-/// A part of the page with its own keys.
+/// A component that has its own keys while it has the focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyScope {
     /// A row of tabs.
@@ -49,7 +49,7 @@ pub(crate) enum KeyScope {
     Log,
     /// The space-time diagram.
     Diagram,
-    /// A panel that takes the place of something else.
+    /// A panel or view that temporarily replaces other content.
     Panel,
 }
 
@@ -62,9 +62,9 @@ pub(crate) enum Group {
     View,
     /// Acting on the cluster.
     Acting,
-    /// Keys in stage mode, most of them those of a presenter's remote.
+    /// Keys in stage mode. Most are the keys that a presenter's remote sends.
     Stage,
-    /// Keys inside a part of the page.
+    /// Keys that act on the focused component.
     Inside,
 }
 
@@ -85,20 +85,20 @@ impl Group {
     }
 }
 
-/// The key presses of a row, with their actions.
+/// The key bindings of a table row. Keys are named as in `KeyboardEvent.key`.
 #[derive(Clone, Copy, Debug)]
 enum Presses {
-    /// Keys anywhere on the page, each with whether Shift is held.
+    /// Keys that work anywhere in the app. The flag says whether Shift is held.
     Page(&'static [(&'static str, bool, Shortcut)]),
-    /// Keys anywhere on the page in stage mode, where they come before all others.
+    /// Keys that work anywhere in stage mode, where they take precedence over all other keys.
     Stage(&'static [(&'static str, Shortcut)]),
-    /// Keys in a part of the page.
+    /// Keys that work only within one component.
     Inside(KeyScope, &'static [(&'static str, Navigation)]),
-    /// Keys that the browser handles.
+    /// Keys that are handled elsewhere, usually by the browser, and are listed only for the help.
     Browser,
 }
 
-/// A row of the table.
+/// A row of the shortcut table, which is also one line of the help.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Row {
     /// The keys, as printed on a keyboard.
@@ -111,7 +111,7 @@ pub(crate) struct Row {
 }
 
 impl Row {
-    /// Whether the row is disabled when single keys are switched off.
+    /// Whether the row has single-key shortcuts, which the user can switch off.
     pub(crate) const fn is_single(&self) -> bool {
         matches!(self.presses, Presses::Page(_) | Presses::Stage(_))
     }
@@ -152,16 +152,17 @@ const ON: bool = true;
 const SHIFT: bool = true;
 const PLAIN: bool = false;
 
-/// The keys that move in four directions, and those that move to the ends of a row.
+/// The four arrow keys.
 const ARROWS: &[(&str, Navigation)] = &[
     ("ArrowLeft", Navigation::Previous),
     ("ArrowRight", Navigation::Next),
     ("ArrowUp", Navigation::Up),
     ("ArrowDown", Navigation::Down),
 ];
+/// The keys that move to the first and the last item.
 const ENDS: &[(&str, Navigation)] = &[("Home", Navigation::First), ("End", Navigation::Last)];
 
-/// The keys, except those of the lenses, which the lenses define themselves.
+/// All shortcuts, except for the keys that open views. Each view defines its own key.
 const TABLE: &[Row] = &[
     page(
         Group::Time,
@@ -378,12 +379,12 @@ const TABLE: &[Row] = &[
     ),
 ];
 
-/// Lists a group's keys, those of the lenses included.
+/// Lists the table's rows in a group.
 pub(crate) fn rows(group: Group) -> impl Iterator<Item = &'static Row> {
     TABLE.iter().filter(move |row| row.group == group)
 }
 
-/// Finds the action of a key anywhere on the page, or returns `None` if it has none.
+/// Finds the global shortcut for a key, or returns `None` if there is none.
 pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
     let table = TABLE.iter().find_map(|row| match row.presses {
         Presses::Page(presses) => presses.iter().find(|press| (press.0, press.1) == (key, shift)),
@@ -392,7 +393,8 @@ pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
     table.map(|press| press.2).or_else(|| Lens::of_key(key).map(Shortcut::ShowLens))
 }
 
-/// Returns the letter of a key by its place on the keyboard. With Alt, some systems write another sign with it.
+/// Returns the letter for a physical key code such as `KeyA`. This is needed while Alt is held, because some systems
+/// then report a different character as the key.
 pub(crate) fn letter_of(code: &str) -> Option<String> {
     code.strip_prefix("Key").map(str::to_ascii_lowercase)
 }
@@ -405,7 +407,7 @@ pub(crate) fn on_stage(key: &str) -> Option<Shortcut> {
     })
 }
 
-/// Finds the action of a key in a part of the page, or returns `None` if it has none.
+/// Finds the action of a key within a component, or returns `None` if it has none.
 pub(crate) fn within(scope: KeyScope, key: &str) -> Option<Navigation> {
     TABLE.iter().find_map(|row| match row.presses {
         Presses::Inside(of, presses) if of == scope => {

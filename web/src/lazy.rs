@@ -22,7 +22,8 @@ impl From<wasm_split_helpers::SplitLoaderError> for Missing {
 /// A value whose code is on its way.
 pub(crate) type Loading<T> = Pin<Box<dyn Future<Output = Result<T, Missing>>>>;
 
-/// Returns the address of a file if the whole site is one file, and `None` if each file has the address of its name.
+/// Returns the URL of an embedded file if the whole site is bundled into one file. Otherwise returns `None`, and the
+/// file's name is its URL.
 pub(crate) fn file_address(name: &str) -> Option<String> {
     let files = Reflect::get(&js_sys::global(), &"ringsideFile".into()).ok()?;
     files.dyn_ref::<Function>()?.call1(&JsValue::NULL, &name.into()).ok()?.as_string()

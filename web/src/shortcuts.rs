@@ -18,7 +18,7 @@ use crate::runtime::Runtime;
 #[hook]
 pub(crate) fn use_shortcuts(runtime: &Runtime) {
     use_effect_with(runtime.clone(), |runtime| {
-        // In an embedded run, the keys belong to the page around it.
+        // In an embedded run, the keys belong to the surrounding web page.
         let listeners =
             (runtime.view().presentation != Presentation::Embedded).then(|| listen(runtime));
         move || drop(listeners)
@@ -142,7 +142,7 @@ fn is_taken(event: &KeyboardEvent, view: &View, led: bool) -> bool {
     asked || target.matches(&taken).unwrap_or(false) || (may_scroll && page_scrolls())
 }
 
-/// Whether the page is longer than its window.
+/// Whether the document is taller than its window.
 fn page_scrolls() -> bool {
     let root = gloo::utils::document().document_element();
     root.is_some_and(|root| root.scroll_height() > root.client_height() + 1)

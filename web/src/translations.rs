@@ -16,7 +16,7 @@ use crate::lazy::file_address;
 pub(crate) struct Source {
     /// The language's tag, as in `lang="de"`.
     pub(crate) tag: String,
-    /// The address of the file with its texts.
+    /// The URL of the file with the language's texts.
     pub(crate) address: String,
 }
 
@@ -27,7 +27,7 @@ thread_local! {
 }
 
 impl Source {
-    /// Returns the file of a language of the page.
+    /// Returns the file for one of the app's languages.
     pub(crate) fn of(tag: &str) -> Self {
         let name = format!("languages/{tag}.json");
         Self { tag: tag.to_owned(), address: file_address(&name).unwrap_or(name) }
@@ -63,7 +63,7 @@ impl Source {
         }
         let text = JsFuture::from(answer.text()?).await?.as_string().unwrap_or_default();
         let entries = Object::entries(&JSON::parse(&text)?.dyn_into::<Object>()?);
-        // They last as long as the page.
+        // The texts are leaked, because they are needed as long as the app runs.
         let kept = |value: JsValue| &*String::leak(value.as_string().unwrap_or_default());
         let entry = |entry: JsValue| {
             let entry = Array::from(&entry);

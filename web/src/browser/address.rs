@@ -9,40 +9,40 @@ pub(crate) fn fragment() -> Option<String> {
     hash.strip_prefix('#').filter(|text| !text.is_empty()).map(str::to_owned)
 }
 
-/// Returns the path of the page, which tells it from another copy on the same host.
+/// Returns the path of the app's URL, which distinguishes it from another installation on the same host.
 pub(crate) fn path() -> String {
     gloo::utils::window().location().pathname().unwrap_or_default()
 }
 
-/// Returns the parameters of the page's address, with the question mark, or an empty text if there are none.
+/// Returns the URL's query string with its question mark, or an empty string if there is none.
 pub(crate) fn parameters() -> String {
     gloo::utils::window().location().search().unwrap_or_default()
 }
 
-/// Returns the page's address without its parameters and its fragment.
+/// Returns the app's URL without its query string and its fragment.
 pub(crate) fn page() -> String {
     let whole = gloo::utils::window().location().href().unwrap_or_default();
     whole.split(['?', '#']).next().unwrap_or_default().to_owned()
 }
 
-/// Returns the page's address without its parameters.
+/// Returns the app's URL without its query string.
 pub(crate) fn without_parameters() -> String {
     format!("{}#{}", page(), fragment().unwrap_or_default())
 }
 
-/// Returns the page's address with another fragment.
+/// Returns the app's URL with another fragment.
 pub(crate) fn with_fragment(fragment: &str) -> String {
     let whole = gloo::utils::window().location().href().unwrap_or_default();
     let base = whole.split('#').next().unwrap_or_default();
     format!("{base}#{fragment}")
 }
 
-/// Whether the fragment names an element of the page, as that of a link within the page does.
+/// Whether the fragment is the id of an element in the document, as in a link to an anchor.
 pub(crate) fn names_an_element(fragment: &str) -> bool {
     gloo::utils::document().get_element_by_id(fragment).is_some()
 }
 
-/// Copies a text to the clipboard; returns whether the browser permitted it.
+/// Writes text to the clipboard, and returns whether the browser permitted it.
 pub(crate) async fn copy(text: &str) -> bool {
     let navigator: JsValue = gloo::utils::window().navigator().into();
     // On a page that is not served securely there is no clipboard, whatever the types say.

@@ -13,7 +13,7 @@ thread_local! {
     static ADDED: RefCell<Vec<&'static str>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Adds a stylesheet to the page, once.
+/// Adds a stylesheet to the document, unless it was added before.
 pub(crate) fn add(styles: &'static str) {
     if ADDED.with_borrow(|added| added.iter().any(|it| std::ptr::eq(*it, styles))) {
         return;

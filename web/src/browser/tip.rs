@@ -35,7 +35,7 @@ impl Tip {
         shown.set_id(ID);
         shown.set_class_name("tip");
         let _ = shown.set_attribute("role", "tooltip");
-        // The topmost layer of the page. Browsers that do not know it show the tip over the page all the same.
+        // A popover is drawn in the top layer. Browsers without popovers still show the tip above the other content.
         let _ = shown.set_attribute("popover", "manual");
         around.append_child(&shown).ok()?;
         let described = focused.map(|it| (it.clone(), it.get_attribute("aria-describedby")));
@@ -78,7 +78,7 @@ impl Tip {
         self.shown.contains(Some(element))
     }
 
-    /// Whether the element that the tip is about is still on the page.
+    /// Whether the element that the tip explains is still in the document.
     pub(crate) fn is_about_something(&self) -> bool {
         self.about.is_connected()
     }

@@ -33,7 +33,7 @@ impl DiagramCanvas {
         Some(screen)
     }
 
-    /// Fits the canvas to its size on the page and to the device's pixels, with the lanes scrolled down by
+    /// Fits the canvas to its displayed size and to the device's pixels, with the lanes scrolled down by
     /// `scrolled` CSS pixels.
     pub(crate) fn fit(&mut self, scrolled: f64) {
         let (width, height) = (self.canvas.client_width(), self.canvas.client_height());

@@ -1,4 +1,4 @@
-//! The runtime: it passes messages to the viewer, carries out the viewer's effects, and hands each new view to Yew.
+//! The runtime passes messages to the viewer, carries out the viewer's effects, and hands each new view model to Yew.
 
 mod effects;
 mod start;
@@ -16,36 +16,37 @@ use crate::browser::windows::Channel;
 use crate::browser::workers::Bridge;
 use crate::lazy::Loading;
 
-/// The components of a part, as a function of the view.
+/// A function that renders a lazily loaded part of the app from the view model.
 pub(crate) type Render = fn(&Runtime, &View) -> Html;
 
-/// The code of a part: a feature for the viewer, components, or both.
+/// The code of a lazily loaded part of the app: a feature for the viewer, a render function, or both.
 pub(crate) struct Code {
     pub(crate) feature: Option<Box<dyn Feature>>,
     pub(crate) render: Option<Render>,
 }
 
-/// Something that is painted in every frame, between two views.
+/// Something that is painted on every animation frame, even if the view model has not changed.
 pub(crate) trait Painter {
-    /// Paints the run as it is now.
+    /// Paints the current state of the run.
     fn paint(&self, viewer: &Viewer);
 
     /// Reads the colours again, because the theme or the layout has changed.
     fn read_colours(&self) {}
 }
 
-/// A handle to the runtime. It lives as long as the page, and clones share it.
+/// A handle to the runtime. The runtime lives as long as the app, and all clones share it.
 #[derive(Clone)]
 pub(crate) struct Runtime(Rc<Shared>);
 
-/// The view that was drawn last, and the callback that draws the next one.
+/// The view model that Yew received last, and the callback that passes it the next one.
 type Published = (Rc<View>, Callback<Rc<View>>);
 
 struct Shared {
     viewer: RefCell<Viewer>,
     load: fn(Part) -> Loading<Code>,
+    /// The render functions of the parts that are loaded.
     renderers: RefCell<Vec<(Part, Render)>>,
-    /// The last view that Yew was given, and the way to give it the next one.
+    /// The subscription through which Yew receives view models.
     published: RefCell<Option<Published>>,
     painters: RefCell<Vec<Weak<dyn Painter>>>,
     on_frame: OnceCell<Closure<dyn FnMut(f64)>>,
@@ -79,7 +80,7 @@ impl Runtime {
         self.flush();
     }
 
-    /// Returns a callback that sends a message, whatever its event is.
+    /// Returns a callback that ignores its event and sends a message.
     pub(crate) fn sends<E>(&self, message: impl Into<Message>) -> Callback<E> {
         self.sends_message(message.into())
     }
@@ -89,23 +90,23 @@ impl Runtime {
         Callback::from(move |_| runtime.handle(message.clone()))
     }
 
-    /// Returns a callback that calls a function with the runtime, whatever its event is.
+    /// Returns a callback that ignores its event and calls a function with the runtime.
     pub(crate) fn on<E>(&self, act: impl Fn(&Self) + 'static) -> Callback<E> {
         let runtime = self.clone();
         Callback::from(move |_| act(&runtime))
     }
 
-    /// Returns the latest view, which Yew may not have rendered yet.
+    /// Returns the latest view model, which Yew may not have rendered yet.
     pub(crate) fn view(&self) -> Rc<View> {
         self.0.viewer.borrow().view()
     }
 
-    /// Asks the viewer for something that is too large or too short-lived for the view.
+    /// Reads data from the viewer that is too large or too short-lived for the view model.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
         read(&self.0.viewer.borrow())
     }
 
-    /// Like [`Runtime::read`], but completes a seek and all background work first.
+    /// Like [`Runtime::read`], but first completes any seek and all background work.
     pub(crate) fn export<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
         self.0.viewer.borrow_mut().finish_work();
         self.flush();
@@ -119,19 +120,19 @@ impl Runtime {
         Some(render(self, view))
     }
 
-    /// Passes the latest view and every later one to a callback. `rendered` is the view that the caller has already.
+    /// Passes each new view model to a callback. `rendered` is the view model that the caller already has.
     pub(crate) fn subscribe(&self, rendered: Rc<View>, on_view: Callback<Rc<View>>) {
         self.0.published.replace(Some((rendered, on_view)));
         self.flush();
     }
 
-    /// Has a painter paint now and in every frame, for as long as the caller keeps it.
+    /// Registers a painter, which paints now and on every frame for as long as the caller keeps it alive.
     pub(crate) fn add_painter(&self, painter: &Rc<dyn Painter>) {
         self.0.painters.borrow_mut().push(Rc::downgrade(painter));
         self.paint();
     }
 
-    /// Has all painters read their colours again, and paint.
+    /// Makes all painters read their colours again, and repaints.
     pub(crate) fn read_colours(&self) {
         for painter in self.0.painters.borrow().iter().filter_map(Weak::upgrade) {
             painter.read_colours();
@@ -139,7 +140,7 @@ impl Runtime {
         self.paint();
     }
 
-    /// Has all painters paint.
+    /// Calls all painters that are still alive.
     pub(crate) fn paint(&self) {
         let began_ms = clock_ms();
         self.0.painters.borrow_mut().retain(|painter| painter.strong_count() > 0);
@@ -150,7 +151,7 @@ impl Runtime {
         self.0.paint_ms.set(self.0.paint_ms.get() + clock_ms() - began_ms);
     }
 
-    /// Carries out the viewer's effects, and publishes its view if that is new.
+    /// Carries out the viewer's effects, and publishes the view model if it has changed.
     fn flush(&self) {
         loop {
             // An effect can send a message, so the viewer must not stay borrowed.

@@ -47,7 +47,7 @@ pub(super) fn select_field(
     html! { <Select {label} {choices} value={state.text(field).to_owned()} {on_choose} /> }
 }
 
-/// The fields of the objective, of the range of N, and of what a prediction needs to know of the cluster.
+/// The form with the SLO, the range of N, and the facts about the cluster that a prediction needs.
 #[component]
 pub(super) fn Form(props: &Props) -> Html {
     let runtime = use_runtime();

@@ -1,4 +1,4 @@
-//! The choice of latencies: a preset, the run's network, or a file.
+//! The advisor's selector for latencies: a preset, the run's network, or a file.
 
 use std::rc::Rc;
 
@@ -21,7 +21,7 @@ use crate::browser::files;
 use crate::components::widgets::{Choice, Select};
 use crate::runtime::{Runtime, use_runtime};
 
-/// The values of the choices that are no presets.
+/// The option values for the two sources that are not presets.
 const NETWORK: &str = "network";
 const FILE: &str = "file";
 
@@ -32,7 +32,7 @@ pub(super) struct Props {
     pub(super) state: Shared,
 }
 
-/// The choice of latencies, and the description of the file.
+/// The selector for latencies, with a summary of the chosen file.
 #[component]
 pub(super) fn LatencyChoice(props: &Props) -> Html {
     let runtime = use_runtime();
@@ -55,7 +55,7 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
     let on_open = {
         let input = input.clone();
         Callback::from(move |_: MouseEvent| {
-            // A file field looks different in each browser, so a button stands in for it.
+            // A file input looks different in each browser, so it is hidden and this button clicks it.
             if let Some(input) = input.cast::<HtmlInputElement>() {
                 input.click();
             }
@@ -68,7 +68,7 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
             if let Some(input) = input {
                 let file = input.files().and_then(|files| files.get(0));
                 file.into_iter().for_each(|file| open(runtime.clone(), file));
-                // The same file can be chosen again after it has changed.
+                // Clear the input, so that the same file can be chosen again after it has changed.
                 input.set_value("");
             }
         }
@@ -94,7 +94,7 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
     }
 }
 
-/// Reads a file that was chosen here: of a scenario, the delays of its network.
+/// Reads a file and sends it to the advisor. If the file is a scenario, the advisor uses its network delays.
 fn open(runtime: Runtime, file: File) {
     spawn_local(async move {
         match files::read(&file).await {
@@ -104,7 +104,7 @@ fn open(runtime: Runtime, file: File) {
     });
 }
 
-/// Returns the file if it is in use, or if something is missing before it can be.
+/// Returns the file if it is in use, or if it cannot be used until the user supplies more information.
 fn shown_file(state: &AdvisorState) -> Option<&LatencyFile> {
     let is_used = matches!(state.latencies, Some((Source::File, _)));
     state.file.as_ref().filter(|file| is_used || file.content.models.is_err())
@@ -121,7 +121,7 @@ fn choose(runtime: &Runtime, value: &str) {
     }
 }
 
-/// Describes the file's content and the assumptions, and asks for what it leaves open.
+/// Renders a summary of the file: its content, its problems, fields for missing information, and the assumptions made.
 fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, .. } = file;
     let models = content.models.as_ref().ok();
@@ -157,7 +157,7 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
     }
 }
 
-/// Renders a field for each thing that the file leaves open.
+/// Renders a field for each piece of information that the file does not supply.
 fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, tags, columns } = file;
     let select = |field: Field, label: &'static str, none: &'static str, choices: Vec<Choice>| {

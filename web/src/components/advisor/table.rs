@@ -48,7 +48,7 @@ fn unmeasured(cell: &mut Cell) {
     text!("not measured").clone_into(&mut cell.text);
 }
 
-/// Lists the shares of fresh reads at the objective's times after a write.
+/// Lists the shares of fresh reads at the times after a write that the SLO names.
 fn later(row: &Row) -> impl Iterator<Item = &FreshAfter> {
     row.whole.p_fresh.iter().filter(|it| it.t_ms > 0.0)
 }

@@ -31,7 +31,7 @@ pub(crate) struct Props {
     pub(crate) theme: Theme,
 }
 
-/// The latencies, the objective, the choices, and the details of the selected one.
+/// The advisor: the latencies, the SLO, the table of choices, and the details of the selected choice.
 #[component]
 pub(crate) fn AdvisorView(props: &Props) -> Html {
     styles::add(STYLES);
@@ -115,7 +115,7 @@ fn found(
     }
 }
 
-/// Describes how many choices meet the objective, and the cheapest of them.
+/// Says how many choices meet the SLO, and names the cheapest.
 fn summary(advice: &Advice) -> String {
     if advice.rows.first().is_some_and(Row::is_undecided) {
         return text!(

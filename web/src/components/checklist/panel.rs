@@ -38,7 +38,7 @@ pub(crate) fn ChecklistPanel(props: &Props) -> Html {
     html! {
         <Panel name="checklist" title={text!("Things to try")}>
             <p class="empty">{ text!("{done} of {all} done") }</p>
-            // A live region must be on the page before it has something to say.
+            // A live region must be in the document before its text changes, or screen readers miss the change.
             <p class="visually-hidden" role="status">{ latest(checklist) }</p>
             <ul>{ for Task::ALL.into_iter().map(entry) }</ul>
         </Panel>

@@ -1,4 +1,4 @@
-//! The rows of the table under the delays of the run.
+//! The Compare table for the current run, with one row for each choice of N, R and W.
 
 use ringside_lab::orders::{Answer, Question};
 use ringside_lab::pbs::Quantile;
@@ -16,8 +16,8 @@ use super::table::{ChoiceRow, ChoiceTable};
 use crate::components::orders::scope_details;
 use crate::runtime::Runtime;
 
-/// Renders each choice's guarantee, what model checking has shown, what PBS predicts and what was measured. A click on a
-/// row applies it.
+/// Renders the table with all columns: each choice's guarantee, PBS prediction, measurements and model checking
+/// results. Clicking a row applies that choice.
 pub(super) fn all_columns(runtime: &Runtime, view: &View) -> Html {
     let details = view.snapshot.readings.details.as_ref();
     let proofs = &view.snapshot.proofs;
@@ -52,7 +52,7 @@ pub(super) fn all_columns(runtime: &Runtime, view: &View) -> Html {
     }
 }
 
-/// Renders what the choice in force does, and where the figures come from.
+/// Renders a description of the current N, R and W, and explains where the table's figures come from.
 pub(crate) fn compare_details(view: &View) -> Html {
     let Some(details) = &view.snapshot.readings.details else { return Html::default() };
     let in_force = view.snapshot.frame.quorum;
@@ -74,7 +74,7 @@ pub(crate) fn compare_details(view: &View) -> Html {
     }
 }
 
-/// Describes the choice in force, its effect, and what contradicts its promise.
+/// Describes the effect of a choice of N, R and W, and any exceptions to its guarantee.
 fn effect(quorum: Quorum, promise: &Promise) -> String {
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let mut sentences = vec![format!("N = {n}, R = {r}, W = {w}: {}.", promise.effect(quorum))];
@@ -88,7 +88,7 @@ fn effect(quorum: Quorum, promise: &Promise) -> String {
     sentences.join(" ")
 }
 
-/// Describes the origin of the figures. Those that are measured begin again at `since`.
+/// Explains where the figures come from. The measurements were last reset at `since`.
 fn legend(since: Instant) -> String {
     let since = if since > Instant::ZERO {
         text!(
@@ -104,7 +104,7 @@ fn legend(since: Instant) -> String {
     )
 }
 
-/// Returns whether every read meets the last write, in a word.
+/// Returns the cell that says whether every read sees the last write.
 fn meets(strength: Option<Strength>) -> Cell {
     match strength {
         Some(Strength::Kept) => Cell::word(text!("always"), 0),
@@ -114,7 +114,8 @@ fn meets(strength: Option<Strength>) -> Cell {
     }
 }
 
-/// Returns the length of the shortest run in which something happens.
+/// Returns the cell for a model checking answer: the length of the shortest run with the anomaly, "never" or "not
+/// decided".
 fn proved(answer: Option<&Answer>) -> Cell {
     match answer {
         Some(Answer::Possible { moves, .. }) => Cell::count((*moves).into()),
@@ -128,12 +129,13 @@ fn proved(answer: Option<&Answer>) -> Cell {
 pub(super) fn predicted(view: &View, quorum: Quorum) -> Figures<'static> {
     let details = view.snapshot.readings.details.as_ref();
     let strength = details.and_then(|details| details.promise(quorum)).map(Promise::strength);
-    // PBS predicts the time at the coordinator. The run measures it at the client.
+    // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
     let client_ms = 2.0 * view.scenario.network.client_latency.mean_ms().unwrap_or_default();
     figures_of(view.snapshot.predictions.row(quorum), strength, client_ms)
 }
 
-/// Converts a forecast. PBS knows nothing of what breaks a guarantee: its share is then the least that can be.
+/// Converts a forecast to table figures. PBS does not model the exceptions that break a guarantee, so for a broken
+/// guarantee the predicted share of stale reads is only a lower bound.
 fn figures_of(
     forecast: Option<&Forecast>,
     strength: Option<Strength>,

@@ -13,40 +13,40 @@ use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Choice, Panel, Select, client_text};
 use crate::runtime::{Runtime, use_runtime};
 
-/// The contents of the form.
+/// The props of `KeyForm`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The number of nodes that can coordinate.
     pub(crate) nodes: usize,
     /// The key, the value, the coordinator and the expiry time.
     pub(crate) form: RequestForm,
-    /// The key that the user had selected before that of the selected operation.
+    /// The key that was selected before the user selected an operation on another key.
     pub(crate) key_before: Option<String>,
-    /// The client that a put is sent by, with what it has read of the key.
+    /// The client that sends writes, with the versions of the key that it has read.
     #[prop_or_default]
     pub(crate) reader: Option<Reader>,
-    /// The default expiry time of the settings; `None` for never.
+    /// The store's default expiry time, or `None` if values never expire by default.
     pub(crate) default_ttl: Option<Duration>,
 }
 
-/// The value of the choice that leaves the coordinator open.
+/// The option value that lets the app choose the coordinator.
 const AUTOMATIC: &str = "";
 
-/// The values of the persons.
+/// The option values for the two people who can send a request.
 const YOU: &str = "you";
 const OTHER: &str = "other";
 
-/// The value of the choice that leaves the expiry time to the settings.
+/// The option value that uses the store's default expiry time.
 const DEFAULT: &str = "0";
 
 /// The expiry times to choose from, in seconds.
 const TTLS_S: [u64; 7] = [1, 2, 5, 10, 30, 60, 3_600];
 
-/// The number of characters that a key and a value can have, so that there is room for them on the page.
+/// The maximum numbers of characters in a key and in a value, so that both fit on the screen.
 const LONGEST_KEY: usize = 64;
 const LONGEST_VALUE: usize = 200;
 
-/// Key and value, their expiry, the coordinator, and a button that deletes. Enter writes.
+/// A form with a key, a value, an expiry time, a coordinator and a delete button. Pressing Enter writes the value.
 #[component]
 pub(crate) fn KeyForm(props: &Props) -> Html {
     let runtime = use_runtime();
@@ -84,7 +84,7 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
                 }
                 <div class="verbs">
                     { coordinator(&runtime, props) }
-                    // Without it, Enter would not write.
+                    // Pressing Enter submits a form with several fields only if the form has a submit button.
                     <button type="submit" hidden=true />
                     <button type="button" disabled={no_key} onclick={on_click(Verb::Delete)}>
                         { props.form.label(Verb::Delete) }
@@ -99,7 +99,7 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
     }
 }
 
-/// Renders the button that selects the user's own key again, after that of another operation.
+/// Renders the button that goes back to the previously selected key.
 fn back_to(runtime: &Runtime, key: &str) -> Html {
     let on_click = {
         let key = key.to_owned();
@@ -115,7 +115,7 @@ fn back_to(runtime: &Runtime, key: &str) -> Html {
     }
 }
 
-/// Renders the choice of the person who asks.
+/// Renders the selector for the person who sends the request.
 fn person(runtime: &Runtime, props: &Props) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
@@ -129,7 +129,7 @@ fn person(runtime: &Runtime, props: &Props) -> Html {
     }
 }
 
-/// Renders the choice of the coordinator.
+/// Renders the selector for the coordinator.
 fn coordinator(runtime: &Runtime, props: &Props) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
@@ -146,7 +146,7 @@ fn coordinator(runtime: &Runtime, props: &Props) -> Html {
     }
 }
 
-/// Renders the choice of the expiry time.
+/// Renders the selector for the expiry time.
 fn expiry(runtime: &Runtime, props: &Props) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
@@ -165,7 +165,7 @@ fn expiry(runtime: &Runtime, props: &Props) -> Html {
     }
 }
 
-/// Returns the callback that dispatches the text of a field.
+/// Returns a callback that wraps a field's text in a message and sends it to the viewer.
 fn typed<M: Into<Message> + 'static>(
     runtime: &Runtime,
     message: fn(String) -> M,

@@ -32,7 +32,7 @@ const OWN: &str = "own";
 /// The exponent when the user switches to a Zipf distribution.
 const DEFAULT_EXPONENT: f64 = 0.99;
 
-/// The switch of the load, its rate, its mix of operations and its keys.
+/// The workload's controls: its switch, its rate, its mix of operations and its keys.
 #[component]
 pub(crate) fn LoadPanel(props: &Props) -> Html {
     let (runtime, load) = (use_runtime(), &props.load);

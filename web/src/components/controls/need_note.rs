@@ -15,7 +15,7 @@ pub(super) struct Props {
     pub(super) settings: Settings,
     /// The N, R and W in force.
     pub(super) quorum: Quorum,
-    /// The promise of the data centres, if there are any.
+    /// The read guarantee across data centres, or `None` if the cluster has no data centres.
     pub(super) centres: Option<CentresPromise>,
 }
 

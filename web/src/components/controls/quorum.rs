@@ -20,22 +20,22 @@ use crate::runtime::{Runtime, use_runtime};
 pub(crate) struct Props {
     /// The sizes in force.
     pub(crate) quorum: Quorum,
-    /// The promise to reads under them now.
+    /// The guarantee that reads currently have.
     pub(crate) promise: Promise,
     /// The consistency levels in force.
     pub(crate) levels: Levels,
-    /// The promise of the data centres to each other, or `None` if there are none.
+    /// The read guarantee across data centres, or `None` if the cluster has no data centres.
     pub(crate) centres: Option<CentresPromise>,
-    /// The copies of the selected key.
+    /// The replicas and fallbacks of the selected key.
     pub(crate) copies: Rc<CopiesFrame>,
     /// The number of nodes, which N cannot exceed.
     pub(crate) nodes: usize,
-    /// What the search through all orders has found of the promise.
+    /// The result of model checking the guarantee.
     pub(crate) children: Html,
 }
 
-/// Steppers for N, R and W, which act on the running cluster, and what reads are promised now. With data centres, N
-/// is fixed, and there is a consistency level for reads and one for writes.
+/// Steppers that change N, R and W on the running cluster, with the current read guarantee. With data centres, N is
+/// fixed, and reads and writes each have a consistency level.
 #[component]
 pub(crate) fn QuorumPanel(props: &Props) -> Html {
     let runtime = use_runtime();
@@ -92,7 +92,7 @@ fn level_choices(runtime: &Runtime, levels: Levels) -> Html {
     }
 }
 
-/// Renders what reads are promised, and the way to its limits.
+/// Renders the read guarantee, with a way to see its exceptions.
 fn promised(
     runtime: &Runtime,
     promise: &Promise,
@@ -100,7 +100,7 @@ fn promised(
     proof: Html,
 ) -> Html {
     let is_kept = promise.strength() == Strength::Kept;
-    // What the levels promise does not hold while something contradicts it.
+    // The guarantee of the consistency levels does not apply while an exception breaks it.
     let centres = centres.filter(|_| promise.strength() != Strength::Broken);
     html! {
         <p class={classes!("promised", (!is_kept).then_some("is-warning"))}>

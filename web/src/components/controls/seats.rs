@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use ringside_viewer::format;
 
-/// The most copies whose names have room.
+/// The maximum number of replicas whose names fit.
 const NAMED: usize = 10;
 
 /// Renders the marks of the ring as two rows, and for screen readers as a sentence.

@@ -17,7 +17,8 @@ use crate::components::widgets::text_table;
 use crate::graphics::charts::{Table, phi_plot, phi_summary, phi_table};
 use crate::runtime::Runtime;
 
-/// The most nodes of the matrix. Of more, it lists those that are involved in the most wrong beliefs.
+/// The maximum number of nodes in the matrix. In a larger cluster, the matrix shows the nodes that are involved in the
+/// most wrong peer views.
 const MOST_NODES: usize = 16;
 
 pub(super) fn details(runtime: &Runtime, view: &View, frame: &GossipFrame) -> Html {

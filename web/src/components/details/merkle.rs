@@ -1,4 +1,4 @@
-//! The details of the Merkle trees: the choice of an exchange and a range, the keys that differ, and the messages.
+//! The details panel of the Merkle view: selectors for an exchange and a range, the keys that differ, and the messages.
 
 use ringside_lab::MessageKind;
 use ringside_lab::frame::VersionFrame;
@@ -14,9 +14,10 @@ use super::select;
 use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
-/// The most ranges that are offered besides those that differ.
+/// The selector lists this many ranges. Later ranges are listed only if they differ or are selected.
 const MOST_RANGES: usize = 60;
 
+/// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     let automatic = text!("An exchange that repairs a key");
     let mut exchanges = vec![(automatic.to_owned(), MerkleMessage::Choose(None).into())];
@@ -68,6 +69,7 @@ fn exchange(runtime: &Runtime, shown: &ExchangeFrame) -> Html {
     }
 }
 
+/// Returns the table row of a key that differs: its name, each node's versions, and where versions were delivered.
 fn key_row(key: &DifferingFrame) -> Vec<String> {
     let held = |versions: &[VersionFrame]| {
         let name = |version: &VersionFrame| {
@@ -131,6 +133,7 @@ fn content(message: &ExchangeMessage) -> String {
     }
 }
 
+/// Returns the label of a range in the selector. `all` is the total number of ranges.
 fn range_name(index: usize, range: &RangeLine, all: usize) -> String {
     let result = match range.differs {
         None => text!("not compared yet").to_owned(),
@@ -142,7 +145,7 @@ fn range_name(index: usize, range: &RangeLine, all: usize) -> String {
     text!("{place} of {all}: {result}, {keys}", place = index + 1)
 }
 
-/// Names an exchange in the list.
+/// Returns the label of an exchange in the selector.
 fn exchange_name(line: &ExchangeLine) -> String {
     let [a, b] = line.ends;
     text!(

@@ -1,4 +1,4 @@
-//! The details of Twins: the choice of what differs, the first difference, and the figures of both runs.
+//! The details panel of the Twins view: selectors for the twin, the first difference, and the figures of both runs.
 
 use ringside_lab::promises::{Dependent, needs};
 use ringside_lab::twins::{Difference, Knob, Unpaired};
@@ -12,7 +12,7 @@ use super::select;
 use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
-/// The name of a figure, and the function that writes it for a run.
+/// The name of a figure, and the function that formats its value for one run.
 type Figure = (Label, fn(&Side) -> String);
 
 /// The figures of the operations that both runs have answered.
@@ -37,7 +37,7 @@ const OF_OPERATIONS: [Figure; 16] = [
     }),
 ];
 
-/// The figures of the nodes at the present moment.
+/// The figures about the nodes, up to the current time.
 const OF_NODES: [Figure; 10] = [
     (label!("Convergence, p50"), |side| ms(side.measured.convergence_ms.p50)),
     (label!("Convergence, p99"), |side| ms(side.measured.convergence_ms.p99)),
@@ -79,7 +79,8 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     }
 }
 
-/// Renders the choice of the setting or the branch to compare with, and of the setting's value in the twin.
+/// Renders a selector for the setting or branch to compare with. For a setting, a second selector sets its value in the
+/// twin.
 fn choosers(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
     let option = |name: String, versus| (name, Message::from(TwinsMessage::Compare(versus)));
     let knobs = twins.knobs.iter().filter_map(|values| values.first());
@@ -135,7 +136,7 @@ fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Differen
     }
 }
 
-/// Writes the share of stale reads.
+/// Formats the share of stale reads.
 fn stale_share(side: &Side) -> String {
     let staleness = &side.answered.staleness;
     match staleness.reads {
@@ -144,7 +145,7 @@ fn stale_share(side: &Side) -> String {
     }
 }
 
-/// Describes what is compared.
+/// Describes how the twin differs from the shown run.
 fn comparison(twins: &TwinsFrame) -> String {
     match twins.versus {
         Some(CompareWith::Knob(knob)) if twins.here == Some(knob) => text!(
@@ -167,7 +168,7 @@ fn comparison(twins: &TwinsFrame) -> String {
     }
 }
 
-/// Describes what the changed setting lacks in the twin to have an effect; empty if it lacks nothing.
+/// Says what else the twin needs before the changed setting has an effect. Returns an empty string if nothing is missing.
 fn lacks(twins: &TwinsFrame, knob: Knob) -> String {
     let of = match knob {
         Knob::Sloppy(true) => Dependent::Sloppy,
@@ -180,7 +181,7 @@ fn lacks(twins: &TwinsFrame, knob: Knob) -> String {
     needs.find(|need| need.of == of).map_or_else(String::new, |need| format!(" {}", need.words))
 }
 
-/// Describes the operations that are not compared, because one of the runs has not answered them.
+/// Describes the operations that are not compared, because only one of the runs has answered them.
 fn still_open([here, there]: [Unpaired; 2], other: &str) -> String {
     let mut parts = Vec::new();
     let mut add = |number: u64, words: String| parts.extend((number > 0).then_some(words));

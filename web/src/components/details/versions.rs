@@ -1,4 +1,5 @@
-//! The details of Versions: all versions with their whole clocks, other ways to resolve siblings, and lost writes.
+//! The details panel of the Versions view: all versions with their full clocks, ways to resolve siblings, and lost
+//! writes.
 
 use ringside_lab::settings::Order;
 use ringside_lab::versions::{Dropped, Lineage, WriteEnding};
@@ -31,7 +32,7 @@ pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
     }
 }
 
-/// Renders the states of a counter or a set in full.
+/// Renders a table with the full states of a counter or a set.
 pub(super) fn states(frame: &StatesFrame) -> Html {
     let row = |row: &StatesRow| {
         let cells = frame
@@ -54,6 +55,7 @@ pub(super) fn states(frame: &StatesFrame) -> Html {
     }
 }
 
+/// Returns the table row of a version: its value, its clock, the nodes that hold it, and how its write ended.
 fn row(lineage: &Lineage, index: usize) -> Vec<String> {
     let version = &lineage.versions[index];
     let entries =
@@ -122,7 +124,7 @@ fn clocks(lineage: &Lineage) -> &'static str {
     }
 }
 
-/// Says where the known history begins.
+/// Says when the key's recorded history begins, and how many earlier versions are left out.
 fn history(lineage: &Lineage) -> String {
     let mut sentences = Vec::from_iter(lineage.since.map(|at| {
         text!(
@@ -140,7 +142,8 @@ fn history(lineage: &Lineage) -> String {
     sentences.join(" ")
 }
 
-/// Names the writes that the store has dropped unseen, and those that last write wins would have dropped.
+/// Names the writes that last write wins would have dropped, and the writes that the store did drop although no later
+/// writer had seen them.
 fn lost_writes(lineage: &Lineage) -> String {
     let names = |dropped: &[Dropped]| {
         let name = |value: &Option<String>| {

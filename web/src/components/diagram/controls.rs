@@ -20,7 +20,7 @@ const FILE_NAME: &str = "ringside-diagram.svg";
 /// The props of `Controls`.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
-    /// The state of the lens.
+    /// The state of the diagram.
     pub(super) state: DiagramState,
     /// Whether the window follows the current time.
     pub(super) follows: bool,

@@ -192,7 +192,7 @@ impl Painter for RefCell<Option<DiagramCanvas>> {
 fn on_key(runtime: &Runtime) -> Callback<KeyboardEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
-        // With Alt, letters also reach the page past a screen reader.
+        // A screen reader intercepts plain letters, but passes them on to the app if Alt is held.
         let letter = event.alt_key().then(|| keys::letter_of(&event.code())).flatten();
         if event.ctrl_key()
             || event.alt_key() && letter.is_none()

@@ -49,7 +49,7 @@ pub(crate) fn ScenarioEditor(props: &Props) -> Html {
         Callback::from(move |_: MouseEvent| {
             opened.set(true);
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>().filter(|it| !it.open()) {
-                // This fails for a dialog that is open or not on the page, and this one is neither.
+                // This fails only if the dialog is already open or not in the document, and neither is the case here.
                 let _ = dialog.show_modal();
             }
         })

@@ -44,7 +44,7 @@ pub(super) fn ScenarioText(props: &Props) -> Html {
                     aria-invalid={error.is_some().to_string()} aria-describedby="editor-fault"
                     value={props.text.to_string()} oninput={on_input} />
             </label>
-            // A live region must be on the page before it has something to say.
+            // A live region must be in the document before its text changes, or screen readers miss the change.
             <div id="editor-fault" role="alert" class="editor-fault">
                 if let Some(error) = error {
                     <p>{ &error.words }</p>

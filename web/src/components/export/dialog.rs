@@ -27,11 +27,11 @@ use crate::runtime::{Runtime, use_runtime};
 pub(crate) struct Props {
     /// The scenario of the shown run.
     pub(crate) scenario: Rc<Scenario>,
-    /// The open lens.
+    /// The open view.
     pub(crate) lens: Lens,
 }
 
-/// A button, and the dialog that it opens, whose content is created each time.
+/// The Export button and its dialog. The dialog's content is rendered only while the dialog is open.
 #[component]
 pub(crate) fn ExportDialog(props: &Props) -> Html {
     let runtime = use_runtime();
@@ -40,7 +40,7 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
     use_effect_with((dialog.clone(), *open), |(dialog, open)| {
         let Some(dialog) = dialog.cast::<HtmlDialogElement>() else { return };
         if *open && !dialog.open() {
-            // This fails for a dialog that is open or not on the page, and this one is neither.
+            // This fails only if the dialog is already open or not in the document, and neither is the case here.
             let _ = dialog.show_modal();
         } else if !*open && dialog.open() {
             dialog.close();
@@ -128,7 +128,7 @@ fn part(name: Label, description: &'static str, body: Html) -> Html {
     }
 }
 
-/// Renders the buttons that save the run's scenario and open another one.
+/// Renders the buttons that save the run's scenario and open a scenario file.
 fn scenarios(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -> Html {
     let on_save = {
         let (runtime, scenario) = (runtime.clone(), scenario.clone());
@@ -146,7 +146,7 @@ fn scenarios(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -
         })
     };
     let on_choose = Callback::from(|event: MouseEvent| {
-        // A file field looks different in each browser, so a button stands in for it.
+        // A file input looks different in each browser, so it is hidden and this button clicks it.
         let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
         let part = target.and_then(|it| it.closest(".export-part").ok().flatten());
         let input = part.and_then(|it| it.query_selector("input[type=file]").ok().flatten());

@@ -14,7 +14,7 @@ use super::report;
 use crate::browser::{address, files};
 use crate::runtime::Runtime;
 
-/// Writes a report about the run so far. While the Twins lens is open, it compares both runs.
+/// Writes a report about the run so far. While the Twins view is open, the report compares both runs.
 fn write_report(viewer: &Viewer, format: ReportFormat) -> String {
     let other_run = twins::other_run(viewer);
     let answers = other_run.map(Companion::compared_in_english);

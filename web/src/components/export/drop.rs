@@ -48,7 +48,7 @@ fn listeners(runtime: &Runtime, dragging: &UseStateSetter<bool>) -> [EventListen
     };
     let over = |dragging: UseStateSetter<bool>| {
         Box::new(move |event: &DragEvent| {
-            // Otherwise the browser would leave the page to show the file.
+            // Otherwise the browser would leave the app to show the file.
             event.prevent_default();
             dragging.set(true);
         })
@@ -91,7 +91,7 @@ pub(super) fn open(runtime: Runtime, file: File) {
     });
 }
 
-/// Whether files are dragged, and not a text or a part of the page.
+/// Whether the user is dragging files, rather than text or an element.
 fn has_files(event: &DragEvent) -> bool {
     let types = event.data_transfer().map(|it: DataTransfer| it.types());
     types.is_some_and(|types| types.iter().any(|it| it.as_string().as_deref() == Some("Files")))

@@ -22,11 +22,11 @@ use crate::runtime::{Runtime, use_runtime};
 pub(super) struct Props {
     /// The scenario of the shown run.
     pub(super) scenario: Rc<Scenario>,
-    /// The open lens.
+    /// The open view.
     pub(super) lens: Lens,
 }
 
-/// The choice of the lens or a chart, and one button per format.
+/// A selector for the view or one of its charts, and one export button per format.
 #[component]
 pub(super) fn Pictures(props: &Props) -> Html {
     let Props { scenario, lens } = props;
@@ -96,12 +96,12 @@ fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String)
 struct Subject {
     /// Its name, which the file gets as well.
     name: String,
-    /// Its name on the page.
+    /// The name shown in the selector.
     title: String,
     element: Element,
 }
 
-/// Lists the elements of which there can be a picture: the lens as a whole, its picture alone, and each of its charts.
+/// Lists the elements that can be exported as a picture: the whole view, its picture alone, and each of its charts.
 fn shown(lens: Lens) -> Vec<Subject> {
     let document = gloo::utils::document();
     let find = |selector: &str| document.query_selector(selector).ok().flatten();

@@ -18,8 +18,8 @@ pub(crate) struct Props {
     pub(crate) selected: String,
 }
 
-/// A dialog to choose a condition and to search for it, with progress and a way to cancel. It is always on the page,
-/// and closed while there is nothing to choose.
+/// A dialog to choose a condition and search for it, with progress and a way to cancel. The dialog is always in the
+/// document, and is closed while there is nothing to choose.
 #[component]
 pub(crate) fn FindDialog(props: &Props) -> Html {
     let runtime = use_runtime();

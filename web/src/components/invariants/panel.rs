@@ -29,8 +29,8 @@ pub(crate) struct Props {
     pub(crate) quorum: Quorum,
 }
 
-/// The promises of this configuration, and whether they have held up to the moment shown: for all keys, and for the
-/// selected one.
+/// The guarantees of this configuration, and whether they have held up to the shown time, both for all keys and for the
+/// selected key.
 #[component]
 pub(crate) fn InvariantsPanel(props: &Props) -> Html {
     let runtime = use_runtime();

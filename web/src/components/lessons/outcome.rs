@@ -69,7 +69,7 @@ pub(super) fn outcome(outcome: Outcome) -> Html {
     }
 }
 
-/// Judges the choice of a viewer by the one that the run makes right, or arithmetic.
+/// Says whether the picked choice is the correct one. The correct choice comes from the run or from arithmetic.
 fn verdict(picked: Option<usize>, right: Option<usize>, is_about_run: bool) -> &'static str {
     let Some(right) = right else {
         return text!("The run does not make exactly one of these answers correct.");
@@ -106,7 +106,7 @@ fn idea(text: &Text, choice: &Choice) -> Html {
     }
 }
 
-/// Returns the address that tells the story of a built-in scenario.
+/// Returns the URL that plays the story of a built-in scenario.
 fn address_of(name: &str) -> String {
     let params = ViewParams { scenario: Some(name.to_owned()), ..ViewParams::default() };
     with_fragment(&params.behind(""))

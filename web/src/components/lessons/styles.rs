@@ -4,7 +4,7 @@ use crate::browser::styles;
 
 const STYLES: &str = include_str!("../../../../static/styles/lessons.css");
 
-/// Adds the styles to the page, once.
+/// Adds the lesson styles to the document, unless they were added before.
 pub(crate) fn add_styles() {
     styles::add(STYLES);
 }

@@ -13,10 +13,10 @@ use super::log_row::LogRow;
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
 
-/// The lines of the log, and what can be done with them.
+/// The props of `EventLog`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The last lines, oldest first.
+    /// The most recent lines, oldest first.
     pub(crate) lines: Rc<Vec<LogLine>>,
     /// The selected operation.
     pub(crate) selected: Option<RequestId>,
@@ -24,15 +24,15 @@ pub(crate) struct Props {
     pub(crate) on_why: Callback<RequestId>,
     /// Selects a line's operation.
     pub(crate) on_select: Callback<RequestId>,
-    /// Returns more lines, up to the one with this number.
+    /// Fetches older lines too: returns all stored lines up to the given line number.
     pub(crate) on_more: Callback<u64, Rc<Vec<LogLine>>>,
 }
 
-/// The distance from its end within which the log counts as being at its end.
+/// The log counts as scrolled to its end within this distance of the end.
 const NEAR_END_PX: i32 = 24;
 
-/// The event log. It follows the run until the user scrolls up; then it stands still and counts the new events.
-/// Steps are announced elsewhere, whether or not this list is shown.
+/// The event log. It follows the run until the user scrolls up; then it freezes and counts the new events. Another
+/// component announces steps to screen readers, whether or not the log is shown.
 #[component]
 pub(crate) fn EventLog(props: &Props) -> Html {
     let held = use_state(|| None::<Rc<Vec<LogLine>>>);
@@ -43,7 +43,7 @@ pub(crate) fn EventLog(props: &Props) -> Html {
             let Some(list) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) else {
                 return;
             };
-            // The list is laid out from its end (see its stylesheet), so its end is at zero.
+            // The stylesheet lays the list out from the bottom, so `scroll_top` is zero at the end and negative above it.
             match (&*held, -list.scroll_top() > NEAR_END_PX) {
                 (None, true) => held.set(Some(scrollable(&newest, &on_more))),
                 (Some(_), false) => held.set(None),
@@ -89,8 +89,8 @@ pub(crate) fn EventLog(props: &Props) -> Html {
     }
 }
 
-/// Returns a key for each line. A line keeps its key while it is listed. A new one takes over the key of one that has gone,
-/// and with it its elements, which is a fraction of the work.
+/// Returns a Yew key for each line. A line keeps its key while it is listed. A new line takes the key of a removed
+/// line, so Yew reuses that line's DOM elements, which is much cheaper than creating new elements.
 #[hook]
 fn use_keys(lines: &[LogLine]) -> Vec<u32> {
     let before = use_mut_ref(Vec::<(u64, u32)>::new);
@@ -99,7 +99,7 @@ fn use_keys(lines: &[LogLine]) -> Vec<u32> {
     keys
 }
 
-/// Returns keys for numbers in ascending order, given those of before.
+/// Assigns a key to each of the ascending line numbers. `before` holds the line numbers and keys of the previous render.
 fn keys_of(numbers: impl Iterator<Item = u64> + Clone, before: &[(u64, u32)]) -> Vec<u32> {
     let kept = |number: u64| before.binary_search_by_key(&number, |(number, _)| *number).ok();
     let mut is_free = vec![true; before.len()];
@@ -112,7 +112,7 @@ fn keys_of(numbers: impl Iterator<Item = u64> + Clone, before: &[(u64, u32)]) ->
         .collect()
 }
 
-/// Returns the lines to scroll through: all that are kept, up to the last one shown.
+/// Returns the lines to scroll through: all stored lines, up to the last line that is shown.
 fn scrollable(
     shown: &Rc<Vec<LogLine>>,
     on_more: &Callback<u64, Rc<Vec<LogLine>>>,

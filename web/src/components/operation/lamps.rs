@@ -14,15 +14,15 @@ use ringside_viewer::format;
 pub(crate) struct Props {
     /// `R` or `W`.
     pub(crate) letter: AttrValue,
-    /// The number of lamps: the answers that the quorum needs.
+    /// The number of answers that the quorum needs.
     pub(crate) needed: u16,
-    /// The lit lamps, in the order in which they were lit.
+    /// The votes that were counted, in order of arrival.
     pub(crate) lit: Vec<Lamp>,
     /// The start of the operation.
     pub(crate) invoked: Instant,
 }
 
-/// One lamp per answer that the quorum needs. A lit one names the node and the time.
+/// One circle for each answer that the quorum needs. A filled circle names the node that answered, and the time.
 #[component]
 pub(crate) fn Lamps(props: &Props) -> Html {
     let Props { letter, needed, lit, invoked } = props;

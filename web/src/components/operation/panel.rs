@@ -17,22 +17,22 @@ use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Panel, Picture, client_text, icon, value_text};
 use crate::runtime::{Runtime, use_runtime};
 
-/// The operation that the panel shows.
+/// The props of `OperationPanel`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The operation, if there is one.
     pub(crate) operation: Option<OperationFrame>,
-    /// The virtual time.
+    /// The current virtual time.
     pub(crate) now: Instant,
-    /// Whether the user has selected this operation; otherwise it is the user's latest one.
+    /// Whether the user selected this operation. If not, it is the user's latest operation.
     pub(crate) selected: bool,
-    /// Whether the view follows the run, and selects operations by itself. `None` while a story leads it.
+    /// Whether the view follows the run by selecting operations automatically, or `None` while a story controls the view.
     pub(crate) follows: Option<bool>,
-    /// Whether time runs.
+    /// Whether the run is playing.
     pub(crate) playing: bool,
 }
 
-/// The selected operation: the request, the lamps of its quorum, each replica, and the outcome.
+/// The selected operation: its request, the votes for its quorum, each replica's answer, and the outcome.
 #[component]
 pub(crate) fn OperationPanel(props: &Props) -> Html {
     let runtime = use_runtime();
@@ -67,7 +67,7 @@ pub(crate) fn OperationPanel(props: &Props) -> Html {
     }
 }
 
-/// Renders the button that lets the view follow the run, or hold what it shows.
+/// Renders the button that switches between following the run and keeping the selected operation.
 fn follow_button(runtime: &Runtime, follows: bool) -> Html {
     let on_click = runtime.sends(SelectionMessage::SetFollowing(!follows));
     let title = if follows {
@@ -120,7 +120,7 @@ fn request(operation: &OperationFrame) -> Html {
     }
 }
 
-/// Renders the buttons that lead to the previous and the next operation.
+/// Renders the buttons that select the previous and the next operation.
 fn neighbours(runtime: &Runtime, operation: &OperationFrame) -> Html {
     let [before, after] = operation.neighbours;
     let button = |to: Option<RequestId>, name: &'static str, picture: Picture| {
@@ -149,7 +149,7 @@ fn why_button(runtime: &Runtime, request: RequestId) -> Html {
     html! { <button type="button" class="why-button" onclick={on_click}>{ text!("Why?") }</button> }
 }
 
-/// Renders the number of replicas that were asked, by the state of their answers.
+/// Renders how many replicas were asked, and how many answered in time, late or never.
 fn counts(operation: &OperationFrame) -> Html {
     // The holder of a hint has a vote only if a hint counts towards the quorum.
     let has_vote = |replica: &&ReplicaProgress| {
@@ -207,7 +207,7 @@ fn anomalies(operation: &OperationFrame) -> String {
     capital(&words.join("; "))
 }
 
-/// Renders the outcome. It takes its room from the start, so that nothing moves when the operation ends.
+/// Renders the outcome. A placeholder reserves its space while the operation runs, so that the layout does not shift.
 fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
     let Some(outcome) = &operation.outcome else {
         return html! { <InProgress time_limit={operation.time_limit} {now} {playing} /> };

@@ -1,4 +1,4 @@
-//! The static part of the main picture: ring, nodes, values and marks.
+//! The static part of the Ring view: the ring, its nodes, and the values that they hold.
 
 use std::rc::Rc;
 
@@ -15,25 +15,28 @@ use super::node_look::NodeLook;
 use crate::components::widgets::{Picture, mark_of};
 use ringside_viewer::pictures::ring::{Arrangement, COPY, HEIGHT, Spot, WIDTH, pair};
 
-/// The most letters of a value within a copy.
+/// The maximum number of characters of a value that fit inside a node's disc.
 const LETTERS_MAX: usize = 7;
-/// The most copies that have words beside their marks, and the most nodes that have names.
+/// Replicas and fallbacks get the notes "written" and "read" only if there are at most this many.
 const WORDED_MAX: usize = 5;
+/// Nodes that do not hold the key get a name only if the ring has at most this many nodes.
 const NAMED_MAX: usize = 30;
 
-/// The contents of the drawing.
+/// The props of `Drawing`.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
+    /// The positions of the nodes and the clients.
     pub(super) ring: Rc<Arrangement>,
+    /// The selected key's replicas and fallbacks, and the answer that the client shows.
     pub(super) copies: Rc<CopiesFrame>,
     pub(super) nodes: Vec<NodeLook>,
-    /// The sides of a cut in words, if the pieces of the ring are such.
+    /// A description of the partition for screen readers, or `None` if the network is not partitioned.
     pub(super) cut: Option<String>,
-    /// The single links that are cut or clogged.
+    /// The individual links that are cut or clogged.
     pub(super) links: Vec<(NodeId, NodeId)>,
-    /// These links in words.
+    /// The labels that name the cut and clogged links.
     pub(super) link_words: Vec<String>,
-    /// The key, if the run has others.
+    /// The name of the selected key, or `None` if the run has only one key.
     pub(super) key_name: Option<String>,
     /// The person who makes the next request.
     pub(super) person: Person,
@@ -51,6 +54,7 @@ pub(super) fn Drawing(props: &Props) -> Html {
     let way = |(from, to): &(NodeId, NodeId)| {
         Some(ring.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
     };
+    // A node that is drawn away from its position on the ring gets a line to that position.
     let inside = ring.spots.iter().filter(|it| it.anchor != it.centre);
     let tethers: Vec<String> =
         inside.map(|it| format!("M{}L{}", pair(it.anchor), pair(it.centre))).collect();
@@ -127,7 +131,8 @@ fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
     }
 }
 
-/// Renders what a copy holds. A long value has only its mark here, and its words below the node's name.
+/// Renders the values that a replica or fallback holds. A long value shows only its mark here, and its text goes below
+/// the node's name.
 fn held(copy: &CopyFrame) -> Html {
     match long_value(copy) {
         Some(value) => {
@@ -141,12 +146,13 @@ fn held(copy: &CopyFrame) -> Html {
     }
 }
 
+/// Returns the node's value if it has exactly one, and that value is too long for the disc.
 fn long_value(copy: &CopyFrame) -> Option<&str> {
     let [only] = copy.versions.as_slice() else { return None };
     only.value.as_deref().filter(|it| it.chars().count() > LETTERS_MAX)
 }
 
-/// Lists the words below a node's name.
+/// Lists the notes to show below a node's name.
 fn notes(props: &Props, look: &NodeLook, copy: Option<&CopyFrame>, is_asked: bool) -> Vec<String> {
     let mut notes = Vec::from_iter(look.word.clone());
     let Some(copy) = copy else {
@@ -164,7 +170,7 @@ fn notes(props: &Props, look: &NodeLook, copy: Option<&CopyFrame>, is_asked: boo
 /// Renders a node's name and notes outside the ring.
 fn beside(spot: &Spot, notes: &[String]) -> Html {
     const LINE: f64 = 21.0;
-    /// The width of a letter where they are largest, on a phone.
+    /// The width of a character at the largest font size, which phones use.
     const LETTER: f64 = 9.5;
     let (anchor, name) = (spot.anchor, spot.node.to_string());
     if spot.is_crowded {
@@ -175,7 +181,7 @@ fn beside(spot: &Spot, notes: &[String]) -> Html {
     let x = side * (spot.radius + if spot.is_large { 20.0 } else { 9.0 });
     let room = ((WIDTH / 2.0 - (anchor.x + x).abs()) / LETTER) as usize;
     let notes: Vec<String> = notes.iter().flat_map(|note| wrapped(note, room)).collect();
-    // The further up or down a node is, the further its words keep out of the ring's way.
+    // Shift the text of nodes near the top or bottom outwards to clear the ring, but keep it inside the picture.
     let block = LINE * notes.len() as f64;
     let first = (anchor.y * 0.14 - block / 2.0)
         .min(HEIGHT / 2.0 - 10.0 - anchor.y - block)
@@ -188,7 +194,7 @@ fn beside(spot: &Spot, notes: &[String]) -> Html {
     }
 }
 
-/// Breaks a note into two lines at its last space that fits, if it has more than `room` letters.
+/// Wraps a note that is longer than `room` characters into two lines, at the last space that fits.
 fn wrapped(note: &str, room: usize) -> Vec<String> {
     let spaces = note.char_indices().take(room + 1).filter(|(_, letter)| *letter == ' ');
     match spaces.last().filter(|_| note.chars().count() > room) {
@@ -197,8 +203,8 @@ fn wrapped(note: &str, room: usize) -> Vec<String> {
     }
 }
 
-/// Renders up to three marks side by side at a height, a plus if there are more, and their word below them. `None` is a
-/// delete.
+/// Renders the marks of up to three values side by side at height `y`, a plus sign if there are more, and a caption
+/// below them. A value of `None` is a tombstone.
 pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
     let word = match values {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
@@ -215,7 +221,7 @@ pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html 
     let x = |place: u8| (f64::from(place) - (count - 1.0) / 2.0) * size;
     let placed = |(value, place): (&Option<String>, u8)| mark(value.as_deref(), x(place), y, size);
     html! {
-        // A new element for a new value, so that its arrival is animated.
+        // The key makes Yew create a new element for a new value, which restarts the arrival animation.
         <g><g key={word.clone()} class="held">
             { for values.iter().zip(0..3).map(placed) }
             if values.len() > 3 {
@@ -226,6 +232,7 @@ pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html 
     }
 }
 
+/// Renders the coloured shape that represents a value, or a tombstone for `None`.
 pub(super) fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
     let corner = pair(Point { x: x - size / 2.0, y: y - size / 2.0 });
     let (class, d) = value.map(mark_of).map_or(("is-deleted", Picture::Tombstone.path()), |it| {

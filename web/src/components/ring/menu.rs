@@ -17,14 +17,14 @@ use ringside_viewer::pictures::ring::over;
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) node: NodeFrame,
-    /// All that is known of it.
+    /// A description of the node's full state.
     pub(super) name: String,
     pub(super) place: Point,
     /// The request that can be sent through it.
     pub(super) form: RequestForm,
 }
 
-/// What can be done to a node, with the crash under the pointer.
+/// The menu of actions on a node. It opens with the crash action under the pointer.
 #[component]
 pub(super) fn NodeMenu(Props { node, name, place, form }: &Props) -> Html {
     let (runtime, id) = (use_runtime(), node.id);

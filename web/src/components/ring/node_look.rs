@@ -8,19 +8,21 @@ use ringside_viewer::{Snapshot, View};
 
 use super::node_name::{node_name, node_state, suspected_by};
 
-/// The look of a node, apart from its copy. It changes seldom, so that the drawing does too.
+/// The appearance of a node, apart from the values that it holds. It rarely changes, so the drawing is rarely rendered
+/// again.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct NodeLook {
     pub(super) id: NodeId,
-    /// Whether it is down or paused.
+    /// Whether the node is down or paused.
     pub(super) is_silent: bool,
-    /// Whether it is selected, or the sentence is about it.
+    /// Whether the node is selected, or the caption is about it.
     pub(super) is_marked: bool,
-    /// The one thing that is unusual about it, if any.
+    /// A short note on the most notable fact about the node, if there is any.
     pub(super) word: Option<String>,
 }
 
-/// Returns the look of a node. `side` is the person on whose side it is, if the picture does not show that.
+/// Returns the appearance of a node. `side` is the person on the node's side of a partition, if the picture does not
+/// already show that.
 pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeLook {
     let frame = &view.snapshot.frame;
     let behind = view.snapshot.overdue_keys[node.id.index()];
@@ -43,7 +45,7 @@ pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeL
     NodeLook { id: node.id, is_silent: !node.up || node.paused, is_marked, word }
 }
 
-/// Describes all that is known of a node.
+/// Describes the full state of a node.
 pub(super) fn name(snapshot: &Snapshot, node: &NodeFrame) -> String {
     node_name(&snapshot.frame, node, snapshot.overdue_keys[node.id.index()])
 }

@@ -1,4 +1,4 @@
-//! The main picture as a whole, with its buttons.
+//! The Ring view: the drawing, the buttons on top of it, and the gesture that draws a partition.
 
 use std::rc::Rc;
 
@@ -22,12 +22,12 @@ use super::node_look::{look, name};
 use crate::runtime::{Runtime, use_runtime};
 use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, over, pair};
 
-/// The shortest line that cuts the ring, in the picture's units. A shorter one is a slip of the hand.
+/// The minimum length of a dragged line that partitions the ring, in picture units. Shorter drags count as accidents.
 const CUT_MIN: f64 = 120.0;
-/// The number of clogged links that are named one by one.
+/// The maximum number of clogged links that are named individually.
 const LISTED_CLOGS: usize = 4;
 
-/// Renders the picture of the selected key's copies.
+/// Renders the Ring view, which shows the selected key's replicas.
 pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
     let snapshot = &view.snapshot;
     let frame = &snapshot.frame;
@@ -39,6 +39,7 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
         is_partitioned: !sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     }));
+    // If no straight line separates the sides of a partition, each node is labelled with the person on its side.
     let unclear_side = |node: &NodeFrame| {
         let side = sides.iter().position(|side| side.contains(&node.id))?;
         Person::PLAYED.get(side).copied().filter(|_| !ring.has_straight_boundary())
@@ -91,7 +92,7 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
     }
 }
 
-/// Names the links that are clogged, and those that are cut unless the ring is `in_pieces`.
+/// Returns labels for the cut and clogged links. Cut links are left out during a partition, which the ring already shows.
 fn link_words(frame: &Frame, members: &[NodeId], in_pieces: bool) -> Vec<String> {
     let cuts = Cuts::new(members, &frame.cuts).words().filter(|_| !in_pieces);
     let clogs = (!frame.clogs.is_empty()).then(|| clogged(&frame.clogs));
@@ -108,7 +109,8 @@ fn clogged(clogs: &[(NodeId, NodeId)]) -> String {
     text!("clogged: {links}", links = links.join(", "))
 }
 
-/// Renders the button over a node. It opens the node's menu; with Shift, or beside the panel of faults, it selects the node.
+/// Renders the button over a node. A click opens the node's menu. If Shift is held or the Faults panel is open, the
+/// click selects the node instead.
 fn handle(
     runtime: &Runtime,
     view: &View,
@@ -137,7 +139,7 @@ struct Props {
     ring: Rc<Arrangement>,
 }
 
-/// The ground of the picture: a line that is dragged across it partitions the network, and a click closes a node's menu.
+/// The background of the picture. Dragging a line across it partitions the network, and clicking it closes a node's menu.
 #[component]
 fn Ground(Props { ring }: &Props) -> Html {
     let runtime = use_runtime();
@@ -175,10 +177,10 @@ fn Ground(Props { ring }: &Props) -> Html {
     }
 }
 
-/// Returns the place of the pointer in the picture's units.
+/// Returns the position of the pointer in picture units.
 fn place(ground: &Element, event: &PointerEvent) -> Point {
     let edge = ground.get_bounding_client_rect();
-    // The ground fills the pane, and the picture stands in its middle.
+    // The background fills the pane, and the picture is centred in it.
     let unit = (edge.width() / WIDTH).min(edge.height() / HEIGHT);
     Point {
         x: (f64::from(event.client_x()) - edge.left() - edge.width() / 2.0) / unit,

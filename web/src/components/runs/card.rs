@@ -28,7 +28,7 @@ pub(super) struct Card {
     name: &'static str,
     title: String,
     note: String,
-    /// All words by which it is found, in lower case.
+    /// The text that a search is matched against, in lower case.
     words: String,
     opens: Opens,
     has_picture: bool,

@@ -13,7 +13,7 @@ use crate::components::lessons::{ClockCalculator, add_styles};
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::use_runtime;
 
-/// The dialog. It is on the page only while it is open.
+/// The Runs dialog. It is in the document only while it is open.
 #[component]
 pub(crate) fn RunsDialog() -> Html {
     add_styles();
@@ -22,7 +22,7 @@ pub(crate) fn RunsDialog() -> Html {
     let pictures = use_pictures();
     let search = use_state(String::new);
     use_effect_with(dialog.clone(), |dialog| {
-        // This fails only for a dialog that is not on the page.
+        // This fails only for a dialog that is not in the document.
         let _ = dialog.cast::<HtmlDialogElement>().map(|it| it.show_modal());
     });
     let oninput = search.setter().to_callback().reform(|event: InputEvent| {

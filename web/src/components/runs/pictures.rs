@@ -50,7 +50,7 @@ const FILES: Files = files![
     "versions-d1-d5",
 ];
 
-/// The address of each picture that has arrived, with the name of its scenario.
+/// The URL of each loaded thumbnail, with the name of its scenario.
 #[derive(Default)]
 pub(super) struct Pictures(Vec<(&'static str, AttrValue)>);
 

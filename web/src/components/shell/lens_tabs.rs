@@ -15,21 +15,21 @@ use crate::keys;
 use crate::keys::{KeyScope, Navigation};
 use crate::runtime::{Runtime, use_runtime};
 
-/// The id of the element that shows the open lens.
+/// The id of the element that shows the open view.
 pub(crate) const LENS_BODY: &str = "lens-body";
 
-/// The open lens.
+/// The props of `LensTabs`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The open lens.
+    /// The open view.
     pub(crate) lens: Lens,
 }
 
-/// A tab for each of the first lenses and for the open one, and the menu of all else.
+/// A tab for each of the main views and for the open view, and a menu with everything else.
 #[component]
 pub(crate) fn LensTabs(props: &Props) -> Html {
     let (runtime, shown) = (use_runtime(), props.lens);
-    // A key leads the focus to a tab, which may not be there before its lens is open.
+    // An arrow key can move the focus to a tab that is rendered only once its view is open.
     let wanted = use_memo((), |()| Cell::new(None));
     use_effect({
         let wanted = wanted.clone();
@@ -71,7 +71,8 @@ pub(crate) fn back_to_ring(runtime: &Runtime) {
     focus_lens();
 }
 
-/// Moves the focus to the lens that is about to be rendered. On the tabs, the keys that step would switch tabs.
+/// Moves the focus to the view that is about to be rendered. If the focus stayed on the tabs, the arrow keys would
+/// switch tabs instead of stepping through the run.
 pub(crate) fn focus_lens() {
     Timeout::new(0, || focus_on(LENS_BODY)).forget();
 }

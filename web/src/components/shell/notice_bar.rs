@@ -19,7 +19,7 @@ pub(crate) fn notices(runtime: &Runtime, view: &View) -> Html {
             if let Some(notice) = alarm {
                 <div role="alert">{ shown(runtime, notice) }</div>
             }
-            // A live region must be on the page before it has something to say.
+            // A live region must be in the document before its text changes, or screen readers miss the change.
             <div role="status" aria-live="polite">
                 if let Some(share) = view.snapshot.replayed {
                     <p class="notice">

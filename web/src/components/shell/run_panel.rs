@@ -19,7 +19,7 @@ use crate::runtime::use_runtime;
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) scenario: Rc<Scenario>,
-    /// The open lens.
+    /// The open view.
     pub(crate) lens: Lens,
 }
 

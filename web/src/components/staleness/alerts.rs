@@ -33,7 +33,7 @@ pub(super) fn Alerts(props: &Props) -> Html {
     let (lasting, ended): (Vec<&Alert>, Vec<&Alert>) =
         board.alerts.iter().partition(|alert| alert.until_ms.is_none());
     let measured = readings.details.as_ref().map(|details| &details.measured);
-    // If a page and a warning on the same objective are in force, one runbook is enough.
+    // If both a paging alert and a warning fire for the same SLO, one runbook is enough.
     let is_worst = |alert: &Alert| {
         let same = lasting.iter().filter(|other| other.objective == alert.objective);
         same.map(|other| other.severity).max() == Some(alert.severity)
@@ -89,7 +89,7 @@ fn in_force(alert: &Alert, status: &ObjectiveStatus, frame: &Frame, look_at: Htm
     }
 }
 
-/// Renders the runbook of an objective, each entry with its current figures.
+/// Renders the runbook of an SLO, with the current figures in each entry.
 fn runbook_list(status: &ObjectiveStatus, frame: &Frame, measured: &Measured) -> Html {
     let line = |look: &RunbookEntry| {
         html! {

@@ -11,7 +11,7 @@ use yew::prelude::*;
 pub(super) struct Props {
     /// The model parameters of PBS, or `None` if it cannot predict the run.
     pub(super) model_parameters: Option<Rc<ModelParameters>>,
-    /// Whether a promise is broken of which PBS does not know.
+    /// Whether the read guarantee is broken by something that PBS does not model.
     pub(super) broken: bool,
 }
 

@@ -1,4 +1,4 @@
-//! A chart that is painted on a canvas, with the same numbers as a table behind a button.
+//! A chart that is painted on a canvas, with a button that shows the same numbers as a table.
 
 use std::rc::Rc;
 
@@ -18,10 +18,10 @@ use ringside_viewer::state::theme::Theme;
 /// The props of `Chart`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The id, unique on the page.
+    /// The id, which is unique in the document.
     pub(crate) id: AttrValue,
     pub(crate) title: AttrValue,
-    /// The term of the glossary that explains the title.
+    /// The glossary term that explains the title.
     #[prop_or_default]
     pub(crate) term: Option<Term>,
     /// The plot that is painted.
@@ -32,11 +32,11 @@ pub(crate) struct Props {
     pub(crate) caption: AttrValue,
     /// The description of the picture for screen readers.
     pub(crate) summary: AttrValue,
-    /// The sentence that stands in the place of an empty plot.
+    /// The sentence that is shown instead of an empty plot.
     pub(crate) empty: AttrValue,
-    /// The colours.
+    /// The colour theme.
     pub(crate) theme: Theme,
-    /// The index among the charts, which are painted one after the other.
+    /// The chart's position in the painting order. Charts are painted one after the other.
     #[prop_or_default]
     pub(crate) place: u32,
     /// Whether the table is shown instead of the picture.
@@ -48,18 +48,18 @@ pub(crate) struct Props {
     pub(crate) children: Html,
 }
 
-/// The delay between the paintings of two charts, which spreads them over several animation frames.
+/// The delay between painting one chart and the next, which spreads the work over several animation frames.
 const APART_MS: u32 = 24;
 
-/// The most rows of a table while time runs: no more than can be read, because each is rendered.
+/// The maximum number of table rows while the run is playing. More would be slow to render and too many to read.
 const ROWS_WHILE_PLAYING: usize = 40;
 
-/// Returns the most rows that a chart's table has.
+/// Returns the maximum number of rows in a chart's table.
 pub(crate) const fn most_rows(playing: bool) -> usize {
     if playing { ROWS_WHILE_PLAYING } else { usize::MAX }
 }
 
-/// A figure with a title, a picture or a table, and a sentence.
+/// A figure with a title, a picture or a table, and a caption.
 #[component]
 pub(crate) fn Chart(props: &Props) -> Html {
     let Props { id, title, plot, contents, caption, table, .. } = props;
@@ -126,13 +126,13 @@ pub(super) fn table_of(title: &str, contents: &Table) -> Html {
 pub(crate) struct ChartCanvasProps {
     pub(crate) plot: Rc<Plot>,
     pub(crate) theme: Theme,
-    /// The index among the charts, which are painted one after the other.
+    /// The chart's position in the painting order. Charts are painted one after the other.
     pub(crate) place: u32,
     /// The description of the picture for screen readers.
     pub(crate) summary: AttrValue,
 }
 
-/// The canvas, which is painted again when the plot, the colours or its size change, while it is in view.
+/// A chart's canvas. While it is on screen, it is repainted whenever the plot, the theme or its size changes.
 #[component]
 pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     let canvas = use_node_ref();
@@ -152,12 +152,12 @@ pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     html! { <canvas ref={canvas} role="img" aria-label={&props.summary} /> }
 }
 
-/// Whether and how large a canvas is visible.
+/// The visibility and size of a canvas.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct Visibility {
-    /// Whether any part of it is in view.
+    /// Whether any part of the canvas is on screen.
     in_view: bool,
-    /// Its width and height, in CSS pixels.
+    /// The width and height, in CSS pixels.
     size: (i32, i32),
 }
 

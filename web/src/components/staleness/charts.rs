@@ -19,7 +19,7 @@ pub(super) struct Props {
     pub(super) playing: bool,
 }
 
-/// One chart per instrument.
+/// One chart for each metric.
 #[component]
 pub(super) fn Charts(props: &Props) -> Html {
     // One bit per chart: whether its table is shown.

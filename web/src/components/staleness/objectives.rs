@@ -28,7 +28,7 @@ pub(crate) struct Props {
     pub(crate) speed: Option<Speed>,
 }
 
-/// The objectives with their thresholds, states and budgets, the alerts, and the switch of the window.
+/// The SLOs with their thresholds, states and error budgets, the alerts, and a switch for the window.
 #[component]
 pub(crate) fn ObjectivesPanel(props: &Props) -> Html {
     let Props { snapshot, timescale, speed } = props;

@@ -19,7 +19,7 @@ pub(super) const fn class(standing: Standing) -> &'static str {
     }
 }
 
-/// Returns the standing of an objective whose alert has this severity.
+/// Returns the standing of an SLO whose alert has this severity.
 pub(super) const fn of_alert(severity: Severity) -> Standing {
     match severity {
         Severity::Fine => Standing::Fine,
@@ -44,7 +44,7 @@ pub(super) fn badge(standing: Standing) -> Html {
     }
 }
 
-/// Writes the value of an objective over the whole window, or `None` if nothing was measured.
+/// Formats the value of an SLO over the whole window, or returns `None` if nothing was measured.
 pub(super) fn value(status: &ObjectiveStatus) -> Option<String> {
     let value = status.value?;
     Some(match status.objective.indicator {

@@ -1,4 +1,4 @@
-//! The panel of the checkers' verdict on the selected key.
+//! The panel that shows the consistency checkers' verdict on the selected key.
 
 use ringside_lab::RequestId;
 use ringside_lab::verdict::{Breach, SessionVerdict, Verdict, WitnessFrame, WitnessOperation};
@@ -20,14 +20,14 @@ pub(crate) struct Props {
     pub(crate) verdict: KeyVerdict,
 }
 
-/// The verdict: whether the key was a linearizable register so far, which session guarantees were kept, and
-/// the operations that show a violation.
+/// Shows whether the key has been linearizable so far, which session guarantees have held, and the operations that
+/// prove a violation.
 #[component]
 pub(crate) fn VerdictPanel(props: &Props) -> Html {
     let runtime = use_runtime();
     let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
         runtime.send(SelectionMessage::SelectOperation(request));
-        // The steps of an operation are listed beside the ring.
+        // The Operation panel beside the ring lists the operation's steps.
         runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Operation)));
         back_to_ring(runtime);
     });
@@ -140,8 +140,8 @@ fn session(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
     }
 }
 
-/// Renders the operations of a witness as bars over time, in the order in which they began, and why they
-/// contradict each other.
+/// Renders a witness, which is a set of operations that proves a violation. Each operation is a bar over time, in the
+/// order in which they began, and a sentence explains why they contradict each other.
 fn witness(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
     let begin = frame.operations.iter().map(|it| it.invoked).min();
     let ends = frame.operations.iter().map(|it| it.returned.unwrap_or(it.invoked));

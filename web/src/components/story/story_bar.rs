@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
-/// Renders the buttons of a story. Play is the one on the line of time.
+/// Renders the buttons of a story. There is no Play button here, because the timeline has one.
 pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
     let arrow = |forward: bool, name: &'static str, title: &'static str| {
         html! {

@@ -63,7 +63,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
                 </span>
                 { icon(Picture::ToEnd) }
             </button>
-            // A live region must be on the page before it has something to say.
+            // A live region must be in the document before its text changes, or screen readers miss the change.
             <div role="status" aria-live="polite">
                 <p class="visually-hidden">
                     if ahead {

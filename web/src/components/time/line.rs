@@ -12,7 +12,7 @@ use super::columns::Columns;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
-/// Renders the line of time with its buttons.
+/// Renders the timeline with its buttons.
 pub(crate) fn time_line(runtime: &Runtime, view: &View) -> Html {
     let (snapshot, stride) = (&view.snapshot, view.time.stride);
     let position = &snapshot.position;
@@ -98,7 +98,7 @@ fn plans(runtime: &Runtime, frame: &Frame) -> Html {
     }
 }
 
-/// Renders the futures that were left, each as a thin line that leads back to it.
+/// Renders the other branches of the run, each as a thin line that switches to that branch.
 fn other_runs(runtime: &Runtime, position: &TimelinePosition) -> Html {
     let others = position.runs.iter().enumerate().filter(|(place, _)| *place != position.shown);
     let run = |(place, name): (usize, &RunName)| {

@@ -1,4 +1,4 @@
-//! The marks of a run, as rows of small shapes.
+//! The marks of a run (faults, anomalies and alerts), drawn as rows of small shapes above the scrubber.
 
 use std::rc::Rc;
 
@@ -11,27 +11,27 @@ use yew::prelude::*;
 
 use crate::browser::resize_observer::Resizing;
 
-/// The marks to draw.
+/// The props of `TickRows`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The marks.
+    /// The marks to draw.
     pub(crate) ticks: Rc<Ticks>,
-    /// The current moment, from 0 to 1: what lies after it is ahead.
+    /// The current time as a fraction of the timeline, from 0 to 1.
     pub(crate) part: f64,
 }
 
-/// The height of a row in the units of the picture, and half the height of a shape.
+/// The height of a row, in SVG units.
 const ROW: f64 = 6.0;
+/// Half the height of a shape, in SVG units.
 const HALF: f64 = 2.5;
 
-/// The height of all rows together. The stylesheet sets the height of the picture, and its units scale with
-/// it.
+/// The height of all rows together, in SVG units. The stylesheet sets the height in pixels, and the units scale with it.
 const HEIGHT: f64 = ROW * 5.0;
 
-/// The least distance between two shapes, in the same units.
+/// The minimum distance between two shapes, in SVG units.
 const APART: f64 = 6.0;
 
-/// The marks over the scrubber: row and shape depend on the kind, and what lies ahead is paler.
+/// The marks above the scrubber. A mark's kind determines its row and shape, and marks after the current time are paler.
 #[component]
 pub(super) fn TickRows(props: &Props) -> Html {
     let room = use_node_ref();
@@ -54,7 +54,7 @@ pub(super) fn TickRows(props: &Props) -> Html {
     }
 }
 
-/// Returns the row of a kind of mark. Kinds that rarely come together share one.
+/// Returns the row for a kind of mark. Kinds that rarely occur together share a row.
 const fn row_of(kind: MarkKind) -> u8 {
     match kind {
         MarkKind::Fault => 0,
@@ -69,7 +69,7 @@ const fn row_of(kind: MarkKind) -> u8 {
     }
 }
 
-/// Returns the class of a kind of mark, which sets its colour.
+/// Returns the CSS class that sets the colour for a kind of mark.
 const fn class(kind: MarkKind) -> &'static str {
     match kind {
         MarkKind::Fault => "tick-fault",
@@ -83,7 +83,7 @@ const fn class(kind: MarkKind) -> &'static str {
     }
 }
 
-/// Returns the character that looks like the shape of a kind, for lists.
+/// Returns a character that resembles the shape for a kind of mark, for use in text.
 pub(super) const fn letter(kind: MarkKind) -> &'static str {
     match kind {
         MarkKind::Fault => "\u{25b2}",
@@ -97,7 +97,7 @@ pub(super) const fn letter(kind: MarkKind) -> &'static str {
     }
 }
 
-/// Returns the SVG path of the row of a kind.
+/// Returns one SVG path with all marks of a kind.
 fn row(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
     let width = f64::from(width.max(1));
     let middle = ROW * (f64::from(row_of(kind)) + 0.5);
@@ -106,7 +106,7 @@ fn row(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
     AttrValue::from(shapes.concat())
 }
 
-/// Returns the SVG path of the shape of a kind around a point.
+/// Returns the SVG path of one mark, centred on a point.
 fn shape(kind: MarkKind, x: f64, y: f64) -> String {
     let (h, whole) = (HALF, HALF * 2.0);
     match kind {
@@ -121,7 +121,7 @@ fn shape(kind: MarkKind, x: f64, y: f64) -> String {
         MarkKind::LostUpdate | MarkKind::Overwritten => {
             format!("M{x:.1} {:.1}l-{h}-{whole}h{whole}z", y + h)
         }
-        // There is one at most for each key, and it matters most.
+        // This mark is the most important, and occurs at most once for each key, so it can be larger.
         MarkKind::NotLinearizable => star(x, y - h),
         MarkKind::Failure => {
             let (left, top) = (x - h + 0.4, y - h + 0.4);
@@ -170,8 +170,7 @@ fn counted(kind: MarkKind, number: u64) -> String {
     }
 }
 
-/// Returns the width of an element in whole units, of which [`HEIGHT`] make its height, and follows its
-/// changes.
+/// Tracks the width of an element in whole SVG units, on the scale at which its height is [`HEIGHT`].
 #[hook]
 fn use_width(element: &NodeRef) -> u32 {
     let width = use_state_eq(|| 0_u32);

@@ -18,7 +18,7 @@ pub(crate) trait RoomCanvas: Sized + 'static {
     /// Fits the canvas to its room.
     ///
     /// It may tell the stylesheet the room's size as a custom property. With container queries, browsers would compute
-    /// the styles of the whole room again after every change of the page's layout.
+    /// the styles of the whole room again after every change of the document's layout.
     fn fit_room(&mut self, room: &HtmlElement);
 
     /// Reports a new size to the viewer, if the viewer needs it.
@@ -27,8 +27,8 @@ pub(crate) trait RoomCanvas: Sized + 'static {
     }
 }
 
-/// Paints on a canvas while it is on the page, and fits it whenever the size of its room changes. Returns the canvas,
-/// which is `None` until the first rendering.
+/// Paints on a canvas while it is in the document, and resizes it whenever the size of its room changes. Returns the
+/// canvas, which is `None` until the first render.
 #[hook]
 pub(crate) fn use_canvas_room<C>(room: &NodeRef, canvas: &NodeRef) -> Rc<RefCell<Option<C>>>
 where

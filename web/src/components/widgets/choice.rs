@@ -9,7 +9,7 @@ use super::glossary::Term;
 pub(crate) struct Choice {
     /// The value, which identifies the choice.
     pub(crate) value: AttrValue,
-    /// The text on the page.
+    /// The text that the user sees.
     pub(crate) text: AttrValue,
 }
 
@@ -23,7 +23,7 @@ impl Choice {
 /// The choices, and the current one.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The label, which is unique on the page for segments.
+    /// The label. For segments, it must be unique in the document.
     pub(crate) label: AttrValue,
     pub(crate) choices: Vec<Choice>,
     /// The value of the current choice.

@@ -1,4 +1,4 @@
-//! Explanations of the app's terms, on hover, focus and tap.
+//! Tooltips that explain the app's terms on hover, focus and tap.
 //!
 //! The Tab key skips terms, because there are too many. A control's term is explained when the control gets the focus.
 //! One button reaches all other terms, and the arrow keys then move between them in reading order.
@@ -17,28 +17,28 @@ use yew::prelude::*;
 use super::glossary::{ATTRIBUTE, NOTE, Term};
 use crate::browser::tip::Tip;
 
-/// The time for which the pointer rests on a term before it is explained, and the time that is left to move it onto
-/// the explanation, in milliseconds.
+/// How long the pointer must rest on a term before its explanation appears.
 const REST_MS: u32 = 450;
+/// How long an explanation stays after the pointer leaves the term, so that the pointer can move onto the explanation.
 const LEAVE_MS: u32 = 250;
 
-/// The selector of terms.
+/// The CSS selector for elements that have a term.
 const TERMS: &str = "[data-term]";
 
-/// Controls, whose terms are explained with their focus.
+/// The CSS selector for controls. A control's term is explained when the control gets the focus.
 const CONTROLS: &str = "button, a, input, select, textarea, label, .stepper";
 
-/// The parts of the page in which a control stands with its term.
+/// The CSS selector for containers that hold both a control and its term.
 const AROUND_CONTROL: &str = "label, .stepper, .setting, .panel-header";
 
-/// The run that the explanations are about.
+/// The props of `Explainer`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The latest snapshot.
+    /// The latest snapshot, from which explanations take the current settings.
     pub(crate) snapshot: Rc<Snapshot>,
 }
 
-/// The button that leads through all terms, and the explanation that is shown.
+/// Shows the explanations, and renders the button that starts keyboard navigation through all terms.
 #[component]
 pub(crate) fn Explainer(props: &Props) -> Html {
     let explainer = use_memo((), |()| Shown::default());
@@ -65,7 +65,7 @@ pub(crate) fn Explainer(props: &Props) -> Html {
     }
 }
 
-/// The step from one term to another.
+/// A move of the keyboard focus among the terms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Walk {
     First,
@@ -74,28 +74,29 @@ enum Walk {
     Last,
 }
 
-/// The explanation that is shown, and what leads to the next one.
+/// The visible explanation, and the input state that decides when to show or hide an explanation.
 #[derive(Default)]
 struct Shown {
     snapshot: RefCell<Option<Rc<Snapshot>>>,
     tip: RefCell<Option<Tip>>,
     /// The timer that shows or hides an explanation.
     timer: RefCell<Option<Timeout>>,
-    /// The place of the pointer when it last came to another element or was pressed.
+    /// The pointer's position at the last `pointerover` or `pointerdown` event.
     pointer: Cell<(i32, i32)>,
-    /// Whether the pointer that was pressed last is a finger.
+    /// Whether the last `pointerdown` event came from a finger.
     by_touch: Cell<bool>,
-    /// Whether the focus is moved by keys.
+    /// Whether the keyboard moved the focus last.
     by_keys: Cell<bool>,
-    /// The term whose explanation the last press has hidden.
+    /// The term whose explanation the last `pointerdown` event closed. The click that follows must not reopen it.
     hidden: RefCell<Option<Element>>,
-    /// The term that has the focus, and the button from which it came.
+    /// The term that has the focus during keyboard navigation.
     walked: RefCell<Option<HtmlElement>>,
+    /// The button that started keyboard navigation. Escape returns the focus to it.
     opener: RefCell<Option<HtmlElement>>,
 }
 
 impl Shown {
-    /// Takes the latest snapshot, and brings the explanation up to date.
+    /// Stores the latest snapshot, and updates the visible explanation.
     fn renew(&self, snapshot: &Rc<Snapshot>) {
         self.snapshot.replace(Some(snapshot.clone()));
         let mut tip = self.tip.borrow_mut();
@@ -108,7 +109,7 @@ impl Shown {
         }
     }
 
-    /// Returns the texts of the explanation of an element, or `None` if it has no term.
+    /// Returns the name, the meaning and the current notes for an element's term, or `None` if the element has no term.
     fn texts(&self, about: &Element) -> Option<[String; 3]> {
         let term = Term::find(&about.get_attribute(ATTRIBUTE)?)?;
         let snapshot = self.snapshot.borrow().clone()?;
@@ -130,7 +131,7 @@ impl Shown {
         self.tip.take();
     }
 
-    /// Listens to the page until the listeners are dropped.
+    /// Adds event listeners to the document. They stay active until they are dropped.
     fn listen(self: &Rc<Self>) -> Vec<EventListener> {
         let document = gloo::utils::document();
         let options =
@@ -152,13 +153,14 @@ impl Shown {
         ]
     }
 
-    /// Explains a term on which the pointer rests, and hides an explanation that it has left.
+    /// Starts a timer that explains the term under the pointer, or hides the explanation if the pointer has left the
+    /// term.
     fn on_over(self: &Rc<Self>, event: &Event) {
         let (Some(mouse), Some(target)) = (event.dyn_ref::<MouseEvent>(), target(event)) else {
             return;
         };
         let place = (mouse.client_x(), mouse.client_y());
-        // A pointer at rest comes to another element if the page moves under it.
+        // This event also fires when content moves under a resting pointer, which should not count as hovering.
         if is_touch(event) || self.pointer.replace(place) == place {
             return;
         }
@@ -180,7 +182,7 @@ impl Shown {
         self.timer.replace(Some(timer));
     }
 
-    /// Hides the explanation, since a press is meant for what it may cover.
+    /// Hides the explanation when the user clicks or taps outside it, because it may cover what the user is aiming at.
     fn on_press(self: &Rc<Self>, event: &Event) {
         let Some(mouse) = event.dyn_ref::<MouseEvent>() else { return };
         self.pointer.set((mouse.client_x(), mouse.client_y()));
@@ -196,7 +198,8 @@ impl Shown {
         self.hidden.replace(hidden);
     }
 
-    /// Explains a term that is tapped. A control acts when it is clicked, but a tap on a term within it explains that instead.
+    /// Explains a term that was clicked or tapped. A mouse click on a control only activates the control, but a tap on
+    /// a term inside a control explains the term instead.
     fn on_click(self: &Rc<Self>, event: &Event) {
         let Some(target) = target(event) else { return };
         let Ok(Some(about)) = target.closest(TERMS) else { return };
@@ -214,7 +217,7 @@ impl Shown {
         }
     }
 
-    /// Explains the term of a control that gets the focus by keys.
+    /// Explains the term of a control that gets the focus from the keyboard.
     fn on_focus(self: &Rc<Self>, event: &Event) {
         let Some(target) = target(event).filter(|_| self.by_keys.get()) else { return };
         let own = target.closest(TERMS).ok().flatten();
@@ -262,7 +265,7 @@ impl Shown {
         event.stop_propagation();
     }
 
-    /// Moves the focus to another term that belongs to no control.
+    /// Moves the focus to another visible term that is not inside a control.
     fn walk(&self, walk: Walk) {
         let document = gloo::utils::document();
         let Ok(found) = document.query_selector_all(TERMS) else { return };
@@ -283,7 +286,7 @@ impl Shown {
             (Walk::First | Walk::Next | Walk::Previous, _) => 0,
         };
         if let Some(next) = terms.get(place) {
-            // Only an element with a tab index can have the focus; a negative one makes no stop of the Tab key.
+            // An element needs a tab index to take the focus. A negative index keeps it out of the Tab order.
             let _ = next.set_attribute("tabindex", "-1");
             self.by_keys.set(true);
             let _ = next.focus();
@@ -296,7 +299,7 @@ fn target(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }
 
-/// Whether a pointer event is that of a finger.
+/// Whether a pointer event came from a finger.
 fn is_touch(event: &Event) -> bool {
     let kind = js_sys::Reflect::get(event, &"pointerType".into());
     kind.is_ok_and(|kind| kind.as_string().as_deref() == Some("touch"))

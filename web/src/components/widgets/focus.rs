@@ -55,7 +55,7 @@ fn opener() -> Option<Element> {
 /// Moves the focus to an element, if there is one.
 pub(crate) fn focus(element: Option<Element>) {
     if let Some(element) = element.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
-        // This fails only for an element that is no longer on the page.
+        // This fails only for an element that is no longer in the document.
         let _ = element.focus();
     }
 }

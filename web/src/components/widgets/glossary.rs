@@ -11,10 +11,11 @@ use ringside_language::{Label, count, label, number, text};
 /// The attribute of an element that names the term to explain.
 pub(crate) const ATTRIBUTE: &str = "data-term";
 
-/// The attribute of an element with a sentence about itself, which comes after the explanation of its term.
+/// The attribute that holds an extra sentence about one element. The sentence follows the explanation of the element's
+/// term.
 pub(crate) const NOTE: &str = "data-note";
 
-/// A term of the page.
+/// A term that the app can explain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Term {
     SelectedKey,
@@ -50,10 +51,11 @@ pub(crate) enum Term {
     Prediction,
 }
 
-/// The sign for an empty context in the texts below. The page writes it with braces, which have another meaning there.
+/// A placeholder for the empty context in the texts below. The app shows it as `{}`, which the texts cannot contain
+/// because braces mark format arguments.
 const NO_WRITES: char = '\u{2205}';
 
-/// The entries of all terms, in the order of the terms: the name and the meaning.
+/// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`].
 const ENTRIES: [(Term, Label, Label); 31] = [
     (
         Term::SelectedKey,
@@ -288,9 +290,9 @@ const ENTRIES: [(Term, Label, Label); 31] = [
 pub(crate) struct Explanation {
     /// The name of the term.
     pub(crate) name: &'static str,
-    /// Its meaning in one or two sentences.
+    /// The meaning of the term, in one or two sentences.
     pub(crate) meaning: String,
-    /// A sentence about the present settings, or `None` if the meaning depends on none.
+    /// A sentence about the current settings, or `None` if no setting affects the term.
     pub(crate) now: Option<String>,
 }
 
@@ -300,19 +302,19 @@ impl Term {
         ENTRIES.iter().find(|entry| entry.1.english() == name).map(|entry| entry.0)
     }
 
-    /// Returns the name of the term that [`ATTRIBUTE`] has as its value.
+    /// Returns the term's English name, which is used as the value of [`ATTRIBUTE`].
     pub(crate) const fn name(self) -> &'static str {
         ENTRIES[self as usize].1.english()
     }
 
-    /// Returns the explanation that is true of a run at the moment of a frame.
+    /// Explains the term, using the run's settings in `frame`.
     pub(crate) fn explain(self, frame: &Frame) -> Explanation {
         let (_, name, meaning) = ENTRIES[self as usize];
         let meaning = meaning.text().replace(NO_WRITES, "{}");
         Explanation { name: name.text(), meaning, now: self.now(frame) }
     }
 
-    /// Describes what holds under the settings in force.
+    /// Describes the current settings that affect the term, or returns `None` if there are none.
     fn now(self, frame: &Frame) -> Option<String> {
         let (n, r, w) = (frame.quorum.n(), frame.quorum.r(), frame.quorum.w());
         let settings = &frame.settings;

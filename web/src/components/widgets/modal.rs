@@ -10,7 +10,7 @@ pub(crate) fn use_modal(is_open: bool) -> NodeRef {
     let dialog = use_node_ref();
     use_effect_with((dialog.clone(), is_open), |(dialog, is_open)| {
         match dialog.cast::<HtmlDialogElement>() {
-            // This fails only for a dialog that is open or not on the page.
+            // This fails only for a dialog that is already open or not in the document.
             Some(dialog) if *is_open && !dialog.open() => _ = dialog.show_modal(),
             Some(dialog) if !*is_open => dialog.close(),
             _ => {}

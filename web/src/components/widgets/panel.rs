@@ -8,7 +8,7 @@ use super::term::label_text;
 /// The heading and the contents of the panel.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    /// A name that is unique on the page, for the class of the panel and the id of its heading.
+    /// A name that is unique in the document. It is used for the panel's class and for the id of its heading.
     pub(crate) name: AttrValue,
     /// The heading.
     pub(crate) title: AttrValue,
@@ -22,7 +22,7 @@ pub(crate) struct Props {
     pub(crate) children: Html,
 }
 
-/// A titled panel of the page.
+/// A panel with a title.
 #[component]
 pub(crate) fn Panel(props: &Props) -> Html {
     let heading = format!("{}-heading", props.name);

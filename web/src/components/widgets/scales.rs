@@ -1,4 +1,4 @@
-//! The scales of the app's sliders.
+//! The scales of the app's sliders. A scale lists the values that a slider can take. All times are in milliseconds.
 
 use ringside_language::label;
 use ringside_viewer::features::staleness::READ_OUT_MS;
@@ -21,10 +21,10 @@ pub(crate) static RATE: Scale = scale(
     Unit::PerSecond,
 );
 
-/// The times after a write at which the staleness curve can be read off.
+/// The times after a write at which the user can read off the staleness curve.
 pub(crate) static READ_OUT: Scale = scale(&READ_OUT_MS, Unit::Time);
 
-/// A share of the whole.
+/// A share, from 0 to 1.
 pub(crate) static SHARE: Scale =
     scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 1.0], Unit::Percent);
 
@@ -32,7 +32,7 @@ pub(crate) static SHARE: Scale =
 pub(crate) static WORKING_SET: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Keys);
 
-/// A mean delay, in milliseconds like all times.
+/// A mean message delay.
 pub(crate) static MEAN: Scale = scale(
     &[
         0.1, 0.2, 0.5, 1.0, 2.0, 3.0, 5.0, 8.0, 10.0, 15.0, 20.0, 30.0, 50.0, 80.0, 100.0, 150.0,
@@ -41,7 +41,7 @@ pub(crate) static MEAN: Scale = scale(
     Unit::Time,
 );
 
-/// A share of messages that are affected.
+/// The share of messages that a fault affects.
 pub(crate) static LOSS: Scale = scale(
     &[0.0, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.15, 0.2, 0.3, 0.4, 0.5, 0.75, 1.0],
     Unit::Percent,
@@ -53,7 +53,7 @@ pub(crate) static PERIOD: Scale = scale(
     Unit::Time,
 );
 
-/// The longest time for which something is kept.
+/// A retention time, such as how long a hint is kept.
 pub(crate) static WINDOW: Scale =
     scale(&[S, 2.0 * S, 5.0 * S, 10.0 * S, 30.0 * S, MIN, 10.0 * MIN, H, 3.0 * H, DAY], Unit::Time);
 
@@ -77,12 +77,13 @@ pub(crate) static LIFETIME: Scale = Scale {
     infinite: Some(label!("forever")),
 };
 
+/// A rate limit, in keys per second.
 pub(crate) static KEYS_PER_SECOND: Scale = scale(
     &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 5_000.0],
     Unit::PerSecond,
 );
 
-/// A number of things.
+/// A general count.
 pub(crate) static NUMBER: Scale = scale(
     &[1.0, 2.0, 3.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 10_000.0],
     Unit::Plain,
@@ -98,14 +99,14 @@ pub(crate) static CAP: Scale = Scale {
 /// A quantile of latencies.
 pub(crate) static QUANTILE: Scale = scale(&[0.5, 0.75, 0.9, 0.95, 0.99], Unit::Quantile);
 
-/// A threshold of phi.
+/// The suspicion threshold of the phi accrual failure detector.
 pub(crate) static PHI: Scale = scale(&[0.5, 1.0, 2.0, 3.0, 5.0, 8.0, 12.0, 16.0], Unit::Plain);
 
-/// The depth of a tree.
+/// The depth of a Merkle tree.
 pub(crate) static DEPTH: Scale =
     scale(&[0.0, 1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 7.0, 8.0, 9.0, 10.0, 11.0, 12.0], Unit::Plain);
 
-/// The time that a node needs for a message.
+/// The time that a node needs to process a message.
 pub(crate) static SERVICE: Scale =
     scale(&[0.0, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0], Unit::Time);
 
@@ -115,10 +116,10 @@ pub(crate) static MAILBOX: Scale = scale(
     Unit::Plain,
 );
 
-/// The level of chaos.
+/// The intensity of random faults.
 pub(crate) static CHAOS: Scale = scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.5, 0.75, 1.0], Unit::Percent);
 
-/// The additional time of a slow node, or of one message.
+/// The extra delay of a slow node, or of one message.
 pub(crate) static SLOWNESS: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Time);
 

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::glossary::Term;
 
-/// The term, and its text on the page.
+/// A term, and the text that it explains.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The term of the glossary.
@@ -12,7 +12,7 @@ pub(crate) struct Props {
     /// A sentence about this place, which comes after the explanation of the term.
     #[prop_or_default]
     pub(crate) note: Option<AttrValue>,
-    /// The text on the page.
+    /// The text that the user sees.
     pub(crate) children: Html,
 }
 

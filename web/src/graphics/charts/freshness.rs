@@ -1,4 +1,5 @@
-//! The staleness curve: the chance that a read is fresh, by the time from a write's commit to its start.
+//! The staleness curve: the chance that a read is fresh, as a function of the time between a write's commit and the
+//! start of the read.
 
 use ringside_lab::axis::{Axis, step};
 use ringside_lab::instruments::CurvePoint;
@@ -9,13 +10,13 @@ use ringside_viewer::features::staleness::READ_OUT_MS;
 use ringside_viewer::format;
 use ringside_viewer::workers::forecast::Forecast;
 
-/// The least number of reads for which a measured point is drawn as reliable.
+/// The minimum number of reads for which a measured point is drawn as reliable.
 const MANY: u64 = 30;
 
 /// The staleness curve, predicted and measured.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Freshness<'a> {
-    /// The forecast of PBS, or `None` if there is none yet or none is possible.
+    /// The PBS forecast, or `None` if it is not ready yet or cannot be made.
     pub(crate) predicted: Option<&'a Forecast>,
     /// The points that the oracle measured.
     pub(crate) measured: &'a [CurvePoint],
@@ -84,8 +85,8 @@ impl Freshness<'_> {
         }
     }
 
-    /// Builds the plot of stale reads, with the name of the predicted line and an earlier prediction in grey. Its
-    /// axes depend on `slowest_ms` alone, so they hold still when R or W changes.
+    /// Builds the plot of stale reads. `name` labels the predicted line, and `previous` is an earlier prediction, drawn
+    /// in grey. The axes depend only on `slowest_ms`, so they do not move when R or W changes.
     pub(crate) fn plot(
         &self,
         name: &str,

@@ -1,4 +1,4 @@
-//! The charts over virtual time, built from the windows of a run.
+//! The charts of metrics over virtual time. Each point comes from one time window of the run.
 
 use ringside_lab::instruments::{Measured, Window};
 use ringside_lab::slo::{Board, Indicator, ObjectiveStatus};
@@ -8,8 +8,8 @@ use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Limit, Line, Plot, Stroke, highest};
 use ringside_viewer::format;
 
-/// Returns the windows without the last one, which is still open: its counts so far would look like a drop.
-/// A single window is kept.
+/// Returns the windows without the last one, which is still open, so its partial counts would look like a drop. If
+/// there is only one window, it is kept.
 pub(crate) fn closed(windows: &[Window]) -> &[Window] {
     match windows {
         [closed @ .., _] if !closed.is_empty() => closed,
@@ -17,12 +17,12 @@ pub(crate) fn closed(windows: &[Window]) -> &[Window] {
     }
 }
 
-/// The data of the charts.
+/// The data that the charts are built from.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Source<'a> {
     /// The windows of the run, oldest first.
     pub(crate) windows: &'a [Window],
-    /// The objectives, whose thresholds are drawn.
+    /// The status of the SLOs, whose thresholds are drawn.
     pub(crate) board: &'a Board,
     /// The measurements of the whole run.
     pub(crate) measured: &'a Measured,
@@ -53,7 +53,7 @@ const NO_WRITES: Label = label!("No writes yet: switch on the workload or click 
 const NO_OPERATIONS: Label =
     label!("No operations yet: switch on the workload, or click Write or Read.");
 
-/// All charts over virtual time, in the order in which the page shows them.
+/// All charts over virtual time, in the order in which the app shows them.
 pub(crate) static CHARTS: [OverTime; 7] = [
     OverTime {
         id: "stale-reads",
@@ -266,6 +266,7 @@ fn latency(source: &Source<'_>) -> Plot {
     over_time(source, up, lines, Vec::new())
 }
 
+/// Builds a line with one point for each window.
 fn line(
     source: &Source<'_>,
     name: &'static str,
@@ -279,7 +280,7 @@ fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
     lines.iter().flat_map(Line::known).map(|(_, value)| value)
 }
 
-/// Returns the thresholds of the first objective whose indicator matches; empty if there is none.
+/// Returns the thresholds of the first SLO whose indicator matches, or an empty list if no SLO matches.
 fn limits(
     source: &Source<'_>,
     is_it: impl Fn(&Indicator) -> bool,
@@ -289,7 +290,7 @@ fn limits(
     standing.map(rules).unwrap_or_default()
 }
 
-/// Returns the thresholds of the two alerts on an objective.
+/// Returns the thresholds of an SLO's paging alert and of its warning.
 fn alerts(standing: &ObjectiveStatus, written: fn(f64) -> String) -> Vec<Limit> {
     let [page, warning] =
         [&standing.objective.page, &standing.objective.warning].map(|it| it.above);
@@ -299,8 +300,8 @@ fn alerts(standing: &ObjectiveStatus, written: fn(f64) -> String) -> Vec<Limit> 
     ]
 }
 
-/// Builds a logarithmic axis of decades around values that may be zero. Values below 0.1 ms do not extend it
-/// downwards.
+/// Builds a logarithmic axis that covers the lines and limits. Values below 0.1 ms, which include zero, do not extend
+/// the axis downwards.
 fn decades(name: &str, lines: &[Line], limits: &[Limit]) -> Axis {
     let least = values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
     let most = values(lines).chain(limits.iter().map(|limit| limit.value)).fold(1.0, f64::max);
@@ -315,7 +316,7 @@ fn over_time(source: &Source<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Limit>
     Plot { limits, ..plot }
 }
 
-/// Removes all values from a plot whose data has not begun.
+/// Clears a plot's values if no relevant operation has happened yet, so that the chart shows its hint instead of zeros.
 fn only_after(mut plot: Plot, began: bool) -> Plot {
     if !began {
         plot.lines.iter_mut().for_each(|line| line.values.clear());

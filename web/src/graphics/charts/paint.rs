@@ -1,4 +1,4 @@
-//! The painter of plots on a canvas.
+//! Paints plots on a canvas.
 //!
 //! Plotters lays the values out and draws everything between the axes. Text is written on the canvas
 //! directly: plotters would measure each label by inserting it into the document, which makes the browser
@@ -30,6 +30,7 @@ struct Painter<'a> {
     plot: &'a Plot,
     palette: &'a Palette,
     words: &'a Words,
+    /// The number of device pixels per CSS pixel.
     density: f64,
 }
 
@@ -59,7 +60,8 @@ impl Painter<'_> {
         Ok(())
     }
 
-    /// Returns the margins in device pixels: on the left for the ticks, on the right for the lines' names.
+    /// Returns the left margin, for the tick labels, and the right margin, for the lines' names. Both are in device
+    /// pixels.
     fn margins(&self) -> (i32, i32) {
         let widest = |texts: &mut dyn Iterator<Item = &str>| {
             texts.map(|text| self.words.width(text)).fold(0.0, f64::max)
@@ -72,7 +74,7 @@ impl Painter<'_> {
         ((ticks + gap) as i32, (names + gap).max(end / 2.0) as i32)
     }
 
-    /// Returns the lines that are drawn: those that have a value and are not only in the table.
+    /// Returns the lines to draw, leaving out lines that have no values or appear only in the table.
     fn drawn(&self) -> impl Iterator<Item = &Line> {
         let shown =
             |line: &&Line| line.stroke != Stroke::TableOnly && line.known().next().is_some();
@@ -83,13 +85,13 @@ impl Painter<'_> {
         self.plot.points.iter().flat_map(|it| &it.points)
     }
 
-    /// Returns the place of a value in the chart, clamped to the vertical axis.
+    /// Converts a data point to chart coordinates, clamped to the vertical axis.
     fn place(&self, at: f64, value: f64) -> (f64, f64) {
         let (least, most) = self.plot.up.ends();
         (self.plot.across.scale.place(at), self.plot.up.scale.place(value).clamp(least, most))
     }
 
-    /// Converts CSS pixels to device pixels, at least one.
+    /// Converts CSS pixels to device pixels. The result is at least 1.
     fn width(&self, pixels: f64) -> u32 {
         (pixels * self.density).round().max(1.0) as u32
     }
@@ -109,6 +111,7 @@ impl Painter<'_> {
         Ok(())
     }
 
+    /// Draws the confidence band around the first line.
     fn band(&self, chart: &mut Chart<'_>) -> Painted {
         let (plot, Some(line)) = (self.plot, self.plot.lines.first()) else { return Ok(()) };
         if plot.band.is_empty() {
@@ -137,7 +140,7 @@ impl Painter<'_> {
         Ok(())
     }
 
-    /// Draws a line in pieces, interrupted where values are missing.
+    /// Draws a line in segments, with gaps where values are missing.
     fn line(&self, chart: &mut Chart<'_>, line: &Line) -> Painted {
         let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
         let strength = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
@@ -174,8 +177,8 @@ impl Painter<'_> {
         Ok(())
     }
 
-    /// Draws a point with its interval, or a faint one small and hollow without it. Of a point below the axis only the
-    /// interval is drawn.
+    /// Draws a point with its confidence interval. A faint point is small and hollow, and has no interval. If a point
+    /// lies below the axis, only its interval is drawn.
     fn point(&self, chart: &mut Chart<'_>, point: &Point) -> Painted {
         let soft = self.palette.soft.stroke_width(self.width(1.0));
         if !point.is_faint {
@@ -191,7 +194,7 @@ impl Painter<'_> {
         Ok(())
     }
 
-    /// Writes the labels of the points, as far as they do not overlap.
+    /// Writes the labels of the points, skipping any label that would overlap an earlier label.
     fn labels(&self, chart: &Chart<'_>) {
         let (gap, height) = (5.0 * self.density, self.words.height());
         let mut taken: Vec<[f64; 3]> = Vec::new();
@@ -207,7 +210,7 @@ impl Painter<'_> {
         }
     }
 
-    /// Writes the ticks and names of the axes.
+    /// Writes the tick labels and the names of the axes.
     fn axes(&self, chart: &Chart<'_>) {
         let (plot, words) = (self.plot, self.words);
         let (first, least) = (plot.across.ends().0, plot.up.ends().0);
@@ -230,7 +233,7 @@ impl Painter<'_> {
         words.write(&plot.up.name, gap, words.height() * 0.6, Anchor::Left);
     }
 
-    /// Writes each line's name at its end and each threshold's name above it.
+    /// Writes each line's name at the end of the line, and each threshold's name above the threshold.
     fn names(&self, chart: &Chart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;
@@ -245,7 +248,7 @@ impl Painter<'_> {
             } else {
                 (format!("\u{2191} {}", limit.name), y + self.words.height() * 0.6)
             };
-            // The names of thresholds that are close to each other stand side by side.
+            // If two thresholds are close together, their names go side by side.
             x = if (y - last_y).abs() < self.words.height() { x + gap * 3.0 } else { left + gap };
             self.words.write(&text, x, y, Anchor::Left);
             x += self.words.width(&text);
@@ -272,13 +275,13 @@ fn range((from, to): (f64, f64)) -> std::ops::Range<f64> {
     from..to
 }
 
-/// Returns a place of the chart in device pixels of the canvas.
+/// Converts chart coordinates to device pixels on the canvas.
 fn pixels(chart: &Chart<'_>, place: (f64, f64)) -> (f64, f64) {
     let (x, y) = chart.backend_coord(&place);
     (f64::from(x), f64::from(y))
 }
 
-/// Moves ascending heights apart, so that labels as high as `line` do not overlap and none lies below
+/// Spreads ascending y coordinates apart, so that labels of height `line` do not overlap and no label lies below
 /// `bottom`.
 fn apart(heights: impl Iterator<Item = f64>, line: f64, bottom: f64) -> Vec<f64> {
     let mut apart: Vec<f64> = Vec::new();

@@ -36,8 +36,8 @@ const OWN: [(&str, &str); 7] = [
     ("transform-box", "view-box"),
 ];
 
-/// Serialises an SVG of the page with its styles inlined, at the place and in the size that are given in
-/// pixels. Returns `None` if the browser refuses.
+/// Serialises an SVG element with its styles inlined, at the given position and size in pixels. Returns `None` if the
+/// browser refuses.
 pub(super) fn serialised(element: &Element, [x, y, width, height]: [f64; 4]) -> Option<String> {
     let copy: Element = element.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
     inline(element, &copy, None);
@@ -48,8 +48,8 @@ pub(super) fn serialised(element: &Element, [x, y, width, height]: [f64; 4]) -> 
     XmlSerializer::new().ok()?.serialize_to_string(&copy).ok()
 }
 
-/// Copies the computed styles of an element and of all its descendants into their copies' `style` attributes, without
-/// those that it has from its `parent`.
+/// Writes the computed styles of an element and its descendants into the `style` attributes of their clones. Styles
+/// that an element inherits from its `parent` are left out.
 fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration>) {
     let style = style_of(element);
     if let Some(style) = &style {

@@ -1,6 +1,6 @@
-//! Export of a part of the app as a standalone picture: SVG with all styles inlined, or PNG.
+//! Exports a part of the app as a standalone picture: an SVG with all styles inlined, or a PNG.
 //!
-//! The app draws with buttons, text, SVG and canvases. Each is converted to SVG at its place: a box to a rectangle, a
+//! The app draws with buttons, text, SVG and canvases. Each is converted to SVG in position: a box to a rectangle, a
 //! text node to text, an SVG to a copy with its styles inlined, and a canvas to an image.
 
 mod inline;
@@ -16,10 +16,10 @@ use web_sys::{
     HtmlImageElement, Node,
 };
 
-/// The number of pixels of a PNG per CSS pixel of the page, in each direction.
+/// The number of PNG pixels per CSS pixel, in each direction.
 const DENSITY: f64 = 2.0;
 
-/// Exports a part of the page as SVG.
+/// Exports an element and its descendants as SVG.
 pub(crate) fn svg(element: &Element) -> String {
     let bounds = element.get_bounding_client_rect();
     let (width, height) = (bounds.width().max(1.0), bounds.height().max(1.0));
@@ -57,17 +57,17 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
         )
         .ok()?;
     let promise = Promise::new(&mut |resolve: Function, _| {
-        // On failure the callback is never called, and dropping the promise is harmless.
+        // On failure the callback is never called, and dropping the `Promise` is harmless.
         let _ = canvas.to_blob(&resolve);
     });
     JsFuture::from(promise).await.ok()?.dyn_into().ok()
 }
 
-/// A drawing under construction.
+/// Builds SVG markup from DOM elements.
 struct Drawing {
     /// The area on the screen that is drawn.
     bounds: DomRect,
-    /// The SVG elements so far.
+    /// The markup of the elements drawn so far.
     text: String,
 }
 
@@ -78,7 +78,7 @@ impl Drawing {
         let is_hidden = read(&style, "display") == "none"
             || read(&style, "visibility") == "hidden"
             || read(&style, "opacity") == "0"
-            // Elements for screen readers only, and controls.
+            // Also skip controls, and elements that are only for screen readers.
             || read(&style, "clip-path").starts_with("inset(50%")
             || element.matches("button.quiet, select, progress").unwrap_or(false);
         if is_hidden {
@@ -105,7 +105,7 @@ impl Drawing {
         }
     }
 
-    /// Returns the place and size in the picture of an area on the screen: left, top, width and height.
+    /// Converts an area on the screen to picture coordinates: left, top, width and height.
     fn place(&self, rect: &DomRect) -> [f64; 4] {
         let (x, y) = (rect.left() - self.bounds.left(), rect.top() - self.bounds.top());
         [x, y, rect.width(), rect.height()]
@@ -164,15 +164,15 @@ impl Drawing {
         if width <= 0.0 {
             return;
         }
-        // A space between two text nodes on one line is visible.
+        // Keep a leading space if something precedes this node, because the browser shows that space.
         let parent = node.parent_node().filter(|_| read(style, "display") == "inline");
         let before = node.previous_sibling().or_else(|| parent?.previous_sibling());
         if text.starts_with(char::is_whitespace) && before.is_some() {
             words.insert(0, ' ');
         }
         let size = number(&read(style, "font-size")).max(1.0);
-        // The browser breaks a long text into lines. Their number is estimated from the height, and the text
-        // is broken into as many.
+        // The browser wraps long text. Estimate the number of lines from the height, and wrap the text into that many
+        // lines.
         let count = ((height / (size * 1.5)).round() as usize).max(1);
         let step = height / count as f64;
         let lines = if count == 1 { vec![words] } else { lines(&words, count) };
@@ -195,7 +195,7 @@ impl Drawing {
         }
     }
 
-    /// Draws a copy of an SVG of the page.
+    /// Draws a copy of an SVG element.
     fn drawn(&mut self, element: &Element) {
         let [x, y, width, height] = self.place(&element.get_bounding_client_rect());
         if let Some(text) = inline::serialised(element, [x, y, width, height]) {
@@ -225,7 +225,7 @@ fn read(style: &CssStyleDeclaration, name: &str) -> String {
     style.get_property_value(name).unwrap_or_default()
 }
 
-/// Parses a length in pixels, `12.5px`. Returns zero for other texts.
+/// Parses a length in pixels, such as `12.5px`. Returns zero for any other text.
 fn number(text: &str) -> f64 {
     text.trim_end_matches("px").parse().unwrap_or(0.0)
 }

@@ -19,7 +19,7 @@ pub(super) struct InForce {
     pub(super) settings: Settings,
     /// N, R and W.
     pub(super) quorum: Quorum,
-    /// The promise of the data centres, if there are any.
+    /// The read guarantee across data centres, or `None` if the cluster has no data centres.
     pub(super) centres: Option<CentresPromise>,
     /// The rule by which clients choose a coordinator.
     pub(super) coordinator: CoordinatorChoice,

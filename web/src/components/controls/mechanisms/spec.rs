@@ -45,7 +45,7 @@ impl CounterLine {
         self
     }
 
-    /// Adds a part in words, if there is one.
+    /// Appends a piece of text, if there is one.
     pub(super) fn and_so(mut self, words: Option<String>) -> Self {
         self.0.extend(words);
         self
