@@ -12,7 +12,7 @@ struct Folder {
 }
 
 impl Folder {
-    /// Reads the group and the place in lists. The tests read the whole file.
+    /// Reads the scenario's group and its position in lists from `expected.json`. Only the tests read the whole file.
     fn read(path: &Path) -> Self {
         let expected = path.join("expected.json");
         let text = fs::read_to_string(&expected)

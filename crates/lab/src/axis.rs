@@ -4,12 +4,12 @@ use ringside_language::{number, text};
 
 use crate::words::{length_ms, moment_ms, percent, span_ms};
 
-/// The distribution of values along an axis.
+/// The mapping from values to positions along an axis.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Scale {
-    /// Places proportional to the values.
+    /// Positions are proportional to the values.
     Linear,
-    /// Places proportional to the logarithms of the values, which must be above zero.
+    /// Positions are proportional to the logarithms of the values, which must be above zero.
     Log,
     /// Nearly linear up to this value and logarithmic beyond it, so that one axis shows both zero and
     /// values of several decades.
@@ -17,7 +17,7 @@ pub enum Scale {
 }
 
 impl Scale {
-    /// Returns the place of a value along the axis.
+    /// Applies the scale to a value. Equal differences between the results are equal distances on the axis.
     pub fn place(self, value: f64) -> f64 {
         match self {
             Self::Linear => value,
@@ -30,9 +30,9 @@ impl Scale {
 /// A labelled value on an axis.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tick {
-    /// The value.
+    /// The value at which the tick is drawn.
     pub value: f64,
-    /// The label.
+    /// The tick's label.
     pub text: String,
 }
 
@@ -41,7 +41,7 @@ pub struct Tick {
 pub enum Unit {
     /// A number of things.
     Count,
-    /// A share of the whole.
+    /// A fraction from 0 to 1.
     Share,
     /// A duration in milliseconds.
     Ms,
@@ -52,15 +52,15 @@ pub enum Unit {
 /// An axis: its name, its ends and its ticks.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Axis {
-    /// The axis's label with its unit, as `virtual time, s`.
+    /// The axis's label with its unit, such as `virtual time, s`.
     pub name: String,
-    /// The distribution of its values.
+    /// The mapping from values to positions.
     pub scale: Scale,
-    /// The unit of its values.
+    /// The unit of the values.
     pub unit: Unit,
-    /// The value at its beginning.
+    /// The value at the start of the axis.
     pub from: f64,
-    /// The value at its end.
+    /// The value at the end of the axis.
     pub to: f64,
     /// The labelled values, ascending.
     pub ticks: Vec<Tick>,
@@ -77,13 +77,13 @@ impl Axis {
         Self::even(name, Unit::Count, (0.0, ends(most, step)), step, write)
     }
 
-    /// Builds an axis of shares from zero to at least `most`, which ends at one at the latest.
+    /// Builds an axis of shares from zero to at least `most`, but not beyond one.
     pub fn shares(name: &str, most: f64) -> Self {
         let step = step(most.max(1e-6) / TICKS);
         Self::even(name, Unit::Share, (0.0, ends(most, step).min(1.0)), step, percent)
     }
 
-    /// Builds an axis of shares from at most `least` to one.
+    /// Builds an axis of shares that starts at or below `least` and ends at one.
     pub fn shares_to_one(name: &str, least: f64) -> Self {
         let step = step((1.0 - least).max(1e-3) / (TICKS + 1.0));
         let from = ((least / step).floor() * step).max(0.0);
@@ -119,7 +119,7 @@ impl Axis {
         }
     }
 
-    /// Builds an axis of virtual time between two ends in milliseconds.
+    /// Builds an axis of virtual time from `from_ms` to `to_ms`.
     pub fn virtual_time(from_ms: f64, to_ms: f64) -> Self {
         let length = (to_ms - from_ms).max(1.0);
         let (unit, size) = match to_ms {
@@ -169,14 +169,14 @@ impl Axis {
         Self { name: name.to_owned(), scale: Scale::Linear, unit, from, to, ticks }
     }
 
-    /// Returns the place of a value, from 0 at the beginning of the axis to 1 at its end. Values beyond the ends have
-    /// the places of the ends.
+    /// Returns the position of a value, from 0 at the start of the axis to 1 at its end. Values outside the axis are
+    /// clamped to its ends.
     pub fn place(&self, value: f64) -> f64 {
         let (from, to) = self.ends();
         ((self.scale.place(value) - from) / (to - from)).clamp(0.0, 1.0)
     }
 
-    /// Returns the places of the axis's ends.
+    /// Returns the start and the end of the axis, with its scale applied.
     pub fn ends(&self) -> (f64, f64) {
         (self.scale.place(self.from), self.scale.place(self.to))
     }
@@ -210,7 +210,7 @@ pub fn step(least: f64) -> f64 {
     steps.into_iter().find(|step| *step >= least * (1.0 - 1e-9)).unwrap_or(decade * 10.0)
 }
 
-/// Returns the end of an axis from zero that contains `most`: a whole number of steps.
+/// Rounds `most` up to a whole number of steps, to get the end of an axis that starts at zero.
 fn ends(most: f64, step: f64) -> f64 {
     (most / step - 1e-9).ceil().max(1.0) * step
 }

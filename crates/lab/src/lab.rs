@@ -16,21 +16,21 @@ use crate::scenario::Command;
 use crate::scenario::ScenarioError;
 use crate::scenario::{LatencyModel, Legs, Load, Scenario, Service};
 
-/// The number of entries that are written before the observers read them: few enough that they are still in
-/// the processor's cache.
+/// The number of journal entries that are written before the observers read them. It is small, so that the entries are
+/// still in the processor's cache.
 const SLICE: u64 = 512;
 /// The number of journal entries that are kept.
 pub(crate) const KEPT: u64 = 20_000;
-/// The number that a checkpoint keeps: a run that continues from it writes new ones.
+/// The number of journal entries that a checkpoint keeps. A run that continues from the checkpoint writes new entries.
 const KEPT_AT_CHECKPOINT: u64 = 1_000;
-/// The number of timers of each node that may run without an effect before a step gives up. Hints are looked for once a
-/// second.
+/// The number of timers per node that may fire without any effect before a step gives up. For scale, each node looks
+/// for hints to deliver once a second.
 const IDLE_TIMERS_PER_NODE: u64 = 60;
 
 /// A run: a scenario with its seed, and the commands given to it.
 ///
-/// The same scenario, seed and commands give the same journal, for any observers and any division of the time
-/// into steps.
+/// The same scenario, seed and commands give the same journal, whichever observers are on and however the time is
+/// divided into steps.
 #[derive(Clone, Debug)]
 pub struct Lab {
     pub(crate) run: Run,
@@ -49,22 +49,22 @@ impl Lab {
     ///
     /// # Errors
     ///
-    /// Names the scenario's field that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn open(scenario: Scenario) -> Result<Self, ScenarioError> {
         Run::open(scenario).map(Self::watching)
     }
 
-    /// Opens the run of a link at time zero. Returns it with the moment at which the link was copied: to
-    /// advance to that moment repeats all commands.
+    /// Opens a link's run at time zero. Also returns the time at which the link was copied. Advancing to that time
+    /// replays all commands.
     ///
     /// # Errors
     ///
-    /// Refuses a damaged link, one of another format, and one whose run is impossible.
+    /// Fails if the link is damaged, has an unsupported format, or contains an invalid run.
     pub fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
         Run::open_link(link).map(|(run, moment)| (Self::watching(run), moment))
     }
 
-    /// Observes a run from time zero on.
+    /// Attaches the checker and the observers to a run at time zero.
     fn watching(mut run: Run) -> Self {
         run.cluster.watch();
         let cluster = &run.cluster;
@@ -78,8 +78,8 @@ impl Lab {
         }
     }
 
-    /// Returns the run for a caller that wants to know less than everything: it takes less time and memory then.
-    /// Call it before the run begins.
+    /// Turns off the observations that the caller does not need, which saves time and memory. Call this before the run
+    /// begins.
     #[must_use]
     pub fn for_interest(mut self, interest: Interest) -> Self {
         self.interest = interest;
@@ -92,40 +92,40 @@ impl Lab {
         self
     }
 
-    /// Begins the run again, with all commands of the user still to be executed, in another scenario with
-    /// [the same run](Scenario::has_same_run), whose objectives count then.
+    /// Restarts the run at time zero in `scenario`, which must describe [the same run](Scenario::has_same_run). The
+    /// user's commands will be replayed, and the SLOs of the new scenario apply.
     ///
     /// # Errors
     ///
-    /// Names the scenario's field that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn begin_in(&self, scenario: Scenario) -> Result<Self, ScenarioError> {
         Self::open(scenario).map(|lab| lab.with_commands_of(self))
     }
 
-    /// Packs the run up to now into a link's text.
+    /// Encodes the run up to now as the text of a link.
     ///
-    /// Commands that are due at this instant are executed first, so that the link leads to one moment.
+    /// Commands that are due at this instant are executed first, so that the link identifies one exact state.
     pub fn link(&mut self) -> String {
         self.advance_to(self.now());
         self.run.link().pack()
     }
 
-    /// As [`Lab::link`], but refuses a run that is too long for a link, and does not move the run. If it was stopped
-    /// between two events of one instant, the link leads to the end of that instant.
+    /// Like [`Lab::link`], but checks the length and does not advance the run. If the run was stopped between two
+    /// events of one instant, the link opens at the end of that instant.
     ///
     /// # Errors
     ///
-    /// Refuses a run that is too long for a link.
+    /// Fails if the run is too long for a link.
     pub fn link_to_now(&self) -> Result<String, LinkError> {
         self.run.link().pack_short()
     }
 
-    /// Packs the whole run into a link's text, with the commands ahead of the present moment. The link leads to
-    /// `furthest`, or to the last command if that is later. The run does not move.
+    /// Encodes the whole run as the text of a link, including future commands. The link opens at `furthest`, or at the
+    /// last command if that is later. The run does not advance.
     ///
     /// # Errors
     ///
-    /// Refuses a run that is too long for a link.
+    /// Fails if the run is too long for a link.
     pub(crate) fn whole_link(&self, furthest: Instant) -> Result<String, LinkError> {
         self.run.whole_link(furthest).pack_short()
     }
@@ -140,12 +140,12 @@ impl Lab {
         &self.run.latency
     }
 
-    /// Returns the delays of the messages of writes and reads, where they differ from the others.
+    /// Returns the separate delays of write and read messages, or `None` if they use the general latency model.
     pub const fn delays(&self) -> Option<&Legs> {
         self.run.legs.as_ref()
     }
 
-    /// Returns the load, also while it is off.
+    /// Returns the workload's settings, even while the workload is off.
     pub const fn load(&self) -> &Load {
         &self.run.load
     }
@@ -160,7 +160,7 @@ impl Lab {
         &self.run.cluster
     }
 
-    /// Returns the key with a name, at its position on this run's ring.
+    /// Returns the key of this name, with its position on this run's ring.
     pub fn key(&self, name: &str) -> Key {
         self.run.cluster.key(name)
     }
@@ -175,7 +175,7 @@ impl Lab {
         self.run.cluster.journal().digest()
     }
 
-    /// The tasks of the checklist that the user has done by hand in this run.
+    /// Returns the checklist tasks that the user has completed in this run.
     pub const fn tasks_done(&self) -> &SortedSet<Task> {
         self.observers.checklist.done()
     }
@@ -185,23 +185,23 @@ impl Lab {
         &self.judge.summary
     }
 
-    /// The user's commands up to now, each with its time.
+    /// Returns the user's commands up to now, each with its time.
     pub fn commands(&self) -> &[(Instant, Command)] {
         self.run.commands()
     }
 
-    /// The commands of the schedule that have been refused so far, oldest first.
+    /// Returns the scheduled commands that have been refused so far, oldest first.
     pub fn refusals(&self) -> &[Refusal] {
         self.run.schedule.refusals()
     }
 
-    /// Returns a scenario that leads to the present state: the run's own, with the user's commands in its
+    /// Returns a scenario that reproduces the current state: the run's scenario with the user's commands added to its
     /// schedule.
     pub fn to_scenario(&self) -> Scenario {
         self.run.to_scenario()
     }
 
-    /// Runs until `until`, including what is due at `until`.
+    /// Runs until `until`, including the events that are due at `until`.
     pub fn advance_to(&mut self, until: Instant) {
         while !self.advance(until, u64::MAX) {}
     }
@@ -212,7 +212,7 @@ impl Lab {
         self.advance_with(until, most, &mut |_| {})
     }
 
-    /// As [`Lab::advance`], and passes every entry to `sink`.
+    /// Like [`Lab::advance`], but also passes every journal entry to `sink`.
     pub fn advance_with(
         &mut self,
         until: Instant,
@@ -240,8 +240,8 @@ impl Lab {
         }
     }
 
-    /// Executes the next event, at any time. Returns `false` if there is none, or if for a long time only timers run
-    /// that have nothing to do. That time has passed then.
+    /// Executes the next event, whenever it is due. Returns `false` if there is no event, or if only idle timers fire
+    /// for a long time. In the second case the virtual time has still advanced.
     pub fn step(&mut self) -> bool {
         let cluster = &self.run.cluster;
         let most_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
@@ -258,15 +258,15 @@ impl Lab {
         stepped
     }
 
-    /// Executes a command now, after all that is due at this instant. Returns the request of a put, get or
-    /// delete.
+    /// Executes a command now, after all events that are due at this instant. Returns the request ID if the command is
+    /// a put, get or delete.
     ///
-    /// Commands of a link that are still to be repeated are discarded.
+    /// Future commands that were waiting to be replayed from a link are discarded.
     ///
     /// # Errors
     ///
-    /// Refuses impossible values, and what the cluster's state does not allow. Nothing has changed then, and
-    /// a link does not contain the command.
+    /// Fails if a value is invalid or the cluster's state does not allow the command. The command then has no effect,
+    /// and does not appear in links.
     pub fn command(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         self.advance_to(self.now());
         command.check(self.run.cluster.nodes().count() as u16)?;
@@ -278,22 +278,22 @@ impl Lab {
         Ok(request)
     }
 
-    /// The journal entries of these numbers that are kept, oldest first: about the latest 20,000.
+    /// Lists the journal entries whose numbers are in this range, oldest first. Only about the latest 20,000 are kept.
     pub fn journal(&self, numbers: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry> {
         self.run.cluster.journal().range(numbers)
     }
 
-    /// The journal entries about what was done to the cluster from outside, oldest first: the latest 20,000.
+    /// Lists the journal entries of the latest 20,000 outside interventions in the cluster, oldest first.
     pub fn interventions(&self) -> impl DoubleEndedIterator<Item = &Entry> {
         self.observers.interventions.iter()
     }
 
-    /// The messages in flight and held, in no particular order.
+    /// Lists the messages that are in flight or held, in no particular order.
     pub fn in_flight(&self) -> impl Iterator<Item = InFlight> {
         self.run.cluster.in_flight()
     }
 
-    /// The tokens of the ring, clockwise. A position divided by 2^64 is the fraction of a turn from the top.
+    /// Returns the ring's tokens, clockwise. A position divided by 2^64 is the fraction of a turn from the top.
     pub fn tokens(&self) -> &[Token] {
         self.run.cluster.ring().tokens()
     }
@@ -303,12 +303,12 @@ impl Lab {
         self.run.cluster.journal().written()
     }
 
-    /// Removes and returns the marks since the last call, oldest first: the latest 10,000.
+    /// Removes and returns the marks since the last call, oldest first. Only the latest 10,000 are sure to be kept.
     pub fn take_marks(&mut self) -> Vec<Mark> {
         self.judge.take_marks()
     }
 
-    /// Returns the same run at time zero, with all commands of the user still to be executed.
+    /// Returns the same run at time zero. The user's commands will be replayed as it advances.
     #[must_use]
     pub fn at_start(&self) -> Self {
         // A scenario that was opened once can be opened again.
@@ -316,7 +316,7 @@ impl Lab {
         start.for_interest(self.interest)
     }
 
-    /// Returns a copy to continue from, without most of the journal.
+    /// Returns a copy from which the run can continue. The copy keeps only the latest journal entries.
     pub(crate) fn checkpoint(&mut self) -> Self {
         let first = self.written().saturating_sub(KEPT_AT_CHECKPOINT);
         Self {
@@ -329,7 +329,7 @@ impl Lab {
         }
     }
 
-    /// Returns the run in its present state, with the later commands of another run of the same beginning.
+    /// Adopts the future commands of `later`, which must have the same history up to this run's current time.
     pub(crate) fn with_commands_of(mut self, later: &Self) -> Self {
         self.run.set_commands(later.run.all_commands().to_vec());
         self.watch_phi(later.watched_phi());
@@ -344,7 +344,7 @@ impl Lab {
 
     /// Passes new entries and observations to the observers, and drops old entries.
     fn observe(&mut self, sink: &mut dyn FnMut(&Entry)) {
-        // The journal is set aside, so that the observers can change while it is read.
+        // Take the journal out of the run, so that the observers can be mutated while the journal is borrowed.
         let mut journal = std::mem::take(self.run.cluster.journal_mut());
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
@@ -368,7 +368,7 @@ impl Lab {
         self.shares.follow(self.run.cluster.ring(), self.run.cluster.quorum().n());
     }
 
-    /// Passes an omniscient observation to the observers.
+    /// Passes an observation to the observers. An observation is a fact from the simulator that is not in the journal.
     fn record(&mut self, observation: Observation) {
         if self.interest.has_details() {
             self.observers.record(&observation);

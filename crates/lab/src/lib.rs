@@ -9,7 +9,7 @@
 //!
 //! A run depends only on its scenario, its seed and its commands. The crate reads no clock, entropy, file or network,
 //! starts no thread, and draws no pictures. Its results are plain data and sentences ([`words`]). An invalid scenario,
-//! link or command is refused with the place and the reason, and changes nothing. No observer affects the run.
+//! link or command is refused with the location and the reason, and changes nothing. No observer affects the run.
 //!
 //! The caller drives the loop: it advances the virtual time, gives commands, and reads frames.
 //!

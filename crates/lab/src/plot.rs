@@ -1,7 +1,7 @@
 //! A chart as plain data: axes, lines, thresholds and points.
 //!
-//! The app paints a plot on a canvas and a report writes it as SVG. Its table and its summary are made from the same
-//! values, so that all of them agree.
+//! The app paints a plot on a canvas, and a report writes it as SVG. The plot's table and summary are built from the
+//! same values, so all forms agree.
 
 use ringside_language::text;
 
@@ -18,7 +18,7 @@ pub enum Stroke {
     Dotted,
     /// A thin solid line.
     Thin,
-    /// A grey line, for values that no longer hold.
+    /// A grey line, for outdated values.
     Grey,
     /// No line: the values are only in the table.
     TableOnly,
@@ -27,16 +27,16 @@ pub enum Stroke {
 /// A line of a chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Line {
-    /// The line's name, written beside it and as the head of its column.
+    /// The line's name. It labels the line in the chart and its column in the table.
     pub name: String,
     /// The stroke of the line.
     pub stroke: Stroke,
-    /// The places on the horizontal axis, ascending, each with its value, or `None` if nothing was measured there.
+    /// The (x, y) pairs, in ascending order of x. The y value is `None` where nothing was measured.
     pub values: Vec<(f64, Option<f64>)>,
 }
 
 impl Line {
-    /// Creates a line from its places and values.
+    /// Creates a line from (x, y) pairs.
     pub fn new(
         name: &str,
         stroke: Stroke,
@@ -45,7 +45,7 @@ impl Line {
         Self { name: name.to_owned(), stroke, values: values.into_iter().collect() }
     }
 
-    /// Lists the places that have a value, each with it.
+    /// Lists the (x, y) pairs that have a measured value.
     pub fn known(&self) -> impl DoubleEndedIterator<Item = (f64, f64)> {
         self.values.iter().filter_map(|(at, value)| Some((*at, (*value)?)))
     }
@@ -54,7 +54,7 @@ impl Line {
 /// A threshold, drawn as a horizontal line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Limit {
-    /// The label, as `page above 5 s`.
+    /// The label, such as `page above 5 s`.
     pub name: String,
     /// The value at which the threshold lies.
     pub value: f64,
@@ -63,26 +63,26 @@ pub struct Limit {
 /// A value with its interval.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Point {
-    /// The place on the horizontal axis.
+    /// The position on the horizontal axis.
     pub at: f64,
-    /// The value.
+    /// The position on the vertical axis.
     pub value: f64,
     /// The lower end of the interval.
     pub low: f64,
     /// The upper end of the interval.
     pub high: f64,
-    /// Whether the point counts less than the others, as one that rests on few reads.
+    /// Whether the point is drawn faintly because it is less reliable, for example because it is based on few reads.
     pub is_faint: bool,
-    /// The words beside it, if any. Where two labels would overlap, the earlier point keeps its own.
+    /// The text beside the point, if any. Where two labels would overlap, only the earlier point's label is drawn.
     pub label: Option<String>,
 }
 
-/// Points of one kind.
+/// A named series of points.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Points {
-    /// Their name in a legend.
+    /// The name of the series in the legend.
     pub name: String,
-    /// The stroke of the line that they belong to.
+    /// The stroke of the line that the points belong to.
     pub stroke: Stroke,
     /// The points.
     pub points: Vec<Point>,
@@ -97,18 +97,18 @@ pub struct Plot {
     pub up: Axis,
     /// The lines.
     pub lines: Vec<Line>,
-    /// The band around the first line, as its lower and upper end at each of its places; empty if there is no band.
+    /// The lower and upper bound of a band around the first line, for each of its x values. Empty if there is no band.
     pub band: Vec<(f64, f64)>,
     /// The thresholds.
     pub limits: Vec<Limit>,
-    /// The points.
+    /// The series of points.
     pub points: Vec<Points>,
 }
 
-/// The rows of a chart's table, newest first.
+/// The values of a chart as a table, newest row first.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Table {
-    /// The heads of the columns. The first column identifies the rows.
+    /// The column headers. The first column identifies the rows.
     pub heads: Vec<String>,
     /// The cells of each row.
     pub rows: Vec<Vec<String>>,
@@ -141,7 +141,7 @@ impl Plot {
         self.lines.iter().filter_map(latest).collect::<Vec<_>>().join(", ")
     }
 
-    /// Builds the table of lines that have the same places, newest first, with at most `most` rows.
+    /// Builds a table of at most `most` rows, newest first. All lines must have the same x values.
     pub fn table(&self, most: usize) -> Table {
         let names = self.lines.iter().map(|line| line.name.clone());
         let places = self.lines.first().map_or(&[][..], |line| &line.values);
@@ -160,9 +160,8 @@ impl Plot {
     }
 }
 
-/// Returns the value that a vertical axis must reach: the highest measured value, or a tenth more than a
-/// threshold above it. A threshold of more than three times the highest value is ignored, because it would
-/// flatten the lines.
+/// Returns the value that a vertical axis must reach: the highest measured value, or 10% above a threshold if that is
+/// higher. A threshold of more than three times the highest value is ignored, because it would flatten the lines.
 pub fn highest(values: impl Iterator<Item = f64>, limits: &[Limit]) -> f64 {
     let measured = values.fold(0.0, f64::max);
     let within = |limit: &&Limit| measured <= 0.0 || limit.value <= measured * 3.0;

@@ -145,7 +145,7 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_judged() {
     let explained = late.explain(breach.request).expect("the journal reaches back");
     assert!(explained.sentences.iter().any(|it| it.text == witness.why), "{explained:#?}");
 
-    // A run that is judged at that very entry gets the same answer, and just before, the key is linearizable.
+    // A run that is checked at exactly that entry gets the same verdict. Just before it, the key is linearizable.
     let mut early = open("not-linearizable");
     early.advance_to(at);
     assert!(early.seek_entry(number));

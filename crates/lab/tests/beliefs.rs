@@ -23,7 +23,7 @@ fn ms(ms: u64) -> Instant {
     Instant::ZERO + Duration::from_ms(ms)
 }
 
-/// Compares the beliefs with a look at each pair of nodes.
+/// Compares the peer views with the state of each pair of nodes.
 fn check(lab: &Lab) -> Result<(), TestCaseError> {
     let beliefs = lab.beliefs();
     let views: Vec<_> = lab.cluster().nodes().collect();

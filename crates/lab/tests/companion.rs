@@ -12,7 +12,7 @@ use ringside_lab::{
 use ringside_sim::{EntryKind, Outcome};
 use ringside_store::Response;
 
-/// An action of the user on the page.
+/// An action of the user in the app.
 #[derive(Clone, Debug)]
 enum Move {
     Seek(u64),

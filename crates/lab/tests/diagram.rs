@@ -117,7 +117,7 @@ fn causes_and_consequences_are_those_of_the_naive_closure() {
     }
 }
 
-/// Two instruments show logical clocks: the diagram and the ShiViz log, which has a clock for each host.
+/// The diagram and the ShiViz log both show logical clocks. The log has a clock for each host.
 #[test]
 fn logical_clocks_are_those_of_the_shiviz_log() {
     for (name, seed) in [("healthy", 1), ("partition", 2), ("hints", 5)] {

@@ -20,7 +20,7 @@ fn replicas(lab: &Lab) -> Vec<NodeId> {
     key.replicas.iter().map(|replica| replica.node).collect()
 }
 
-/// Writes as the page does: the client knows what the user has read elsewhere.
+/// Writes as the app does: the client knows what the user has read elsewhere.
 fn put(lab: &mut Lab, value: &str, through: Option<NodeId>) {
     lab.command(Command::Inform { key: KEY.into(), through }).expect("possible");
     let (key, value) = (KEY.into(), value.into());

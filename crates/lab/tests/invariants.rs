@@ -163,8 +163,8 @@ fn churned(seed: u64, store: &str) -> Scenario {
     Scenario::parse(&json).expect("a scenario")
 }
 
-/// No promise is broken: whenever an invariant breaks, it was not promised shortly before, while the
-/// operation was under way.
+/// Whenever an invariant breaks, it was not guaranteed at some time shortly before, while the operation was in
+/// progress.
 #[test]
 fn nothing_breaks_while_it_is_promised() {
     let stores = [
@@ -180,7 +180,7 @@ fn nothing_breaks_while_it_is_promised() {
         let store = stores[seed as usize % stores.len()];
         let mut lab = Lab::open(churned(seed, store)).expect("a run");
         let mut state = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1;
-        // The latest time at which each invariant was not promised, and those that are broken.
+        // The latest time at which each invariant was not guaranteed, and the invariants that are broken.
         let mut unpromised = [None::<Instant>; Invariant::ALL.len()];
         let mut known = BTreeSet::new();
         for step in 0..320_u64 {

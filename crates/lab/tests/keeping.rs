@@ -18,7 +18,7 @@ fn put(value: &str) -> Command {
     Command::Put { key: "colour".into(), value: value.into(), through: None, ttl: None }
 }
 
-/// Repeats a kept run as the page does.
+/// Replays a saved run as the app does.
 fn reopen(link: &str) -> Timeline {
     let (lab, moment) = Lab::open_link(link).expect("our own link");
     let mut timeline = Timeline::new(lab);

@@ -76,7 +76,7 @@ impl ByHand {
         [staleness.stale, back, own, convergence_ms.lost]
     }
 
-    /// Returns the pairs in debt: accrued, paid, written off and open.
+    /// Returns the counters of the repair backlog: accrued, paid, written off and open.
     fn debt(&self) -> [u64; 4] {
         let debt = self.lab.measured().debt;
         [debt.accrued, debt.paid, debt.written_off, debt.pairs]

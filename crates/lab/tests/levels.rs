@@ -123,7 +123,7 @@ fn regions_stay_the_data_centres() {
     assert!(lab.command(wan).is_err(), "the preset has three regions");
 }
 
-/// Only the votes that count light a lamp, and the words name the level.
+/// Only votes that count towards the level are shown as counted, and the outcome's text names the level.
 #[test]
 fn votes_from_another_data_centre_light_no_lamp() {
     let mut lab = open(&[]);
@@ -153,7 +153,7 @@ fn votes_from_another_data_centre_light_no_lamp() {
     assert_eq!(words, "ok: enough replicas acknowledged for LOCAL_QUORUM");
 }
 
-/// The answers of rows 23 and 47: what the levels promise between data centres.
+/// The answers of rows 23 and 47: what the levels guarantee between data centres.
 #[test]
 fn levels_promise_what_their_sets_share() {
     use Level::{All, EachQuorum, LocalOne, LocalQuorum, One, Quorum as Majority};

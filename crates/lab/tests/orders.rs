@@ -164,7 +164,8 @@ fn breakable(setting: &Setting) -> BTreeSet<Invariant> {
     all
 }
 
-/// Checks that what is promised holds in all orders, for some sizes. Returns what is not promised and holds.
+/// Checks for some quorum sizes that each guaranteed invariant holds in every interleaving. Returns the invariants that
+/// hold although they are not guaranteed.
 fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
     let mut unbroken = Vec::new();
     for sizes in all {
@@ -197,7 +198,7 @@ fn the_promises_of_the_plain_store_are_proved() {
 
 #[test]
 fn the_promises_of_blocking_repair_are_proved() {
-    // Two reads meet there, though a read can miss a write: the promise is more careful than it must be.
+    // Two reads overlap there, though a read can miss a write: the guarantee is more cautious than necessary.
     assert_eq!(prove(all_sizes(), &["store.read_repair=blocking"]), ["[3, 2, 1] monotonic_reads"]);
 }
 

@@ -9,16 +9,16 @@ use ringside_lab::{
 };
 use ringside_sim::EntryKind;
 
-/// A run that is followed event by event, with the promise at the beginning of every read.
+/// A run that is followed event by event, with the guarantee at the beginning of every read.
 struct Followed {
     lab: Lab,
     seen: u64,
     stale: u64,
-    /// The reads under way, each with the promise at its beginning, or `None` if a command came after it.
+    /// The reads in progress, each with the guarantee at its beginning, or `None` if a command was given since.
     reads: BTreeMap<RequestId, Option<Promise>>,
-    /// The promises at the beginning of all stale reads.
+    /// The guarantees at the beginning of all stale reads.
     broken: Vec<Promise>,
-    /// The number of reads that began under a kept promise.
+    /// The number of reads that began while the guarantee applied.
     kept: u64,
 }
 
@@ -185,7 +185,7 @@ fn no_read_that_begins_under_levels_that_promise_it_is_stale() {
     assert!(stale > 40, "{stale} stale reads without one");
 }
 
-/// Runs a built-in scenario to its end, and returns the promises at the beginning of its stale reads.
+/// Runs a built-in scenario to its end, and returns the guarantees at the beginning of its stale reads.
 fn broken_in(name: &str, change: impl Fn(&mut Scenario)) -> Vec<Exception> {
     let mut scenario = BuiltIn::find(name).expect("built in").scenario().expect("a scenario");
     change(&mut scenario);
@@ -227,7 +227,7 @@ fn writes_under_a_weaker_quorum_are_promised_only_once_they_are_repaired() {
     let [Exception::FewCopies(keys)] = promise.exceptions[..] else { panic!("{promise:?}") };
     assert!((5..=20).contains(&keys), "{keys} of 20 keys");
     assert_eq!(promise.words(), "A read can miss the last write now, although R + W > N.");
-    // New writes bring W copies each.
+    // Each new write reaches W replicas.
     assert_eq!(promise.strength_for_new_writes(), Strength::Kept);
     run.run(8_000);
     assert!(!run.broken.is_empty(), "reads were stale until then");

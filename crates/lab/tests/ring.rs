@@ -1,4 +1,4 @@
-//! Frames of the ring, compared with a naive look at every disk.
+//! Frames of the hash ring, compared with a naive look at every disk.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +21,7 @@ fn ms(ms: u64) -> Instant {
     Instant::ZERO + Duration::from_ms(ms)
 }
 
-/// The place of a version in the order of last writes. At equal time stamps a delete is after a put.
+/// Returns the sort key of a version under last write wins. At equal timestamps a delete sorts after a put.
 fn place(version: &Version) -> (u64, Instant, bool, Dot) {
     let is_delete = version.is_tombstone() && version.expires.is_none();
     (version.rank, version.written, is_delete, version.dot)

@@ -10,7 +10,7 @@ use super::{value_words, values_of, values_of_key, values_words};
 use crate::lab::Lab;
 use crate::words::{client_text, list};
 
-/// The replicas of a key, and what each node holds of it.
+/// The replicas of a key, and the values that each node holds for the key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Holdings {
     /// The type of the key, or `None` if it holds ordinary values.
@@ -23,7 +23,7 @@ pub struct Holdings {
     pub hints: Vec<Hint>,
 }
 
-/// What one node holds of a key.
+/// The values that one node holds for a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Held {
     /// The node.

@@ -1,5 +1,5 @@
-//! The answers of a run: each request by a person or a schedule, with its result, and a reason if the result is
-//! surprising.
+//! The answers of a run: the result of each request that a person or the schedule made, with an explanation if the
+//! result is surprising.
 //!
 //! ```
 //! use ringside_lab::answers::answers_of;
@@ -35,58 +35,59 @@ use crate::observers::Interest;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::words::{capital, client_name, client_text, list, update_clause};
 
-/// The answer to a request, or to a `show`.
+/// The result of a request or of a `show` command, with its explanation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
-    /// The line of the typed example that asks, if any.
+    /// The line of the typed example that contains the command, if there is one.
     pub line: Option<u32>,
-    /// The moment at which it was asked.
+    /// The time of the request or the `show` command.
     pub at: Instant,
-    /// The moment of the answer, or `None` if the request is still open.
+    /// The time of the answer, or `None` if the request is still in progress.
     pub ended: Option<Instant>,
-    /// The key.
+    /// The name of the key.
     pub key: String,
-    /// What was asked, with the result.
+    /// The request or the `show` command, with its result.
     pub subject: Subject,
     /// The result in a few words, such as `ok` or `v1 and v2`.
     pub words: String,
-    /// The reason in whole sentences, or an empty text if the result needs none.
+    /// An explanation of the result in whole sentences. It is empty if the result needs no explanation.
     pub reason: String,
 }
 
-/// What an [`Answer`] is about.
+/// The command that an [`Answer`] belongs to.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Subject {
     /// A read, write or delete.
     Request(Requested),
-    /// What the nodes held of the key.
+    /// A `show` command, with the values that each node held for the key.
     Show(Holdings),
 }
 
 /// A request with its result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Requested {
-    /// The request.
+    /// The ID of the request.
     pub request: RequestId,
-    /// The operation.
+    /// The kind of operation.
     pub operation: Operation,
     /// The value of a write, or the amount or member of an update.
     pub value: Option<String>,
-    /// What the client knows of its success.
+    /// Whether the request succeeded, as far as the client knows.
     pub status: Status,
-    /// The values that a read has returned, without tombstones: for a counter its number, and for a set its members.
+    /// The values that a read returned, without tombstones. For a counter this is its number, and for a set its
+    /// members.
     pub values: Vec<String>,
 }
 
-/// What a client knows of the success of its request.
+/// Whether a request succeeded, as far as its client knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
-    /// It has reached its quorum.
+    /// The request reached its quorum.
     Ok,
-    /// It has not. A write may be stored all the same.
+    /// The request did not reach its quorum. A failed write may still be stored on some replicas.
     Failed,
-    /// The client has no answer.
+    /// The client got no answer.
     Unknown,
 }
 
@@ -99,7 +100,7 @@ impl Answer {
         }
     }
 
-    /// Says what was asked, as a clause: `Ann writes x = v1`.
+    /// Describes the request as a clause: `Ann writes x = v1`.
     pub fn question(&self) -> String {
         let key = client_text(&self.key);
         let Some(requested) = self.request() else { return text!("show {key}") };
@@ -131,7 +132,7 @@ impl Answer {
 ///
 /// # Errors
 ///
-/// Names the scenario's field that is impossible.
+/// Returns an error that names the invalid field of the scenario.
 pub fn answers_of(scenario: Scenario) -> Result<Vec<Answer>, ScenarioError> {
     let end = Instant::ZERO + scenario.duration;
     let mut lab = Lab::open(scenario)?.for_interest(Interest::Operations);
@@ -140,7 +141,7 @@ pub fn answers_of(scenario: Scenario) -> Result<Vec<Answer>, ScenarioError> {
     Ok(recorder.answers(&lab))
 }
 
-/// Returns a value for a sentence, in quotes if it could be taken for several values or for none.
+/// Formats a value for a sentence. Adds quotes if the value could be mistaken for several values or for no value.
 fn value_words(value: &str) -> String {
     let shown = client_text(value);
     let is_list = value.starts_with(['[', '{', '(']) && value.ends_with([']', '}', ')']);
@@ -148,7 +149,7 @@ fn value_words(value: &str) -> String {
     if is_ambiguous && !is_list { text!("\u{201c}{shown}\u{201d}") } else { shown }
 }
 
-/// Lists values within a sentence, or says that there are none.
+/// Lists values for a sentence, or returns "nothing" if there are none.
 fn values_words(values: &[String]) -> String {
     if values.is_empty() {
         return text!("nothing").to_owned();
@@ -156,7 +157,7 @@ fn values_words(values: &[String]) -> String {
     list(&values.iter().map(|value| value_words(value)).collect::<Vec<_>>())
 }
 
-/// Returns the values of versions without tombstones, the number of a counter, or the members of a set.
+/// Returns the values of the siblings without tombstones, the number of a counter, or the members of a set.
 fn values_of(siblings: &Siblings) -> Vec<String> {
     match siblings.state() {
         Some(state) => state.values(),
@@ -164,7 +165,7 @@ fn values_of(siblings: &Siblings) -> Vec<String> {
     }
 }
 
-/// As [`values_of`], but a counter that nobody has changed is 0.
+/// Like [`values_of`], but returns 0 for a counter that nobody has changed.
 fn values_of_key(key: &Key, siblings: &Siblings) -> Vec<String> {
     match key.data_type() {
         Some(data_type) if siblings.is_empty() => State::new(data_type).values(),

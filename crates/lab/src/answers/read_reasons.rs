@@ -1,4 +1,4 @@
-//! The reasons why a read has returned what it did.
+//! Explains why a read returned its result.
 //!
 //! The oracle decides whether a read is stale. This file only finds the writes that explain the result.
 
@@ -15,19 +15,19 @@ use super::{Status, value_words, values_of, values_words};
 use crate::observers::{Anomaly, joined_words};
 use crate::words::{capital, client_text, first_few, list};
 
-/// The most nodes that a sentence names one by one.
+/// The maximum number of nodes that a sentence lists by name.
 const NAMED: usize = 5;
-/// The most earlier reads whose results are compared with this one.
+/// The maximum number of earlier reads whose results are compared with this read's result.
 const COMPARED_READS: usize = 10;
 
-/// A read that has succeeded, with the requests on its key that began before it ended.
+/// Explains a successful read, using the requests on its key that began before the read ended.
 pub(super) struct Read<'run> {
     record: &'run Record,
     found: &'run Siblings,
     earlier: &'run [&'run Record],
-    /// The nodes whose answers have counted.
+    /// The nodes whose answers counted towards the quorum.
     voters: Vec<NodeId>,
-    /// The versions that were found, and those that they replace.
+    /// The versions that the read returned, and all versions that they replace.
     included: Context,
 }
 
@@ -41,7 +41,7 @@ impl<'run> Read<'run> {
         Self { record, found, earlier, voters, included: found.context() }
     }
 
-    /// Explains the result. `is_history_whole` tells whether there were no requests on the key but the earlier ones.
+    /// Explains the result. `is_history_whole` is true if the key has no requests besides the known earlier requests.
     pub(super) fn reasons(&self, anomalies: &[Anomaly], is_history_whole: bool) -> Vec<String> {
         let missed = if anomalies.iter().any(Anomaly::is_stale) {
             self.missed_write()
@@ -78,7 +78,7 @@ impl<'run> Read<'run> {
         surprises.into_iter().flatten().collect()
     }
 
-    /// Names two replicas whose states each lacked something.
+    /// Names two replicas whose counter or set states each lacked an update that the other replica had.
     fn merge(&self) -> Option<String> {
         let states =
             || self.answers().filter_map(|(node, siblings)| Some((node, siblings.with_state()?)));
@@ -92,7 +92,7 @@ impl<'run> Read<'run> {
         })
     }
 
-    /// Lists the answers that have counted.
+    /// Lists the replicas' answers that counted towards the quorum.
     fn answers(&self) -> impl Iterator<Item = (NodeId, &Siblings)> {
         self.record.until_answer().iter().filter_map(|entry| match &entry.kind {
             EntryKind::Node { event: Event::Answered { from, siblings, .. }, .. }
@@ -104,7 +104,7 @@ impl<'run> Read<'run> {
         })
     }
 
-    /// Lists the writes, the latest first.
+    /// Lists the earlier writes of the key, the latest first.
     fn writes(&self) -> impl Iterator<Item = &'run Record> {
         self.earlier.iter().rev().copied().filter(|other| other.operation != Operation::Get)
     }
@@ -119,11 +119,11 @@ impl<'run> Read<'run> {
         self.writes().find(|write| write.dot == Some(version.dot))
     }
 
-    /// Whether the result has a version, or one that replaces it.
+    /// Whether the result contains `version`, or a version that replaces it.
     fn includes(&self, version: &Version) -> bool {
         let by_rank = self.record.order == Some(Order::LastWriteWins);
         match self.found.iter().next() {
-            // Ranks leave only one version.
+            // Last write wins and registers keep only one version, so compare the ranks.
             Some(found) if found.state.is_none() && (by_rank || found.rank > 0) => {
                 found.last_write_rank() >= version.last_write_rank()
             }
@@ -131,6 +131,7 @@ impl<'run> Read<'run> {
         }
     }
 
+    /// Names the latest acknowledged write that the result lacks.
     fn missed_write(&self) -> Option<String> {
         let (write, _) = self.acknowledged().find(|(_, version)| !self.includes(version))?;
         let nodes = some(&self.voters);
@@ -149,7 +150,7 @@ impl<'run> Read<'run> {
         Some(sentence)
     }
 
-    /// Names an earlier read that has returned something newer.
+    /// Names an earlier read that returned a newer version than this read.
     fn missed_read(&self) -> Option<String> {
         let ended =
             self.earlier.iter().rev().filter(|other| other.has_ended_by(self.record.invoked));
@@ -164,6 +165,7 @@ impl<'run> Read<'run> {
         })
     }
 
+    /// Names two concurrent writes whose versions the read returned as siblings.
     fn siblings(&self) -> Option<String> {
         if self.found.len() < 2 || !self.found.is_live() {
             return None;
@@ -191,7 +193,7 @@ impl<'run> Read<'run> {
         })
     }
 
-    /// Names a write whose value is returned although its client has no confirmation.
+    /// Names a write whose value the read returned, although the writer got no acknowledgement.
     fn unconfirmed_write(&self) -> Option<String> {
         let (now, _) = self.record.returned.as_ref()?;
         let mut writers = self.found.iter().filter_map(|version| self.writer_of(version));
@@ -207,7 +209,7 @@ impl<'run> Read<'run> {
         })
     }
 
-    /// Names an acknowledged write that last write wins has dropped, although the winner's writer had not seen it.
+    /// Names an acknowledged write that last write wins dropped, although the winning writer had not seen it.
     fn dropped_write(&self) -> Option<String> {
         let kept =
             self.found.iter().next().filter(|_| self.record.order == Some(Order::LastWriteWins))?;
@@ -243,6 +245,7 @@ impl<'run> Read<'run> {
         })
     }
 
+    /// Names the replicas that read repair updated.
     fn repairs(&self) -> Option<String> {
         let repaired = self.record.entries.iter().filter_map(|entry| match entry.kind {
             EntryKind::Node { node, event: Event::Repaired { changed: true, .. } } => Some(node),
@@ -263,7 +266,7 @@ impl<'run> Read<'run> {
     }
 }
 
-/// Lists nodes within a sentence, or the first few of many.
+/// Lists nodes for a sentence. A long list is cut short.
 fn some(nodes: &[NodeId]) -> String {
     if nodes.len() > NAMED { first_few(nodes, NAMED) } else { list(nodes) }
 }

@@ -1,4 +1,4 @@
-//! The recording of a run's requests while it advances.
+//! Records the requests of a run while it advances.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -17,16 +17,17 @@ use super::{
 use crate::lab::Lab;
 use crate::scenario::Command;
 
-/// The most earlier requests on its key that the reason of a read looks at.
+/// The maximum number of earlier requests on a key that are examined to explain a read.
 const LOOKED_BACK: usize = 200;
 
-/// A recorder of the requests of people and of the schedule. It leaves out those of the workload.
+/// Records the requests that people and the schedule make. It ignores the requests of the workload.
 #[derive(Debug)]
 pub struct Recorder {
     records: Vec<Record>,
     indices: BTreeMap<RequestId, usize>,
-    /// The scenario's requests and `show`s that are still to come, the next first, each with its index.
+    /// The scenario's future requests in order of time, each with its index in the scenario's events.
     requests: VecDeque<(Instant, usize, Command)>,
+    /// The scenario's future `show` commands, in the same form.
     shows: VecDeque<(Instant, usize, Command)>,
     shown: Vec<Answer>,
     order: Option<Order>,
@@ -34,7 +35,7 @@ pub struct Recorder {
 }
 
 impl Recorder {
-    /// Creates the recorder of a run that has not begun.
+    /// Creates a recorder for a run that has not begun.
     pub fn new(lab: &Lab) -> Self {
         let events = lab.scenario().events.iter().enumerate();
         let mut events: Vec<_> = events
@@ -60,7 +61,7 @@ impl Recorder {
         self.has_workload
     }
 
-    /// Advances the run as [`Lab::advance_with`] does, but it may return earlier.
+    /// Advances the run like [`Lab::advance_with`], but also returns early after a `show` command.
     pub fn advance(
         &mut self,
         lab: &mut Lab,
@@ -129,7 +130,7 @@ impl Recorder {
         }
     }
 
-    /// Removes and returns the event of the scenario that has made a request, or `None` if it was made by hand.
+    /// Removes and returns the scenario's event that made a request. Returns `None` if the user made the request.
     fn take_event(
         &mut self,
         now: Instant,
@@ -148,7 +149,7 @@ impl Recorder {
         self.requests.remove(place).map(|(_, index, command)| (index, command))
     }
 
-    /// Returns the answers so far, in the order of their questions.
+    /// Returns the answers so far, in the order in which they were requested.
     pub fn answers(&self, lab: &Lab) -> Vec<Answer> {
         let mut on_key: BTreeMap<&str, Vec<&Record>> = BTreeMap::new();
         for record in &self.records {
@@ -171,7 +172,7 @@ impl Recorder {
         answers
     }
 
-    /// `earlier` are the latest requests on the key that began before this one ended.
+    /// Builds the answer to one request. `earlier` holds the latest requests on the key that began before it ended.
     fn answer(&self, lab: &Lab, record: &Record, earlier: &[&Record]) -> Answer {
         let key = lab.key(&record.key);
         let values = record.found().map(|found| values_of_key(&key, found)).unwrap_or_default();
@@ -217,7 +218,7 @@ fn line_of(lab: &Lab, event: usize) -> Option<u32> {
     lab.scenario().example.as_ref()?.lines.get(event).copied()
 }
 
-/// Returns the order of versions, unless truncation or a register has a say in it too.
+/// Returns the rule that orders versions, or `None` if clock truncation or a register also affects the order.
 fn exact_order(settings: &Settings) -> Option<Order> {
     let is_exact = settings.versions.truncation.is_none() && !settings.quorum.register;
     is_exact.then_some(settings.versions.order)

@@ -23,34 +23,40 @@ use crate::scenario::Scenario;
 /// The process that expires values. No client has this number.
 const STORE: u64 = 1 << 16;
 
-/// Writes the history of all keys, as the clients of a run saw it, as JSON lines that
-/// [`ringside_checker::read`] reads.
+/// Writes the history of all keys as the run's clients saw it, in the JSON lines format that [`ringside_checker::read`]
+/// parses.
 ///
-/// A process is a client. A delete writes `null`, which is also a key's initial value. A value is the text
-/// that was put. The values of the load are unique. The values of puts by hand get a number appended, so that
-/// two puts of one text differ: `blue#3` is the third put by hand of the run. The result of a read that found
-/// siblings is a list of values. For a value that expires, process 65536 writes `null` at an unknown time
-/// after the put. A read-modify-write is a read and a write, which names the read that it `modifies`. A result is
-/// `partial` if a read found a delete beside the value, and `unordered` if the store does not take the operation to come
-/// after all that its client had seen of the key, or may not, because its client received no answer.
+/// The run maps to the format as follows:
 ///
-/// The transcript keeps the open operations and the names of the values of puts by hand.
+/// - Each client is a process.
+/// - A put writes its text. The workload's values are unique already. The user's values get a number appended, so that
+///   two puts of the same text differ: `blue#3` is the user's third put in the run.
+/// - A delete writes `null`, which is also the initial value of a key.
+/// - A read that found siblings returns a list of values.
+/// - When a value expires, process 65536 writes `null` at an unknown time after the put.
+/// - A read-modify-write is a read followed by a write. The write's `modifies` field names the read.
+/// - A result is `partial` if the read found a tombstone beside a value.
+/// - A result is `unordered` if the store does not order the operation after every version of the key that its client
+///   had seen. It is also `unordered` if that order is unknown, because the client got no answer.
+///
+/// The transcript keeps the operations in progress and the unique names of the user's values.
 #[derive(Clone, Debug)]
 pub struct Transcript {
     operations: u32,
     open: SortedMap<RequestId, Open>,
-    /// The number of puts by hand.
+    /// The number of puts that the user has made.
     by_hand: u64,
-    /// The names of the values of puts by hand, by request and, once a write has a dot, by key and dot.
+    /// The unique name of each value that the user has put, by request.
     requests: BTreeMap<RequestId, String>,
+    /// The same names by key and dot. A name is added once its write has a dot.
     values: BTreeMap<(Key, Dot), String>,
     /// Whether all values have a time to live.
     expire: bool,
-    /// The versions of each key that each client has seen, without those that a later one replaces.
+    /// The versions of each key that each client has seen, without versions that were replaced since.
     seen: BTreeMap<(ClientId, Key), Vec<Arc<Version>>>,
-    /// Whether one version of a key wins, whatever its writer had seen.
+    /// Whether a key keeps only one version, regardless of which versions its writer had seen.
     latest_wins: bool,
-    /// The read that ended last. The put of a read-modify-write follows at once.
+    /// The latest read that ended. The put of a read-modify-write directly follows its read.
     last_read: Option<(RequestId, OperationId)>,
 }
 
@@ -59,9 +65,9 @@ pub struct Transcript {
 struct Open {
     id: OperationId,
     operation: RegisterOperation<Key, Datum>,
-    /// What its client had seen of the key when it began.
+    /// The versions of the key that the client had seen when the operation began.
     seen: Vec<Arc<Version>>,
-    /// The expiry of the value that the operation puts, if the value has a time to live.
+    /// The ID of the operation that expires the written value, if the value has a time to live.
     expiry: Option<OperationId>,
 }
 
@@ -75,7 +81,7 @@ enum Datum {
 }
 
 impl Transcript {
-    /// Makes a transcript of a run from its present state on.
+    /// Creates a transcript that starts at the current state of a run.
     pub fn new(lab: &Lab) -> Self {
         Self {
             operations: 0,
@@ -90,16 +96,16 @@ impl Transcript {
         }
     }
 
-    /// Says that the history of a scenario lacks its counters and sets, or returns `None` if it has none.
+    /// Returns a warning that the history omits counters and sets, or `None` if the scenario has neither.
     pub fn warning(scenario: &Scenario) -> Option<&'static str> {
         scenario.has_data_types().then(|| text!("The history leaves out counters and sets, because its checkers are for values that replace each other."))
     }
 
-    /// Processes the next entry of the journal, and writes the lines that it results in.
+    /// Processes the next journal entry, and writes the resulting lines to `file`.
     ///
     /// # Errors
     ///
-    /// The errors of the file. The lines of this entry may then be written in part.
+    /// Returns any error from writing to `file`. The entry's lines may then be incomplete.
     pub fn take(&mut self, entry: &Entry, file: &mut dyn Write) -> io::Result<()> {
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, ttl }
@@ -160,7 +166,7 @@ impl Transcript {
         Ok(())
     }
 
-    /// Returns a name for the value of a put that no other put of the key has.
+    /// Returns a name for a put's value that is unique among the puts of its key.
     fn name(&mut self, request: RequestId, text: &str) -> String {
         if !ClientId::of(request).is_user() {
             return text.to_owned();
@@ -186,8 +192,8 @@ impl Transcript {
         }
     }
 
-    /// Notes versions that a client has received, and returns whether they replace all that it had received by the time
-    /// at which its operation began.
+    /// Records the versions that a client has received. Returns whether they replace every version that the client had
+    /// seen when its operation began.
     fn see(&mut self, id: RequestId, open: &Open, versions: &[Arc<Version>]) -> bool {
         let latest_wins = self.latest_wins;
         let replaces = |older: &Arc<Version>| {
@@ -233,14 +239,14 @@ impl Transcript {
         line(file, expiry, phase, &expiry_of(&open.operation))
     }
 
-    /// Writes the beginning of the expiry of a put's value: it may happen from now on.
+    /// Writes the invocation of the operation that expires a put's value. The value may expire at any later time.
     fn expire(&mut self, open: &mut Open, file: &mut dyn Write) -> io::Result<()> {
         let id = self.next_id();
         open.expiry = Some(id);
         line(file, id, Phase::Invoke, &expiry_of(&open.operation))
     }
 
-    /// Writes the beginning of the expiry for all open puts that have none.
+    /// Begins an expiry for every put in progress that has no expiry yet.
     fn expire_open(&mut self, file: &mut dyn Write) -> io::Result<()> {
         let mut open = std::mem::take(&mut self.open);
         let mut puts = open.values_mut().filter(|open| {
@@ -255,7 +261,7 @@ impl Transcript {
 
     fn next_id(&mut self) -> OperationId {
         let id = OperationId(self.operations);
-        // A number need only differ from those of the open operations.
+        // An ID only has to differ from the IDs of the operations in progress, so wrapping is safe.
         self.operations = self.operations.wrapping_add(1);
         id
     }

@@ -1,4 +1,4 @@
-//! Anomalies: answers that a single server would never give, operation by operation.
+//! Anomalies: results of operations that a single server would never give.
 //!
 //! The oracle and the checkers detect them. This module attaches each anomaly to its operation, and describes it.
 
@@ -20,28 +20,28 @@ use crate::words::{length, moment};
 pub enum Anomaly {
     /// The read missed writes that had been acknowledged before it began.
     Stale {
-        /// The version lag: the number of these writes.
+        /// The version lag: the number of missed writes.
         writes: u64,
-        /// The staleness age: the time from the acknowledgement of the oldest of them to the start of the read.
+        /// The staleness age: the time from the acknowledgement of the oldest missed write to the start of the read.
         age: Duration,
     },
-    /// The read lacked what its client had read before (monotonic reads).
+    /// The read missed a version that its client had read before, which violates monotonic reads.
     WentBack,
-    /// The read lacked what its client had written before (read your writes).
+    /// The read missed a version that its client had written before, which violates read your writes.
     MissedOwnWrite,
     /// The read returned siblings.
     Conflict {
         /// The number of versions.
         versions: u16,
     },
-    /// The write was acknowledged and then dropped, and no later write follows it.
+    /// The write was acknowledged and then dropped, although no later write replaced it.
     Lost {
-        /// The time from which its replicas agree without it.
+        /// The time at which the replicas converged without the write.
         at: Instant,
     },
-    /// The write was part of a read-modify-write, and another one replaced the same version.
+    /// The write was part of a read-modify-write, and a concurrent read-modify-write replaced the same version.
     Overwritten {
-        /// The put of the other one.
+        /// The put of the concurrent read-modify-write.
         by: RequestId,
     },
     /// The history of the key was linearizable until this operation ended.
@@ -62,12 +62,12 @@ impl Anomaly {
         all.into_iter().flatten()
     }
 
-    /// Whether it is a stale read, which is not linearizable either.
+    /// Whether this is a stale read. A stale read also implies that the history is not linearizable.
     pub(crate) const fn is_stale(&self) -> bool {
         matches!(self, Self::Stale { .. })
     }
 
-    /// Returns the kind of its mark.
+    /// Returns the kind of mark that shows this anomaly on the timeline.
     pub const fn mark(self) -> MarkKind {
         match self {
             Self::Stale { .. } => MarkKind::StaleRead,
@@ -80,7 +80,7 @@ impl Anomaly {
         }
     }
 
-    /// Describes it in a few words: `stale by 1 write, 340 ms`.
+    /// Describes the anomaly in a few words: `stale by 1 write, 340 ms`.
     pub fn words(self) -> String {
         match self {
             // The read can begin at the very instant of the acknowledgement.
@@ -106,18 +106,18 @@ impl Anomaly {
     }
 }
 
-/// Joins the words of anomalies: `stale by 1 write, 340 ms; lacks what its client had written`.
+/// Describes several anomalies in one line: `stale by 1 write, 340 ms; missed its client’s own write`.
 pub(crate) fn joined_words(anomalies: &[Anomaly]) -> String {
     anomalies.iter().map(|it| it.words()).collect::<Vec<_>>().join("; ")
 }
 
-/// The number of the load's operations whose anomalies are kept. The journal keeps fewer operations.
+/// The maximum number of workload operations whose anomalies are kept. The journal holds fewer operations than this.
 const MOST: usize = 2_500;
 
-/// The number of them that a checkpoint keeps, with its short journal.
+/// The same limit for a checkpoint, which has a shorter journal.
 const MOST_AT_CHECKPOINTS: usize = 150;
 
-/// The first anomaly of a kind in a run, with its mark.
+/// The first anomaly of a kind in a run, with the time and the journal entry at which it was found.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FirstAnomaly {
     pub(crate) at: Instant,
@@ -127,13 +127,13 @@ pub(crate) struct FirstAnomaly {
     pub(crate) anomaly: Anomaly,
 }
 
-/// The anomalies of operations: of all operations of the user, and of the latest of the load.
+/// The anomalies of all the user's operations and of the latest workload operations.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Anomalies {
     found: BTreeMap<RequestId, Vec<Anomaly>>,
     /// The first anomaly of each kind.
     firsts: Vec<FirstAnomaly>,
-    /// The operations of the load, in the order in which they were found.
+    /// The workload operations that have anomalies, in the order in which the anomalies were found.
     load: VecDeque<RequestId>,
 }
 
@@ -149,7 +149,7 @@ impl Anomalies {
         }
     }
 
-    /// Notes an anomaly with its mark, if it is the first of its kind.
+    /// Records an anomaly and the position of its mark, if it is the first anomaly of its kind.
     pub(crate) fn note_first(&mut self, mark: &Mark, anomaly: Anomaly) {
         if self.first(|it| discriminant(&it) == discriminant(&anomaly)).is_none() {
             let Mark { at, number: entry, request, .. } = *mark;
@@ -157,7 +157,7 @@ impl Anomalies {
         }
     }
 
-    /// Returns the first anomaly of a kind so far.
+    /// Returns the earliest anomaly whose kind matches a predicate.
     pub(crate) fn first(&self, is: impl Fn(Anomaly) -> bool) -> Option<&FirstAnomaly> {
         self.firsts.iter().find(|first| is(first.anomaly))
     }
@@ -167,7 +167,7 @@ impl Anomalies {
         self.found.get(&request).map_or(&[], Vec::as_slice)
     }
 
-    /// Forgets those that the journal of a checkpoint does not reach back to.
+    /// Drops the anomalies that are too old to appear in a checkpoint's journal.
     pub(crate) fn thin(&mut self) {
         self.shorten(MOST_AT_CHECKPOINTS);
     }

@@ -7,10 +7,10 @@ use ringside_store::{HeartbeatStats, Instant, NodeId};
 
 use super::{Anomalies, Observer};
 
-/// The most changes that are kept. A node learns of a peer's heartbeats a few times a second.
+/// The maximum number of changes that are kept. A node learns of a peer's heartbeats a few times a second.
 const MOST_BEATS: usize = 4_000;
 
-/// A recorder of the heartbeats by which one node judges another.
+/// Records the heartbeat statistics from which one node computes its suspicion of a peer.
 #[derive(Clone, Debug)]
 pub(crate) struct PhiRecorder {
     pair: (NodeId, NodeId),
@@ -19,7 +19,7 @@ pub(crate) struct PhiRecorder {
 }
 
 impl PhiRecorder {
-    /// Begins a record of the judging node's suspicion of the judged one.
+    /// Starts recording the suspicion that the first node of the pair has of the second.
     pub(crate) fn new(pair: (NodeId, NodeId), at: Instant, known: Option<HeartbeatStats>) -> Self {
         Self { pair, beats: [(at, known)].into_iter().collect() }
     }
@@ -33,7 +33,7 @@ impl PhiRecorder {
         }
     }
 
-    /// The judging node and the judged one.
+    /// The observing node and the peer that it observes.
     pub(crate) const fn pair(&self) -> (NodeId, NodeId) {
         self.pair
     }

@@ -6,7 +6,7 @@ use ringside_store::Event;
 /// The observations that a caller of a run asks for. They do not change the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Interest {
-    /// Everything that the page shows.
+    /// Everything that the app shows.
     #[default]
     Everything,
     /// The summary, the measurements and the marks, and every entry of the journal while it is written. Frames, logs,
@@ -18,14 +18,14 @@ pub enum Interest {
 }
 
 impl Interest {
-    /// Whether the observers of details are on. Without them only the judge observes.
+    /// Whether the observers for the views are on. If they are off, only the run checker reads the journal.
     pub(crate) const fn has_details(self) -> bool {
         matches!(self, Self::Everything)
     }
 }
 
 /// Whether a journal entry is about a client's operation or a change of the cluster, and not about a message or a
-/// single answer to a coordinator. The summary and the instruments need no others.
+/// single answer to a coordinator. The summary and the metrics need only these entries.
 pub(crate) const fn is_about_operations(kind: &EntryKind) -> bool {
     match kind {
         EntryKind::Sent { .. } | EntryKind::Delivered { .. } => false,

@@ -14,14 +14,14 @@ use super::{Anomalies, Mark, is_about_operations};
 #[derive(Clone, Debug)]
 pub(crate) struct Judge {
     pub(crate) summary: Summary,
-    /// The instruments, on the heap because they are a large part of a run.
+    /// The metrics are boxed, because they are a large part of a run.
     pub(crate) instruments: Box<Instruments>,
     pub(crate) anomalies: Anomalies,
     marks: MarkLog,
 }
 
 impl Judge {
-    /// Begins with a run at time zero, which is held against these objectives.
+    /// Creates the checker for a run at time zero, which is measured against `slo`.
     pub(crate) fn begin(cluster: &Cluster, slo: Slo) -> Self {
         let (ring, quorum) = (Arc::clone(cluster.ring()), cluster.quorum());
         let replicas = Replicas { ring, n: quorum.n() };
@@ -74,8 +74,8 @@ impl Judge {
         copy
     }
 
-    /// Marks what the instruments have found since the previous call. The last entry by then has this number;
-    /// `ended` is that entry, if the findings are about it.
+    /// Adds marks for the findings of the metrics since the previous call. `number` is the number of the latest journal
+    /// entry. `ended` is that entry, if the findings are about it.
     fn collect(&mut self, number: u64, ended: Option<&Entry>) {
         if self.instruments.has_findings() {
             let ended = ended.and_then(|entry| entry.kind.request());

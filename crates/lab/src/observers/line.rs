@@ -7,7 +7,7 @@ use ringside_store::{Instant, Quorum, RequestId, Response, Value};
 
 use super::{Anomalies, Anomaly, MarkKind, Observer, marks};
 
-/// The most columns.
+/// The maximum number of columns.
 const COLUMNS_MAX: usize = 72;
 /// The number of the latest columns that are never merged.
 const SINGLE: usize = 8;

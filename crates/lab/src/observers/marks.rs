@@ -11,16 +11,16 @@ use super::instruments::{FoundAnomaly, Instruments};
 /// The number of marks that are kept until they are taken.
 const MOST: usize = 10_000;
 
-/// A moment that stands out: a journal entry, or the end of a second.
+/// A notable event in a run. It happens at a journal entry or at the end of a second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Mark {
-    /// The time.
+    /// The virtual time of the event.
     pub at: Instant,
-    /// The number of the journal entry, or of the last one before the end of a second.
+    /// The number of the journal entry. For a mark at the end of a second, this is the last entry before the mark.
     pub number: u64,
     /// The kind of the mark.
     pub kind: MarkKind,
-    /// The operation, or `None` if it is not one.
+    /// The operation that the mark is about, if any.
     pub request: Option<RequestId>,
 }
 
@@ -32,9 +32,9 @@ pub enum MarkKind {
     Fault,
     /// A read that missed the newest write that had been acknowledged before it began.
     StaleRead,
-    /// A read that lacked what its client had read before.
+    /// A read that missed a version that its client had read before.
     BackwardRead,
-    /// A read that lacked what its client had written before.
+    /// A read that missed a version that its client had written before.
     MissedWrite,
     /// A read that returned siblings.
     Conflict,
@@ -44,15 +44,14 @@ pub enum MarkKind {
     Failure,
     /// An alert began or ended, at the end of a second.
     Alert,
-    /// An answer with which the history of a key stopped being linearizable. Only the keys that were judged have
-    /// this mark.
+    /// The answer that made the history of a key non-linearizable. Only keys whose history was checked get this mark.
     NotLinearizable,
-    /// The update of a read-modify-write that was lost, because another one replaced the same version.
+    /// A lost update: two read-modify-writes replaced the same version, and this one was overwritten.
     Overwritten,
 }
 
 impl MarkKind {
-    /// All kinds, in the order of lists.
+    /// All kinds, in the order in which lists show them.
     pub const ALL: [Self; 10] = [
         Self::Fault,
         Self::StaleRead,
@@ -84,12 +83,12 @@ impl MarkKind {
 }
 
 impl Mark {
-    /// Whether the mark is a moment between two entries, which is reached by time alone.
+    /// Whether the mark lies between two journal entries, so that a seek to it must go by time and not by entry.
     pub fn is_between_entries(&self) -> bool {
         self.kind == MarkKind::Alert
     }
 
-    /// Whether the mark is ahead of a moment, at which `written` entries are written.
+    /// Whether the mark is still in the future for a run that is at `now` and has written `written` entries.
     pub(crate) fn is_ahead_of(&self, now: Instant, written: u64) -> bool {
         self.at > now || (self.number >= written && !self.is_between_entries())
     }
@@ -105,15 +104,16 @@ impl MarkLog {
         std::mem::take(&mut self.0)
     }
 
-    /// Adds the mark of an entry, if it stands out by itself.
+    /// Adds a mark if the entry is a fault or a failed operation.
     pub(crate) fn observe(&mut self, entry: &Entry) {
         if let Some(mark) = of(entry) {
             self.push(mark);
         }
     }
 
-    /// Adds the marks of what the instruments have found since the previous call, and notes the anomalies of
-    /// operations. The last entry by then has this number; `ended` is the operation that it ended.
+    /// Adds marks for the alerts and anomalies that the metrics have found since the previous call, and attaches the
+    /// anomalies to their operations. `number` is the number of the latest journal entry, and `ended` is the operation
+    /// that ended with that entry.
     pub(crate) fn collect(
         &mut self,
         instruments: &mut Instruments,
@@ -136,14 +136,14 @@ impl MarkLog {
 
     fn push(&mut self, mark: Mark) {
         self.0.push(mark);
-        // A caller that never takes marks does not pay for them.
+        // Bound the memory, in case the caller never takes the marks.
         if self.0.len() > 2 * MOST {
             self.0.drain(..self.0.len() - MOST);
         }
     }
 }
 
-/// Returns the mark of an entry, or `None` if it does not stand out by itself.
+/// Returns the mark for a fault or a failed operation, or `None` for any other entry.
 pub(super) fn of(entry: &Entry) -> Option<Mark> {
     let (kind, request) = match &entry.kind {
         EntryKind::Intervention(

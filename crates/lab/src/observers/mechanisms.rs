@@ -23,16 +23,16 @@ pub struct Mechanisms {
     pub tombstones: TombstoneCounters,
     /// Gossip and suspicion.
     pub failure_detector: DetectorCounters,
-    /// Load on nodes.
+    /// Queues and overload at nodes.
     pub mailbox: MailboxCounters,
-    /// Requests of reads to replicas.
+    /// Digest reads and speculative reads.
     pub asking: AskCounters,
-    /// The hints of each node's present disk.
+    /// The hint counts of each node's current disk.
     #[serde(skip)]
     disks: SortedMap<NodeId, HintsOfDisk>,
 }
 
-/// The hints of a disk: those that it holds, and those that it has ever kept and adopted.
+/// The hint counts of one disk: the hints that it holds now, and the totals that it has ever stored and adopted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct HintsOfDisk {
     held: u64,
@@ -40,24 +40,23 @@ struct HintsOfDisk {
     adopted: u64,
 }
 
-/// Counters of hinted handoff. Each hint that was kept has been delivered, has expired, was dropped, or is still
-/// held.
+/// Counters of hinted handoff. Every stored hint has been delivered, has expired, was dropped, or is still held.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct HintCounters {
-    /// Writes that were kept for a replica. Writes to a key that has a hint join it.
+    /// Writes that were stored for an unavailable replica. Several writes to one key share one hint.
     pub writes: u64,
-    /// Hints that were kept for a replica.
+    /// Hints that were stored for an unavailable replica.
     pub kept: u64,
-    /// Writes that a holder refused to keep: it had the most that it may have, or the hint window was over.
+    /// Writes that a node refused to store as a hint, because it held too many hints or the hint window had passed.
     pub refused: u64,
     /// Hints that were delivered to their replica.
     pub delivered: u64,
     /// Hints that expired.
     pub expired: u64,
-    /// Hints that were dropped: their replica is gone and their holder handed the key to its new owners, or the
-    /// holder lost its disk.
+    /// Hints that were dropped, either because their replica left and the holder passed the key to its new owners, or
+    /// because the holder lost its disk.
     pub dropped: u64,
-    /// The most hints that one node has kept at once.
+    /// The highest number of hints that one node has held at once.
     pub most_held: u64,
 }
 
@@ -85,7 +84,7 @@ pub struct ExchangeCounters {
     pub hashes_compared: u64,
     /// Keys found to differ.
     pub keys_differing: u64,
-    /// Keys received that changed their replica.
+    /// Received keys that changed the receiving replica.
     pub keys_fixed: u64,
     /// Keys that the throttle left for a later exchange.
     pub throttled: u64,
@@ -96,9 +95,9 @@ pub struct ExchangeCounters {
 pub struct SiblingCounters {
     /// Reads that returned two versions or more.
     pub conflicting_reads: u64,
-    /// All versions that these reads returned.
+    /// The total number of versions that the conflicting reads returned.
     pub versions_returned: u64,
-    /// The most versions of one key at one replica.
+    /// The highest number of versions of one key at one replica.
     pub widest: u64,
     /// Writes whose clock was truncated.
     pub truncated: u64,
@@ -109,7 +108,7 @@ pub struct SiblingCounters {
 pub struct StreamCounters {
     /// Ranges that a node began to fetch.
     pub begun: u64,
-    /// Of these, those that resumed an earlier stream.
+    /// Range fetches that resumed an earlier stream. They are also counted in `begun`.
     pub resumed: u64,
     /// Ranges fetched completely.
     pub completed: u64,
@@ -124,7 +123,7 @@ pub struct StreamCounters {
 /// Counters of tombstones and expiry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct TombstoneCounters {
-    /// Tombstones dropped after their grace, counted at each replica.
+    /// Tombstones that were dropped after their grace period, counted at each replica.
     pub collected: u64,
     /// Values that expired, counted at each replica.
     pub expired: u64,
@@ -133,11 +132,11 @@ pub struct TombstoneCounters {
 /// Counters of failure detectors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct DetectorCounters {
-    /// Suspicions, each of one node against another.
+    /// The number of times that a node began to suspect another node.
     pub suspected: u64,
     /// Suspicions that ended.
     pub recovered: u64,
-    /// Of these, those that the suspect itself refuted by a new incarnation.
+    /// Suspicions that ended because the suspected node refuted them with a new incarnation number.
     pub refuted: u64,
 }
 
@@ -146,24 +145,24 @@ pub struct DetectorCounters {
 pub struct MailboxCounters {
     /// Messages that were queued.
     pub queued: u64,
-    /// The most messages queued at one node.
+    /// The highest number of messages that were queued at one node.
     pub longest: u64,
     /// Messages that a full mailbox refused.
     pub refused: u64,
-    /// Requests that a coordinator refused because it had the most in progress that it may have.
+    /// Requests that a coordinator refused because it had reached its limit of requests in progress.
     pub overloaded: u64,
 }
 
-/// Counters of requests of reads.
+/// Counters of digest reads and speculative reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct AskCounters {
-    /// Digests that coordinators counted.
+    /// Digest answers that coordinators counted.
     pub digests: u64,
     /// Reads whose digests differed.
     pub digest_mismatches: u64,
-    /// Replicas that slow reads asked in addition.
+    /// Extra replicas that slow reads asked.
     pub speculated: u64,
-    /// Of these, those whose answer decided the read.
+    /// Extra replicas whose answer completed the read.
     pub speculations_won: u64,
 }
 
@@ -171,7 +170,7 @@ pub struct AskCounters {
 type Row = (&'static str, u64);
 
 impl Mechanisms {
-    /// Returns the mechanisms that have a counter above zero, each with these counters.
+    /// Returns the name and the non-zero counters of each mechanism. Mechanisms with only zeros are left out.
     pub fn rows(&self) -> Vec<(&'static str, Vec<Row>)> {
         let all: [(&str, Vec<Row>); 9] = [
             ("hinted handoff", self.hints.rows().into()),
@@ -191,7 +190,7 @@ impl Mechanisms {
         counted.filter(|(_, rows)| !rows.is_empty()).collect()
     }
 
-    /// Observes the hints of a node.
+    /// Updates the hint counters when a node's hints change or its disk is wiped.
     pub(crate) fn record(&mut self, observation: &Observation) {
         match observation.kind {
             ObservationKind::Hints { node, held, kept, adopted, .. } => {

@@ -42,7 +42,7 @@ use operations::UserOperations;
 use verdict::Histories;
 use versions::Lineages;
 
-/// An observer that keeps the data of a lens.
+/// An observer that collects the data for one view.
 pub(crate) trait Observer: Clone {
     /// Whether it reads the entries about messages and single answers, which are most of a journal, too.
     const READS_MESSAGES: bool = false;
@@ -56,14 +56,13 @@ pub(crate) trait Observer: Clone {
     /// Processes an omniscient observation.
     fn record(&mut self, _observation: &Observation) {}
 
-    /// Returns a copy for a checkpoint, from which a run continues: what the journal of a checkpoint doesn't reach back
-    /// to can be left out.
+    /// Returns a copy for a checkpoint. The copy may leave out data that is older than the checkpoint's journal.
     fn thinned(&self) -> Self {
         self.clone()
     }
 }
 
-/// Declares the observers that a lens needs, one line for each.
+/// Declares the observers that the views need, one line for each.
 macro_rules! observers {
     ($($name:ident: $kind:ty,)*) => {
         /// The observers of details.

@@ -11,13 +11,13 @@ use ringside_store::{
 
 use super::{Anomalies, Observer};
 
-/// The most events that are kept of all keys together.
+/// The maximum number of events in the log that all keys share.
 const MOST: usize = 4_000;
-/// The most events that a checkpoint keeps.
+/// The maximum number of events of the shared log that a checkpoint keeps.
 const MOST_AT_CHECKPOINTS: usize = 500;
-/// The most keys with a log of their own, because the user has sent requests for them.
+/// The maximum number of keys that have their own log because the user sent requests for them.
 const MOST_KEYS: usize = 8;
-/// The most events in the log of one key.
+/// The maximum number of events in one key's own log.
 const MOST_OF_A_KEY: usize = 256;
 
 /// An event in the history of versions, with its time.
@@ -35,9 +35,9 @@ pub(crate) struct TimedEvent {
 pub(crate) enum VersionEvent {
     /// A node assigned a dot to a write.
     Named {
-        /// The node.
+        /// The coordinator of the write.
         node: NodeId,
-        /// The dot.
+        /// The dot that identifies the new version.
         dot: Dot,
         /// The request of the write.
         request: RequestId,
@@ -48,7 +48,7 @@ pub(crate) enum VersionEvent {
     Copy(NodeId, Siblings),
     /// A read returned siblings.
     Found(Siblings),
-    /// A node received a write, and its copy did not change.
+    /// A node received a write, but the versions that it holds did not change.
     Unmoved(NodeId, Dot),
     /// A node lost its disk.
     Wiped(NodeId),
@@ -95,12 +95,11 @@ impl Log {
 
 /// The recent history of the versions of all keys.
 ///
-/// The keys that the user has sent requests for have logs of their own, so that a fast load does not displace
-/// their events.
+/// Each key that the user has sent requests for has its own log, so that a fast workload does not push its events out.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lineages {
     all: Log,
-    /// The keys that the user has sent requests for, the latest last.
+    /// The logs of the keys that the user has sent requests for, the most recently used last.
     own: Vec<(Key, Log)>,
     /// The operations that have not ended, with the values that they write.
     open: HashTable<RequestId, (Key, Operation, Option<Value>)>,
@@ -165,7 +164,7 @@ impl Observer for Lineages {
         }
     }
 
-    /// The older events are left out of keys that have no log of their own.
+    /// Drops the older events of the shared log. The logs of the user's keys stay complete.
     fn thinned(&self) -> Self {
         let all = self.all.latest(MOST_AT_CHECKPOINTS);
         Self { all, own: self.own.clone(), open: self.open.clone() }
@@ -181,7 +180,8 @@ impl Lineages {
         }
     }
 
-    /// Starts a log for a key with its known events, or marks the key as the latest if it has a log.
+    /// Gives a key its own log, starting with its events from the shared log. If the key already has a log, marks that
+    /// log as the most recently used.
     fn adopt(&mut self, at: Instant, key: &Key) {
         if let Some(place) = self.own.iter().position(|(own, _)| own == key) {
             self.own[place..].rotate_left(1);
@@ -189,7 +189,7 @@ impl Lineages {
         }
         if self.own.len() == MOST_KEYS {
             self.own.remove(0);
-            // The events that are dropped with it are not in the common log.
+            // The evicted key's events are not in the shared log, so the shared log is complete only from now on.
             self.all.since = Some(at);
         }
         let happened = self.all.of(key).cloned().collect();
@@ -198,8 +198,8 @@ impl Lineages {
         self.own.push((key.clone(), log));
     }
 
-    /// Returns the time from which a key's history is complete, or `None` if it is complete from the start of
-    /// the run, and the events of the key, oldest first.
+    /// Returns the time since which a key's history is complete, and the key's events, oldest first. The time is `None`
+    /// if the history is complete from the start of the run.
     pub(crate) fn of<'log>(&'log self, key: &'log Key) -> (Option<Instant>, Vec<&'log TimedEvent>) {
         match self.own.iter().find(|(own, _)| own == key) {
             Some((_, log)) => (log.since, log.happened.iter().collect()),

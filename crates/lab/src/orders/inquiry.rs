@@ -1,4 +1,4 @@
-//! An inquiry checks each outcome for one anomaly, until it finds an outcome that shows it.
+//! An inquiry checks the outcomes of a script one by one, until it finds an outcome with a given anomaly.
 
 use std::sync::Arc;
 
@@ -13,58 +13,58 @@ use crate::run::{LinkError, address};
 use crate::scenario::Scenario;
 use crate::story::{Look, Moment, Step, Story};
 
-/// The answer to a question.
+/// The result of model checking: whether an anomaly can happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
-    /// It happens in no interleaving within a scope.
+    /// The anomaly happens in no interleaving within the scope.
     Never {
-        /// The number of all states.
+        /// The total number of states.
         states: u32,
-        /// What was tried.
+        /// The operations, nodes and faults that the search covered.
         scope: Box<Scope>,
     },
-    /// It can happen.
+    /// The anomaly can happen.
     Possible {
-        /// The number of states that were found until then.
+        /// The number of states that were explored until the anomaly was found.
         states: u32,
-        /// The number of moves of the shortest run.
+        /// The number of steps in the shortest run.
         moves: u32,
-        /// The shortest run.
+        /// The shortest run that shows the anomaly.
         run: Box<Shortest>,
     },
     /// The search has reached a limit.
     Undecided {
-        /// The number of states that were found.
+        /// The number of states that were explored.
         states: u32,
-        /// No run of up to this many moves shows it.
+        /// No run of up to this many steps shows the anomaly.
         moves: u32,
     },
-    /// The search can't cover what was asked, for this reason.
+    /// Model checking does not support this case. The string gives the reason.
     Unsupported(String),
 }
 
-/// The shortest run that shows something.
+/// The shortest run that shows an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shortest {
-    /// The text of the link that opens the run at the moment at which it has shown it.
+    /// The text of a link that opens the run just after the anomaly.
     pub link: String,
-    /// The moment at which the link opens the run.
+    /// The time at which the link opens the run.
     pub at: Instant,
-    /// The key.
+    /// The key that the operations use.
     pub key: String,
-    /// The operation that shows it, or `None` if it is not known.
+    /// The operation that shows the anomaly, or `None` if it is not known.
     pub request: Option<RequestId>,
-    /// The sentences that describe its starting state, if that is unusual.
+    /// Sentences that describe the run's starting state. Empty for the default starting state.
     pub start: Vec<String>,
-    /// Each move with its time, in a sentence.
+    /// The time of each step, with a sentence that describes the step.
     pub moves: Vec<(Instant, String)>,
-    /// Whether a move is a fault, and not a message that arrives.
+    /// Whether any step is a fault, such as a crash or a lost message.
     pub has_faults: bool,
-    /// Whether it is known that no starting state has a shorter run. A search that has reached a limit may not know.
+    /// Whether no starting state has a shorter run. This is `false` if the search reached a limit before it could tell.
     pub is_shortest: bool,
 }
 
-/// The search for the answer to a question, in slices.
+/// An incremental search that answers whether an anomaly can happen.
 #[derive(Debug)]
 pub struct Inquiry {
     question: Question,
@@ -73,13 +73,14 @@ pub struct Inquiry {
 }
 
 impl Inquiry {
-    /// Prepares the search among the orders of the question's own operations.
+    /// Prepares a search over the interleavings of the question's default operations.
     pub fn new(setting: &Setting, question: Question, limits: Limits) -> Self {
         Self::of_script(setting, question.script(), question, limits)
     }
 
-    /// Prepares the search among the orders of a scenario's first scheduled requests that could show the anomaly, on the
-    /// scenario's own nodes. If it has none, the question's own operations are tried with the scenario's settings.
+    /// Prepares a search over the interleavings of a scenario's first scheduled requests that could show the anomaly,
+    /// on the scenario's own nodes. If the scenario has no such requests, the search uses the question's default
+    /// operations with the scenario's settings.
     ///
     /// # Errors
     ///
@@ -114,17 +115,17 @@ impl Inquiry {
         Self { question, scope, outcomes: Outcomes::new(setting, script, limits) }
     }
 
-    /// The operations that are tried.
+    /// Returns the operations whose interleavings are checked.
     pub const fn script(&self) -> &Script {
         self.outcomes.script()
     }
 
-    /// What the search covers.
+    /// Returns a description of what the search covers.
     pub const fn scope(&self) -> &Scope {
         &self.scope
     }
 
-    /// Searches on, in no more than `most` states or one run. Returns the answer once there is one.
+    /// Explores up to `most` more states, or replays one run. Returns the result once it is known.
     pub fn advance(&mut self, most: u32) -> Option<Answer> {
         let next = self.outcomes.advance(most);
         let states = self.outcomes.states();
@@ -146,7 +147,7 @@ impl Inquiry {
         }
     }
 
-    /// Searches to the end.
+    /// Runs the search to its end, and returns the result.
     pub fn finish(mut self) -> Answer {
         loop {
             if let Some(answer) = self.advance(u32::MAX) {
@@ -155,7 +156,7 @@ impl Inquiry {
         }
     }
 
-    /// Makes a scenario of a run that shows what is asked, with the commands in its schedule.
+    /// Turns a replay that shows the anomaly into a shareable run, whose scenario has the commands in its schedule.
     fn shortest(&self, mut replay: Replay, request: Option<RequestId>) -> Result<Shortest, String> {
         let at = replay.lab.now();
         replay.release_all();
@@ -179,7 +180,7 @@ impl Inquiry {
 }
 
 impl Answer {
-    /// Whether it can happen, or `None` if that is not known.
+    /// Whether the anomaly can happen, or `None` if that is not known.
     pub const fn is_possible(&self) -> Option<bool> {
         match self {
             Self::Never { .. } => Some(false),
@@ -188,12 +189,12 @@ impl Answer {
         }
     }
 
-    /// Returns what a "never" covers, or `None` for any other answer.
+    /// Returns the scope within which the anomaly never happens, or `None` for any other result.
     pub fn scope(&self) -> Option<&Scope> {
         if let Self::Never { scope, .. } = self { Some(scope) } else { None }
     }
 
-    /// Describes what it rests on, in a sentence.
+    /// Describes the evidence for the result in a sentence: the states that were checked, or the length of the run.
     pub fn words(&self) -> String {
         match self {
             Self::Never { states, .. } => {
@@ -230,16 +231,16 @@ impl Answer {
 }
 
 impl Shortest {
-    /// Returns the fragment of the page's address that opens the run at its moment, with its operation selected.
+    /// Returns the URL fragment that opens the run just after the anomaly, with its operation selected.
     pub fn address(&self) -> String {
         address(&self.link, Some(&self.key), self.request)
     }
 
-    /// Returns the scenario of the run, with a story that tells each move.
+    /// Returns the run's scenario, with a story that describes each step.
     ///
     /// # Errors
     ///
-    /// Refuses a link that is damaged.
+    /// Fails if the link is damaged.
     pub fn scenario(&self, question: Question) -> Result<Scenario, LinkError> {
         let scenario = Lab::open_link(&self.link)?.0.scenario().clone();
         let step = |at: Instant, caption: String| Step {

@@ -1,9 +1,10 @@
 //! Model checking: whether something can happen in any interleaving of the messages of a few operations.
 //!
-//! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] is a few operations on one key.
-//! `ringside_orders` finds a shortest path to each of their [`Outcomes`]. Each path is replayed as an ordinary run, in
-//! which commands hold and release the messages, so the usual checkers classify it. An [`Inquiry`] asks them one
-//! [`Question`]. The search begins in each of several starting states, and "never" holds only within a [`Scope`].
+//! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] is a few operations on one key. An
+//! [`Outcomes`] uses `ringside_orders` to find a shortest path to each possible outcome. Each path is replayed as an
+//! ordinary run, in which commands hold and release the messages, so the usual checkers classify it. An [`Inquiry`]
+//! asks the checkers one [`Question`]. The search begins in each of several starting states, and "never" holds only
+//! within a [`Scope`].
 //!
 //! ```
 //! use ringside_lab::orders::{Answer, Inquiry, Limits, Question, Setting};

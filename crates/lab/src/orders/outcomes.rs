@@ -1,4 +1,4 @@
-//! The outcomes of a script, each as an ordinary run.
+//! Finds all outcomes of a script, and replays each outcome as an ordinary run.
 
 use ringside_orders::{Explorer, Limits, Plan, Planned, Progress};
 use ringside_sim::ClientId;
@@ -9,26 +9,26 @@ use super::start::Start;
 use super::{Replay, Script, Setting};
 use crate::lab::Lab;
 
-/// The most states that one starting state's search tries before the limits of all are checked again.
+/// The maximum number of states that the search from one starting state explores before the shared limits are checked.
 const SLICE: u32 = 2_000;
 
-/// The result of a slice of a search.
+/// The result of one slice of a search.
 #[derive(Debug)]
 pub enum Next {
-    /// There is no news.
+    /// The search has found nothing new yet.
     Searching,
     /// A shortest run to a new outcome.
     Outcome(Box<Replay>),
-    /// There is no other outcome.
+    /// All outcomes have been found.
     Exhausted,
-    /// A limit is reached, after all runs of up to this many moves.
+    /// The search reached a limit, after it had checked all runs of up to this many steps.
     Stopped(u32),
 }
 
-/// A search for the outcomes of a script in a setting.
+/// A search for all outcomes of a script on a small cluster.
 ///
-/// It searches from all starting states at once, one move deeper at a time, so no later outcome has a shorter run. When they
-/// reach a limit together, only the calmest one goes on, up to the same limit.
+/// It searches from all starting states in turn, one step deeper at a time, so outcomes are found in order of their
+/// length. When the searches together reach a limit, only the first remaining search continues, up to the same limit.
 #[derive(Debug)]
 pub struct Outcomes {
     setting: Setting,
@@ -37,11 +37,11 @@ pub struct Outcomes {
     /// The starting states that are not set up yet, the next one last. `None` before the first slice.
     waiting: Option<Vec<Start>>,
     searches: Vec<Search>,
-    /// The length up to which all runs were tried, if some searches were given up.
+    /// If some searches were abandoned at a limit, the length up to which all runs had been checked.
     given_up_at: Option<u32>,
-    /// The states of the searches that have ended.
+    /// The number of states that the ended searches explored.
     states: u32,
-    /// Their moves.
+    /// The number of steps that the ended searches tried.
     moves: u64,
 }
 
@@ -49,13 +49,13 @@ pub struct Outcomes {
 #[derive(Debug)]
 struct Search {
     start: Start,
-    /// The run in that state.
+    /// A run that is in the starting state.
     lab: Lab,
     explorer: Explorer,
 }
 
 impl Outcomes {
-    /// Prepares a search. The work begins with its first slice.
+    /// Prepares a search. No work is done until the first call of [`Outcomes::advance`].
     pub fn new(setting: &Setting, script: Script, limits: Limits) -> Self {
         Self {
             setting: setting.clone(),
@@ -69,36 +69,37 @@ impl Outcomes {
         }
     }
 
-    /// The setting.
+    /// Returns the cluster, the store's settings and the allowed faults.
     pub const fn setting(&self) -> &Setting {
         &self.setting
     }
 
-    /// The script.
+    /// Returns the operations whose interleavings are checked.
     pub const fn script(&self) -> &Script {
         &self.script
     }
 
-    /// The number of states so far.
+    /// Returns the number of states that were explored so far.
     pub fn states(&self) -> u32 {
         self.states + self.explorers().map(Explorer::states).sum::<u32>()
     }
 
-    /// The number of moves that were tried so far.
+    /// Returns the number of steps that were tried so far.
     pub fn moves(&self) -> u64 {
         self.moves + self.explorers().map(Explorer::moves).sum::<u64>()
     }
 
-    /// Whether no other outcome that is yet to come has a run of fewer than this many moves.
+    /// Whether a run of `moves` steps is known to be shortest, which means that no abandoned search could have a
+    /// shorter run.
     pub fn is_shortest(&self, moves: u32) -> bool {
         self.given_up_at.is_none_or(|depth| moves <= depth + 1)
     }
 
-    /// Searches on until there is news, but in no more than `most` states.
+    /// Continues the search until it finds an outcome or ends, but explores at most `most` states.
     ///
     /// # Errors
     ///
-    /// Returns the reason if the cluster can't be set up, or if a run does not repeat what was found.
+    /// Returns the reason if the cluster can't be set up, or if a replay does not reproduce the outcome that was found.
     pub fn advance(&mut self, most: u32) -> Result<Next, String> {
         let Some(waiting) = &mut self.waiting else {
             let starts = Start::all(&self.setting, &self.script)?;

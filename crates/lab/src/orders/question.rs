@@ -59,7 +59,7 @@ impl Question {
         }
     }
 
-    /// Returns the event by which a run shows it, as the run's judge has found, or `None` if the run does not.
+    /// Returns the run's first anomaly of this kind, or `None` if the run has no such anomaly.
     pub(super) fn shown_by(self, lab: &Lab) -> Option<FirstAnomaly> {
         let is_it = |anomaly| match self {
             Self::StaleRead => matches!(anomaly, Anomaly::Stale { .. }),

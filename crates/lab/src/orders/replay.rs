@@ -14,31 +14,32 @@ use super::{Script, words};
 use crate::lab::Lab;
 use crate::scenario::Command;
 
-/// An ordinary run that has taken an order of messages, and stands after its last move.
+/// An ordinary run that has replayed an interleaving, and is paused after the last step.
 #[derive(Debug)]
 pub struct Replay {
-    /// The run.
+    /// The run, paused after the last step.
     pub lab: Lab,
-    /// The sentences that describe its starting state, if that is unusual.
+    /// Sentences that describe the starting state. Empty for the default starting state.
     pub(super) start: Vec<String>,
-    /// Each move with its time, in words.
+    /// The time and the description of each step.
     pub moves: Vec<(Instant, String)>,
-    /// Whether a move is a fault.
+    /// Whether any step is a fault.
     pub(super) has_faults: bool,
     /// The time that a message takes.
     hop: Duration,
-    /// The request of each operation that has begun, with the versions of its answer; none if it has failed.
+    /// For each operation that has begun, its request ID and, once it has ended, the dots of the versions in its
+    /// answer. A failed operation has an empty list of dots.
     operations: Vec<Option<(RequestId, Option<Vec<Dot>>)>>,
-    /// The messages of operations between nodes, in the order of sending.
+    /// The messages that the operations have sent between nodes, in the order of sending.
     messages: Vec<InFlight>,
 }
 
 impl Replay {
-    /// Repeats a run of the explorer from its starting state, in which `lab` is.
+    /// Replays a run that the explorer found. `lab` must be in the starting state.
     ///
     /// # Errors
     ///
-    /// Returns a sentence if the cluster does not do what the explorer has found.
+    /// Returns an error message if the cluster's answers differ from the answers that the explorer found.
     pub(super) fn new(
         start: &Start,
         lab: &Lab,
@@ -67,7 +68,7 @@ impl Replay {
         Ok(replay)
     }
 
-    /// Releases the messages that are still held, so that the run comes to its end.
+    /// Releases the messages that are still held, so that the operations can finish.
     pub(super) fn release_all(&mut self) {
         self.pass(2);
         for id in self.held().map(|it| it.id).collect::<Vec<_>>() {
@@ -81,7 +82,8 @@ impl Replay {
         };
         self.moves.push((self.lab.now(), words::of_move(script, chosen, is_behind)));
         self.has_faults |= !matches!(chosen, Move::Begin { .. } | Move::Deliver(_));
-        // A message is held halfway. A request and a copy have their whole way before them.
+        // Messages are held halfway, so a released message needs half a delay to arrive. A new request or a duplicate
+        // needs a whole delay.
         let halves = match chosen {
             Move::Begin { operation, through } => {
                 let line = &script.lines[operation];
@@ -102,7 +104,7 @@ impl Replay {
         };
         self.pass(halves);
         self.hold_new()?;
-        // A reply has the other half of its way before it, and the next operation begins after its end.
+        // Replies are not held. Wait until the reply arrives, so that the next operation begins after this one ends.
         if self.lab.in_flight().any(|it| it.kind == MessageKind::Reply) {
             self.pass(2);
         }
@@ -127,7 +129,7 @@ impl Replay {
         new.into_iter().try_for_each(|id| self.act(Command::Hold(id)))
     }
 
-    /// Notes the messages of operations between nodes that are on their way, and returns them.
+    /// Records the operations' messages that are newly in flight between nodes, and returns their IDs.
     fn note_new(&mut self) -> Vec<MessageId> {
         let is_between =
             |it: &InFlight| !matches!(it.kind, MessageKind::Request | MessageKind::Reply);
@@ -138,7 +140,7 @@ impl Replay {
         new.iter().map(|it| it.id).collect()
     }
 
-    /// Lets the time pass in which a message goes half of its way, several times. No background message arrives.
+    /// Advances the run by `halves` times half a message delay. Background messages are dropped, so that none arrives.
     fn pass(&mut self, halves: u8) {
         for _ in 0..halves {
             let background =
@@ -150,7 +152,7 @@ impl Replay {
         }
     }
 
-    /// Advances the run, and notes the answers that clients get.
+    /// Advances the run, and records the answers that clients get.
     fn advance_to(&mut self, until: Instant) {
         let operations = &mut self.operations;
         let mut note = |entry: &Entry| {
@@ -182,7 +184,7 @@ impl Replay {
     }
 }
 
-/// Lists the names of the versions of an answer.
+/// Lists the dots of the versions in an answer.
 fn dots(answer: &Answer) -> Vec<Dot> {
     match answer {
         Answer::Versions(versions) => versions.iter().map(|version| version.dot).collect(),

@@ -1,4 +1,4 @@
-//! Scopes: what a search has covered, and so what its "never" means.
+//! The scope of a search: the cases that it covers, and therefore the cases for which "never" holds.
 
 use ringside_language::{count, text};
 use ringside_orders::{Faults, Through};
@@ -12,18 +12,18 @@ use super::{Question, Script, Setting};
 use crate::scenario::{Command, Scenario};
 use crate::words::{Person, client_text};
 
-/// What a search covers. Each text is a clause.
+/// A description of the cases that a search covers. Each string is a clause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Scope {
-    /// The operations.
+    /// The operations whose interleavings are checked.
     pub operations: String,
-    /// The nodes.
+    /// The number of nodes and replicas.
     pub cluster: String,
     /// The faults that may happen.
     pub faults: Vec<String>,
     /// The states in which the search begins.
     pub starting_states: Vec<String>,
-    /// What an ordinary run can have, and the search does not.
+    /// The behaviours that an ordinary run can have, but the search does not cover.
     pub left_out: Vec<String>,
 }
 
@@ -49,7 +49,8 @@ impl Scope {
         }
     }
 
-    /// Adds what the search leaves out of a scenario, of which it tries this many scheduled requests.
+    /// Adds the parts of a scenario that the search does not cover. `tried` is the number of scheduled requests that it
+    /// does cover.
     pub(super) fn leave_out(&mut self, scenario: &Scenario, tried: usize) {
         let commands = || scenario.events.iter().map(|event| &event.command);
         let mut parts = Vec::new();
@@ -80,7 +81,7 @@ impl Scope {
         self.left_out.splice(0..0, parts);
     }
 
-    /// Lists the parts, each with its heading and its clauses.
+    /// Lists the sections of the scope, each with its heading and its clauses.
     pub fn parts(&self) -> [(&'static str, &[String]); 5] {
         [
             (text!("Operations"), std::slice::from_ref(&self.operations)),

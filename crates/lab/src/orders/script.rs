@@ -9,13 +9,13 @@ use super::Question;
 use crate::scenario::{Command, Scenario};
 use crate::words::Person;
 
-/// The key of a script that names none.
+/// The key that a script uses unless it comes from a scenario.
 const KEY: &str = "colour";
-/// The value that it has at the beginning.
+/// The value that the default key has at the start.
 const OLD: &str = "blue";
-/// The values of its puts, in turn.
+/// The values that successive puts write.
 const NEW: [&str; 3] = ["yellow", "green", "red"];
-/// The number of a key's first requests in a schedule, among which three are chosen.
+/// The number of scheduled requests per key from which a script's three operations are chosen.
 const CANDIDATES: usize = 24;
 
 /// An operation of a script.
@@ -25,15 +25,15 @@ pub(super) struct Line {
     pub(super) operation: Operation,
     pub(super) value: Option<String>,
     pub(super) through: Through,
-    /// Whether it waits for the earlier operations of other clients too.
+    /// Whether the operation also waits until the earlier operations of other clients have ended.
     pub(super) waits: bool,
 }
 
-/// Operations on one key. Each client makes its own one after the other.
+/// A few operations on one key. Each client performs its own operations one after the other.
 #[derive(Clone, Debug)]
 pub struct Script {
     pub(super) key: String,
-    /// The value that all replicas have and both persons have seen at the beginning, or `None` if the key is new.
+    /// The value that all replicas hold and both people have seen at the start, or `None` if the key is new.
     pub(super) old: Option<&'static str>,
     pub(super) lines: Vec<Line>,
     pub(super) watches_disks: bool,
@@ -46,8 +46,8 @@ impl Default for Script {
 }
 
 impl Script {
-    /// Returns the first scheduled requests on one key that could show the anomaly of a question, at most three. `None` if
-    /// the schedule has no such requests. `loses_disks` is whether a crash may lose a write.
+    /// Builds a script from the first scheduled requests on one key that could show the question's anomaly, at most
+    /// three. Returns `None` if the schedule has no such requests. `loses_disks` is true if a crash may wipe a disk.
     pub(super) fn of_scenario(
         scenario: &Scenario,
         question: Question,
@@ -81,7 +81,7 @@ impl Script {
         })
     }
 
-    /// The key.
+    /// Returns the key that all operations use.
     pub fn key(&self) -> &str {
         &self.key
     }
@@ -110,14 +110,14 @@ impl Script {
         self.add(person, Operation::Get, None, true)
     }
 
-    /// Lets the last operation go through another node than those before it.
+    /// Requires the last operation to use a different coordinator than the earlier operations.
     #[must_use]
     pub fn elsewhere(mut self) -> Self {
         self.lines.last_mut().into_iter().for_each(|line| line.through = Through::Another);
         self
     }
 
-    /// Makes the copies on the disks a part of each outcome, and lets a crash lose a disk.
+    /// Makes the contents of the disks part of each outcome, and allows a crash to wipe a disk.
     #[must_use]
     pub const fn watching_disks(mut self) -> Self {
         self.watches_disks = true;
@@ -136,7 +136,7 @@ impl Script {
         self
     }
 
-    /// Returns the command of an operation of a client.
+    /// Returns the command that starts a client's operation through `node`.
     pub(super) fn command(
         &self,
         client: ClientId,
@@ -157,7 +157,7 @@ impl Script {
     }
 }
 
-/// Returns the first three lines that `fits` accepts, or all of them if there are fewer.
+/// Returns the earliest three candidates that `fits` accepts together. With fewer than three, tests all of them.
 fn choose(lines: &[Line], fits: impl Fn(&[&Line]) -> bool) -> Option<Vec<Line>> {
     if lines.len() < 3 {
         return fits(&lines.iter().collect::<Vec<_>>()).then(|| lines.to_vec());

@@ -1,4 +1,4 @@
-//! Settings: the small cluster on which interleavings are tried.
+//! The setup for model checking: a small cluster, the store's settings, and the allowed faults.
 
 use ringside_language::text;
 use ringside_orders::Faults;
@@ -13,62 +13,64 @@ use crate::lenses::frame::{Focus, Frame};
 use crate::scenario::check::quorum;
 use crate::scenario::{Clock, Cluster, Command, Event, Service, Skew, Tokens};
 
-/// The most replicas of a key.
+/// The maximum number of replicas that model checking supports.
 const MOST_REPLICAS: u16 = 5;
-/// The most nodes of a scenario whose own operations are tried.
+/// The maximum number of nodes in a scenario whose scheduled requests are checked.
 const MOST_NODES: u16 = 12;
 /// The time after which a coordinator gives up.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(3);
-/// The time after which its client has given up too.
+/// The time by which the client has certainly given up too.
 pub(super) const PATIENCE: Duration = Duration::from_secs(5);
 
 /// A small cluster, with the settings of the store and the faults that may happen.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Setting {
     pub(super) cluster: Cluster,
-    /// Whether the nodes are those of a scenario. If not, a search uses only as many of them as it needs.
+    /// Whether the nodes come from a scenario. If not, a search uses only as many nodes as it needs.
     pub(super) has_own_nodes: bool,
     pub(super) store: Settings,
     pub(super) faults: Faults,
 }
 
 impl Setting {
-    /// Returns the setting of N nodes with the store's default settings.
+    /// Returns a setup of N nodes with the store's default settings.
     ///
     /// # Errors
     ///
-    /// Returns the reason if the sizes are impossible or too large.
+    /// Returns the reason if N, R and W are invalid or too large.
     pub fn plain(n: u16, r: u16, w: u16) -> Result<Self, String> {
         let quorum = quorum(n, r, w).map_err(|error| error.to_string())?;
         Self::new(quorum, &Settings::default(), &vec![0; n.into()])
     }
 
-    /// Returns the setting that is in force in a run.
+    /// Returns the setup that matches the current settings of a run.
     ///
     /// # Errors
     ///
-    /// Returns the reason why it can't be checked.
+    /// Returns the reason if model checking does not support these settings.
     pub fn of_run(lab: &Lab) -> Result<Self, String> {
         let frame = lab.frame(&Focus::default());
         Self::of_frame(&frame, frame.quorum)
     }
 
-    /// Returns the setting that is in force in a frame, with some sizes.
+    /// Returns the setup that matches the settings of a frame, but with N, R and W from `quorum`.
     ///
     /// # Errors
     ///
-    /// As [`Setting::of_run`].
+    /// Fails in the same cases as [`Setting::of_run`].
     pub fn of_frame(frame: &Frame, quorum: Quorum) -> Result<Self, String> {
         if frame.placement.is_some() {
             return Err(text!("Model checking does not support data centres.").to_owned());
         }
-        // In whole milliseconds, or a clock that drifts would make another setting in each frame.
+        // Round the skews to whole milliseconds. Otherwise a drifting clock would give a different setup in every
+        // frame.
         let whole = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
         let skews: Vec<i64> = frame.nodes.iter().map(|node| whole(node.skew_us)).collect();
         Self::new(quorum, &frame.settings, &skews)
     }
 
-    /// Returns the setting with which a run begins, on the run's own nodes: operations can name them.
+    /// Returns the setup at the start of a run, with the scenario's own nodes, so that operations can name their
+    /// coordinators.
     pub(super) fn of_own_nodes(lab: &Lab) -> Result<Self, String> {
         let setting = Self::of_run(lab)?;
         let own = &lab.scenario().cluster;
@@ -95,7 +97,7 @@ impl Setting {
         Ok(Self { cluster, has_own_nodes: true, ..setting })
     }
 
-    /// `skews` are those of the clocks of all nodes, in microseconds.
+    /// Builds a setup. `skews` has the clock skew of every node, in microseconds.
     fn new(quorum: Quorum, store: &Settings, skews: &[i64]) -> Result<Self, String> {
         let n = quorum.n();
         if n > MOST_REPLICAS {
@@ -104,7 +106,7 @@ impl Setting {
         let slowest = skews.iter().copied().min().unwrap_or(0);
         let fastest = skews.iter().copied().max().unwrap_or(0);
         let mut clocks = Vec::new();
-        // An anomaly needs two clocks that differ, and no clock differs more than the slowest and the fastest.
+        // An anomaly needs two clocks that differ, and no pair differs more than the slowest and the fastest clock.
         if orders_by_clocks(store) && slowest < fastest {
             let extremes = [slowest.min(0), fastest.max(0)].into_iter().filter(|skew| *skew != 0);
             let clock = |(skew, node)| Clock { node: NodeId(node), skew: Skew(skew), drift_ppm: 0 };
@@ -130,11 +132,11 @@ impl Setting {
         Ok(Self { cluster, has_own_nodes: false, store: store.clone(), faults: Faults::default() })
     }
 
-    /// Returns the setting with faults.
+    /// Returns the setup with these faults allowed.
     ///
     /// # Errors
     ///
-    /// Refuses timeouts beside a sloppy quorum.
+    /// Fails if timeouts are combined with a sloppy quorum.
     pub fn with_faults(self, faults: Faults) -> Result<Self, String> {
         if self.is_sloppy() && faults.timeouts > 0 {
             let reason = text!(
@@ -146,12 +148,13 @@ impl Setting {
         Ok(Self { faults, ..self })
     }
 
-    /// N, R and W.
+    /// Returns N, R and W.
     pub const fn sizes(&self) -> [u16; 3] {
         [self.cluster.n, self.cluster.r, self.cluster.w]
     }
 
-    /// Whether fallbacks answer for replicas. Without gossip no node is suspected, so a sloppy quorum is a strict one.
+    /// Whether fallbacks answer for replicas. Without gossip no node is suspected, so a sloppy quorum acts as a strict
+    /// quorum.
     pub const fn is_sloppy(&self) -> bool {
         self.store.quorum.sloppy && self.store.gossip.on
     }
@@ -162,14 +165,15 @@ impl Setting {
         compares && !self.cluster.clocks.is_empty()
     }
 
-    /// Returns the number of nodes on which a script is tried.
+    /// Returns the number of nodes on which a script is checked.
     pub(super) fn nodes(&self, script: &Script) -> u16 {
         let Self { cluster, store, .. } = self;
         if self.has_own_nodes || self.is_sloppy() {
             return cluster.nodes;
         }
-        // A coordinator that is not a replica loses writes that a replica does not: with plain vectors it does not know the
-        // versions that it replaces, and the only replica of a key can replace a write before the coordinator has answered.
+        // Some lost writes need a coordinator that is not a replica. With plain vectors, such a coordinator does not
+        // know the versions that it replaces. With last write wins and N = 1, the only replica can replace a write
+        // before the coordinator has answered.
         let needs_outsider = match store.versions.order {
             Order::Plain => true,
             Order::LastWriteWins => cluster.n == 1,
@@ -180,7 +184,7 @@ impl Setting {
     }
 }
 
-/// Whether the times of writes decide which of two versions replaces the other.
+/// Whether timestamps decide which of two versions replaces the other.
 pub(super) fn orders_by_clocks(store: &Settings) -> bool {
     store.versions.order == Order::LastWriteWins || store.quorum.register
 }

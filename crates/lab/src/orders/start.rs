@@ -1,8 +1,8 @@
 //! Starting states: the situations in which a search begins.
 //!
-//! No time passes during a search. So everything that depends on time must be part of the starting state: which clock
-//! gave the old value its timestamp, whether writes are further apart than the clocks differ, whether entries of a
-//! vector clock are old enough to be truncated, and which nodes suspect each other.
+//! No time passes during a search, so everything that depends on time must be part of the starting state: which clock
+//! gave the key's initial value its timestamp, whether writes are further apart than the clocks differ, whether entries
+//! of a vector clock are old enough to be truncated, and which nodes suspect each other.
 
 use ringside_language::text;
 use ringside_orders::Through;
@@ -19,11 +19,11 @@ use crate::scenario::{
 };
 use crate::words::joined;
 
-/// The time that a message takes, unless clocks or gossip need a shorter run.
+/// The time that a message takes, unless clock skew or gossip requires a shorter run.
 const HOP: Duration = Duration::from_ms(10);
-/// The most of these that a shortest run takes, with room to spare.
+/// A generous upper bound on the length of a shortest run, in message delays.
 const MOST_HOPS: u64 = 200;
-/// The longest wait for a clock that is behind, in microseconds.
+/// The maximum time to wait for a slow clock to pass zero, in microseconds.
 const LONGEST_WAIT_US: i64 = 10_000_000;
 
 /// A state in which a search begins.
@@ -31,37 +31,38 @@ const LONGEST_WAIT_US: i64 = 10_000_000;
 pub(super) struct Start {
     cluster: Cluster,
     store: Settings,
-    /// All nodes in the order of the ring from the key on, so the replicas come first.
+    /// All nodes in ring order, starting at the key, so the replicas come first.
     ring: Vec<NodeId>,
-    /// The nodes that the script names.
+    /// The nodes that the script names as coordinators.
     named: Vec<NodeId>,
-    /// Whether the fastest clock stamps the old value, and not the slowest.
+    /// Whether the initial value gets its timestamp from the fastest clock instead of the slowest.
     is_old_ahead: bool,
-    /// The nodes on one side of a partition, or none.
+    /// The nodes on one side of a partition. Empty if there is no partition.
     side: Vec<NodeId>,
-    /// The sentences that tell how it differs from a calm cluster with the setting's clocks.
+    /// Sentences that describe how this state differs from the baseline, a healthy cluster with the setup's clocks.
     pub(super) words: Vec<String>,
 }
 
-/// What distinguishes a node from the others on its side of a partition.
+/// The properties that distinguish a node from others on its side of a partition. Nodes of one class are
+/// interchangeable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Likeness {
     role: Role,
-    /// The node, if its name matters.
+    /// The node's ID, or `None` if the ID does not affect the outcome.
     name: Option<NodeId>,
 }
 
-/// The part that a node plays for the key.
+/// The role of a node for the script's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Role {
     Replica,
     Fallback,
-    /// It can only coordinate.
+    /// The node stores nothing for the key, and can only coordinate.
     Outsider,
 }
 
 impl Start {
-    /// Lists the starting states of a script, the calmest first.
+    /// Lists the starting states for a script, the baseline first.
     pub(super) fn all(setting: &Setting, script: &Script) -> Result<Vec<Self>, String> {
         let calm = Self::calm(setting, script)?;
         let mut all = vec![calm.clone()];
@@ -117,7 +118,7 @@ impl Start {
         Ok(start)
     }
 
-    /// Returns a state in which no entry of a vector clock is old enough to be truncated, and one in which all are.
+    /// Returns two states: in the first no vector clock entry is old enough to be truncated, and in the second all are.
     fn with_either_age(self, rule: Truncation) -> [Self; 2] {
         let mut young = self.clone();
         young.store.versions.truncation = None;
@@ -146,11 +147,11 @@ impl Start {
         start
     }
 
-    /// Lists one side of each partition into two sides, but only one of those that differ in nothing but names.
+    /// Lists one side of each way to split the nodes in two. Splits that differ only in node names are listed once.
     fn sides(&self) -> Vec<Vec<NodeId>> {
         let mut shapes = Vec::new();
         let mut sides = Vec::new();
-        // The last node is never on the listed side, so each partition comes once.
+        // The last node is never on the listed side, so that a split and its mirror image are not both visited.
         for set in 1..1_u32 << (self.ring.len() - 1) {
             let is_listed = |(index, _): &(usize, &NodeId)| set >> index & 1 == 1;
             let listed = self.ring.iter().enumerate().filter(is_listed);
@@ -167,7 +168,7 @@ impl Start {
         sides
     }
 
-    /// Describes the nodes inside or outside a side without the names that do not matter.
+    /// Returns the sorted classes of the nodes inside or outside a side. Symmetric sides have equal shapes.
     fn shape(&self, side: &[NodeId], is_inside: bool) -> Vec<Likeness> {
         let members = self.ring.iter().filter(|node| side.contains(node) == is_inside);
         let mut shape: Vec<Likeness> = members.map(|node| self.likeness(*node, side)).collect();
@@ -186,14 +187,15 @@ impl Start {
         } else {
             Role::Outsider
         };
-        // A read of R replicas asks them in the order of the ring, and truncation drops entries in the order of names.
+        // Names matter in two cases: a read of only R replicas asks them in ring order, and truncation drops clock
+        // entries in order of name.
         let has_order =
             self.store.quorum.ask == Ask::Quorum || self.store.versions.truncation.is_some();
         let has_name = has_order || self.named.contains(&node) || self.skew(node) != 0;
         Likeness { role, name: has_name.then_some(node) }
     }
 
-    /// Returns the class of each node: the first node that differs from it in nothing but its name.
+    /// Returns the symmetry class of each node, as the index of the first node that is interchangeable with it.
     pub(super) fn classes(&self) -> Vec<usize> {
         let nodes = (0..self.cluster.nodes).map(NodeId);
         let all: Vec<_> = nodes
@@ -217,7 +219,8 @@ impl Start {
         self.ring.iter().copied().min_by_key(|node| sign * self.skew(*node)).unwrap_or(NodeId(0))
     }
 
-    /// Returns the time that a message takes: so short that a whole run outlasts no difference of clocks and no suspicion.
+    /// Returns the time that a message takes. It is so short that a whole run takes less time than any difference
+    /// between clocks, and ends before any suspicion does.
     pub(super) fn hop(&self) -> Duration {
         let skews = || self.cluster.clocks.iter().map(|clock| clock.skew.0).chain([0]);
         let gaps = skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
@@ -226,12 +229,12 @@ impl Start {
         Duration::from_us((span / MOST_HOPS).clamp(2, HOP.as_us()) & !1)
     }
 
-    /// Returns a run in this state, with the script's old value on all replicas.
+    /// Opens a run in this state, with the script's initial value on all replicas.
     pub(super) fn open(&self, script: &Script) -> Result<Lab, String> {
         let mut lab = Lab::open(self.scenario()).map_err(|error| error.to_string())?;
         let wait = |lab: &mut Lab, us: u64| lab.advance_to(lab.now() + Duration::from_us(us));
         let act = |lab: &mut Lab, command| lab.command(command).map_err(|error| error.to_string());
-        // A clock that is behind stands at zero until its lag has passed.
+        // A slow clock shows zero until its lag has passed.
         wait(&mut lab, self.lag().min(LONGEST_WAIT_US).unsigned_abs());
         if let Some(old) = script.old {
             let lines = [
@@ -261,7 +264,8 @@ impl Start {
 
     fn scenario(&self) -> Scenario {
         let mut cluster = self.cluster.clone();
-        // Only the differences of clocks matter, so all are set forward if the slowest is too far behind to wait for.
+        // Only the differences between clocks matter. If the slowest clock is too far behind to wait for, shift all
+        // clocks forward.
         let forward = self.lag() - LONGEST_WAIT_US;
         if forward > 0 {
             let clock = |node| Clock { node, skew: Skew(self.skew(node) + forward), drift_ppm: 0 };
@@ -296,7 +300,7 @@ impl Start {
     }
 }
 
-/// Whether every node suspects all that are on the other side of a partition.
+/// Whether every node suspects exactly the nodes on the other side of a partition.
 fn is_noticed(lab: &Lab, side: &[NodeId]) -> bool {
     let nodes = || lab.cluster().nodes().filter_map(|view| view.node);
     nodes().all(|one| {
@@ -305,7 +309,7 @@ fn is_noticed(lab: &Lab, side: &[NodeId]) -> bool {
     })
 }
 
-/// Returns the store's settings without what acts on a timer. Gossip stays for a sloppy quorum.
+/// Returns the store's settings with the timer-driven mechanisms disabled. Gossip stays on for a sloppy quorum.
 fn without_timers(setting: &Setting) -> Settings {
     let mut store = setting.store.clone();
     store.quorum.sloppy = setting.is_sloppy();

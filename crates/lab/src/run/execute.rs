@@ -13,12 +13,11 @@ use crate::scenario::{
 use crate::words::{Person, Reason};
 
 impl Run {
-    /// Executes a command. Returns the request of a put, get or delete.
+    /// Executes a command. Returns the request ID if the command is a put, get or delete.
     ///
     /// # Errors
     ///
-    /// Refuses impossible values, and what the cluster's state does not allow; nothing has changed
-    /// then.
+    /// Fails if a value is invalid or the cluster's state does not allow the command. Nothing has changed in that case.
     pub(crate) fn execute(&mut self, command: &Command) -> Result<Option<RequestId>, CommandError> {
         let cluster = &mut self.cluster;
         match command {
@@ -163,7 +162,8 @@ impl Run {
         Ok(())
     }
 
-    /// Refuses regions other than the data centres. Without distances between them, data centres need no regions.
+    /// Checks that there is one region for each data centre. Having no regions is also valid, and means that there is
+    /// no extra delay between data centres.
     fn check_centres(&self, regions: Option<Regions>) -> Result<(), CommandError> {
         let centres = self.cluster.placement().map(|placement| placement.replicas.len());
         let count = regions.map_or(1, |regions| regions.count);
@@ -179,7 +179,7 @@ impl Run {
     ///
     /// # Errors
     ///
-    /// Refuses a time that has passed, and one plan too many.
+    /// Fails if the time has already passed, or if the schedule is full.
     fn plan(&mut self, planned: &Planned) -> Result<(), CommandError> {
         let (at, now) = (Instant::ZERO + planned.at, self.now());
         if at <= now {
@@ -193,11 +193,11 @@ impl Run {
         Ok(())
     }
 
-    /// Removes the command of this number from the schedule.
+    /// Removes the command with this number from the schedule.
     ///
     /// # Errors
     ///
-    /// Refuses a number that was never given, or whose command was executed or cancelled.
+    /// Fails if no command has this number, or if the command was already executed or cancelled.
     fn cancel(&mut self, number: u32) -> Result<(), CommandError> {
         let due = self.schedule.take(number).ok_or(CommandError::NotPlanned(number))?;
         self.cluster.note_cancelled(&self.journal_words.write(|| due.command.words()));

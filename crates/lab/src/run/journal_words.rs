@@ -5,13 +5,13 @@ use ringside_sim::Intervention;
 use ringside_sorted::SortedMap;
 use ringside_store::Names;
 
-/// The words that were written into the journal, with those that the reader sees in their place. A journal is English in
-/// every language and has the default names, so that its digest does not depend on the reader.
+/// Maps the English texts in the journal to their translations. The journal is always in English and uses the default
+/// names, so that its digest does not depend on the reader's language.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct JournalWords(SortedMap<String, String>);
 
 impl JournalWords {
-    /// Returns words for the journal.
+    /// Returns the English text for the journal, and remembers its translation.
     pub(crate) fn write(&mut self, words: impl Fn() -> String) -> String {
         let english = Names::default().in_texts(|| in_english(&words));
         let own = words();
@@ -21,7 +21,7 @@ impl JournalWords {
         english
     }
 
-    /// Replaces the journal's words in the description of an intervention.
+    /// Translates the journal's English text within the description of an intervention.
     pub(crate) fn translate(&self, intervention: &Intervention, text: String) -> String {
         let (Intervention::Planned { what: english, .. }
         | Intervention::Cancelled(english)

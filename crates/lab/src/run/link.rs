@@ -1,4 +1,4 @@
-//! Links: a run packed into the fragment of an address.
+//! Links: a run packed into the fragment of a URL.
 //!
 //! ```text
 //!   base64url( format: 1 byte | checksum: 4 bytes | deflate( postcard( Packed ) ) ) [?anything]
@@ -17,16 +17,17 @@ use crate::run::LinkError;
 use crate::scenario::Command;
 use crate::scenario::Scenario;
 
-/// The version of the link format: of how a run is packed, not of how it goes on. A correction of the store may change the
-/// journal of a run, and its link still opens. A new version is needed only if the reader could not tell old bytes from new
-/// ones, and links of this one must be read then as well.
+/// The version of the link format. It covers only the encoding, not the behaviour of the run: a fix in the store may
+/// change a run's journal, and the run's link still opens. A new version is needed only if the decoder could not tell
+/// old bytes from new bytes. Links of this version must stay readable even then.
 pub(crate) const FORMAT: u8 = 3;
 
-/// The longest link that is read, and the longest content, in bytes.
+/// The maximum length of a link that is accepted.
 const LONGEST_LINK: usize = 200_000;
+/// The maximum size of a link's content after decompression.
 const LONGEST_UNPACKED: usize = 4_000_000;
 
-/// The content of a link: all that determines a run, and the moment at which the link was copied.
+/// The content of a link: everything that determines a run, and the time at which the link was copied.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Packed {
     pub(crate) scenario: Scenario,
@@ -35,7 +36,7 @@ pub(crate) struct Packed {
 }
 
 impl Packed {
-    /// Packs a run into text that is safe in an address.
+    /// Packs a run into URL-safe text.
     pub(crate) fn pack(&self) -> String {
         Self::pack_plain(&self.plain())
     }
@@ -50,7 +51,7 @@ impl Packed {
     }
 
     fn plain(&self) -> Vec<u8> {
-        // Packing can only fail for want of memory, which aborts.
+        // Serialisation can only fail when memory runs out, which aborts the program.
         postcard::to_allocvec(self).unwrap_or_default()
     }
 
@@ -66,10 +67,10 @@ impl Packed {
     ///
     /// # Errors
     ///
-    /// Refuses a damaged link, and one of another format. The scenario is not checked yet.
+    /// Fails if the link is damaged or has an unsupported format. This does not validate the scenario.
     pub(crate) fn unpack(link: &str) -> Result<Self, LinkError> {
         let link = clean_link(link);
-        // The part after it belongs to the page.
+        // The part after the question mark is for the app.
         let link = link.split_once('?').map_or(&*link, |(run, _)| run);
         if link.len() > LONGEST_LINK {
             return Err(LinkError::Damaged);
@@ -91,7 +92,7 @@ impl Packed {
     }
 }
 
-/// Returns the fragment of the page's address that opens a link with a key selected, and an operation on it.
+/// Returns the URL fragment that opens a link with a key selected, and optionally an operation on that key.
 pub fn address(link: &str, key: Option<&str>, operation: Option<RequestId>) -> String {
     let key = key.map(|key| format!("key={}", utf8_percent_encode(key, NON_ALPHANUMERIC)));
     let operation = operation.filter(|_| key.is_some()).map(|it| format!("operation={}", it.0));
@@ -100,11 +101,12 @@ pub fn address(link: &str, key: Option<&str>, operation: Option<RequestId>) -> S
     format!("#{link}{mark}{}", view.join("&"))
 }
 
-/// Returns a link as the page writes it, `run` or `run?view`, from one that was passed on: by mail or chat, with
-/// or without the address before it.
+/// Recovers a link in the app's own form, `run` or `run?view`, from text that was passed on by mail or chat. The text
+/// may include the URL before the link.
 ///
-/// The address of a mail service that has wrapped it is taken off. Spaces, line breaks, marks of quoted lines, invisible characters and percent-encoding are removed from the run,
-/// and what ends a sentence or a pair of brackets ends the link. The checksum of the run decides whether it is whole.
+/// This removes the redirect URL that a mail service may have wrapped around the link. It also removes spaces, line
+/// breaks, quote markers, invisible characters and percent-encoding from the run. Punctuation or a closing bracket ends
+/// the link. Unpacking later uses the checksum to detect whether the run is complete.
 ///
 /// ```
 /// use ringside_lab::clean_link;
@@ -119,7 +121,7 @@ pub fn clean_link(text: &str) -> String {
     let link = fragment(unwrapped.as_deref().unwrap_or(text));
     match link.split_once('?') {
         Some((run, view)) => with_view(&percent_decode_str(run).decode_utf8_lossy(), view),
-        // A question mark that is encoded itself tells that the whole link was encoded once more.
+        // An encoded question mark means that the whole link was percent-encoded a second time.
         None => match percent_decode_str(link).decode_utf8_lossy().split_once('?') {
             Some((run, view)) => with_view(run, view),
             None => clean_run(&percent_decode_str(link).decode_utf8_lossy()),
@@ -127,7 +129,8 @@ pub fn clean_link(text: &str) -> String {
     }
 }
 
-/// Whether a text has something that looks like a link, even if it is damaged: a `#` before many letters of a packed run.
+/// Whether a text contains something that looks like a link, even a damaged one: a `#` followed by at least 20
+/// base64url characters.
 pub fn has_link(text: &str) -> bool {
     let unwrapped = unwrapped(text);
     let text = unwrapped.as_deref().unwrap_or(text);
@@ -138,7 +141,7 @@ pub fn has_link(text: &str) -> bool {
     ["#", "%23"].iter().any(|mark| text.split(mark).skip(1).any(is_run))
 }
 
-/// Returns the address that a mail service has put inside an address of its own, or `None` if there is none.
+/// Returns the original URL from a mail service's redirect URL, or `None` if the text is not such a redirect.
 fn unwrapped(text: &str) -> Option<String> {
     if text.contains('#') {
         return None;
@@ -152,7 +155,7 @@ fn unwrapped(text: &str) -> Option<String> {
         .filter(|(address, _)| address.contains("://") && !address.contains("%23"))?;
     query.split('&').find_map(|parameter| {
         let (name, value) = parameter.split_once('=')?;
-        // Its older form has dashes in place of percent signs.
+        // Proofpoint's older format has dashes in place of percent signs.
         let mut inner = if name == "u" && value.contains("-3A__") {
             value.replace('-', "%")
         } else {
@@ -181,8 +184,10 @@ fn fragment(text: &str) -> &str {
     text.split_once('#').map(|(_, link)| link).or(encoded).unwrap_or(text)
 }
 
+/// Cleans both parts of a link, and joins them with a question mark.
 fn with_view(run: &str, view: &str) -> String {
-    // The page encodes all of these but the dot, and ends a link neither with a dot nor with an encoded space.
+    // Trailing punctuation is not part of the link: the app percent-encodes all such characters except the dot, and
+    // never ends a link with a dot or an encoded space.
     let is_foreign = |it: char| !it.is_ascii_alphanumeric() && !"-_~%=&".contains(it);
     let mut view = view.trim_end_matches(is_foreign);
     while let Some(shorter) =
@@ -198,7 +203,7 @@ fn clean_run(run: &str) -> String {
     let is_letter = |it: char| it.is_ascii_alphanumeric() || matches!(it, '-' | '_');
     let run = run.trim_start_matches(|it| !is_letter(it));
     let lines = run.lines().map(|line| line.trim_start_matches(['>', '|', ' ']));
-    // Mail ends a line that it breaks with an equals sign.
+    // Quoted-printable mail puts an equals sign at the end of each line that it wraps.
     let letters = lines.flat_map(str::chars).filter(|it| !is_invisible(*it) && *it != '=');
     letters.take_while(|it| is_letter(*it)).collect()
 }

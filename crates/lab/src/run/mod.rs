@@ -33,22 +33,23 @@ use schedule::Schedule;
 pub(crate) struct Run {
     pub(crate) scenario: Scenario,
     pub(crate) cluster: Cluster,
-    /// The load, also while it is off.
+    /// The workload's settings, which are kept while the workload is off.
     pub(crate) load: Load,
     pub(crate) latency: LatencyModel,
     pub(crate) legs: Option<Legs>,
-    /// The regions that were set by themselves. If there are none, those of the legs' preset are in force.
+    /// The regions that were set explicitly. If this is `None`, the regions of the legs' preset apply.
     pub(crate) regions: Option<Regions>,
     pub(crate) service: Service,
-    /// The commands of the scenario and of plans that are still due.
+    /// The scenario's commands and the user's planned commands that are still to be executed.
     pub(crate) schedule: Schedule,
-    /// The commands and refusals that the journal describes, as the reader is to read them.
+    /// Translations of the commands and refusals that the journal describes in English.
     pub(crate) journal_words: JournalWords,
-    /// The user's commands: those that were executed, and those of a link that are still to be repeated.
+    /// The user's commands: first the executed commands, then any future commands that are still to be replayed.
     commands: Vec<(Instant, Command)>,
     done: usize,
-    /// The least R and W that single requests have chosen.
+    /// The lowest R that any single request has chosen for itself.
     pub(crate) least_own_r: u16,
+    /// The lowest W that any single request has chosen for itself.
     pub(crate) least_own_w: u16,
     /// The command that repeats each person's last request.
     last_requests: SortedMap<Person, Command>,
@@ -57,7 +58,7 @@ pub(crate) struct Run {
 /// A command of the user that a run has executed.
 pub(crate) struct ByHand {
     pub(crate) command: Command,
-    /// The request of a put, get or delete.
+    /// The request ID, if the command is a put, get or delete.
     pub(crate) request: Option<RequestId>,
 }
 
@@ -66,7 +67,7 @@ impl Run {
     ///
     /// # Errors
     ///
-    /// Names the scenario's field that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub(crate) fn open(scenario: Scenario) -> Result<Self, ScenarioError> {
         let config = scenario.to_config()?;
         let cluster =
@@ -91,15 +92,15 @@ impl Run {
         })
     }
 
-    /// Opens the run of a link at time zero, with the moment at which the link was copied.
+    /// Opens a link's run at time zero. Also returns the time at which the link was copied.
     ///
     /// # Errors
     ///
-    /// Refuses a damaged link, one of another format, and one whose run is impossible.
+    /// Fails if the link is damaged, has an unsupported format, or contains an invalid run.
     pub(crate) fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
         let Packed { scenario, commands, moment } = Packed::unpack(link)?;
-        // Nodes that join by the schedule or by a command can be named. The cluster itself refuses a name
-        // that is used too early.
+        // A command may name a node that joins through the schedule or through an earlier command. The cluster itself
+        // refuses a node that is named before it has joined.
         let scheduled = scenario.events.iter().map(|event| &event.command);
         let mut nodes = scheduled.fold(scenario.cluster.nodes, |nodes, it| it.nodes_after(nodes));
         for (index, (at, command)) in commands.iter().enumerate() {
@@ -121,22 +122,22 @@ impl Run {
         self.cluster.now()
     }
 
-    /// Packs the run up to now into a link's text. If the run was stopped between two events of one instant, the link
-    /// leads to the end of that instant.
+    /// Returns the content of a link to the run up to now. If the run was stopped between two events of one instant,
+    /// the link opens at the end of that instant.
     pub(crate) fn link(&self) -> Packed {
         let (scenario, commands) = (self.scenario.clone(), self.commands().to_vec());
         Packed { scenario, commands, moment: self.now() }
     }
 
-    /// As [`Run::link`], but with the commands ahead of the present moment. The link leads to `furthest`, or to the
-    /// last command if that is later.
+    /// Like [`Run::link`], but includes future commands. The link opens at `furthest`, or at the last command if that
+    /// is later.
     pub(crate) fn whole_link(&self, furthest: Instant) -> Packed {
         let (scenario, commands) = (self.scenario.clone(), self.commands.clone());
         let moment = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));
         Packed { scenario, commands, moment }
     }
 
-    /// Returns a scenario that leads to the present state: the run's own, with the user's commands in its
+    /// Returns a scenario that reproduces the current state: the run's scenario with the user's commands added to its
     /// schedule.
     pub(crate) fn to_scenario(&self) -> Scenario {
         let mut scenario = self.scenario.clone();
@@ -144,11 +145,11 @@ impl Run {
             .commands()
             .iter()
             .map(|(at, command)| Event { at: at.since(Instant::ZERO), command: command.clone() });
-        // Commands of one instant keep their order: the schedule is first, as it was in the run.
+        // Commands at the same instant keep their order: scheduled commands come first, as they did in the run.
         let (before, more) = (scenario.events.len() as u32, by_hand.len() as u32);
         scenario.events.extend(by_hand);
         for event in &mut scenario.events {
-            // Plans of a run are numbered from the end of its schedule.
+            // Planned commands are numbered after the scenario's events, so adding events shifts their numbers.
             if let Command::Cancel(number) = &mut event.command
                 && *number >= before
             {
@@ -159,9 +160,9 @@ impl Run {
         scenario
     }
 
-    /// Returns a copy to continue from, with the journal's entries from `first` on.
+    /// Returns a copy from which the run can continue. It has only the journal entries from `first` on.
     pub(crate) fn copy_since(&mut self, first: u64) -> Self {
-        // The journal is set aside while the rest is cloned: it is most of a run.
+        // Take the journal out before cloning, because it is the largest part of a run.
         let journal = std::mem::take(self.cluster.journal_mut());
         let mut copy = self.clone();
         *copy.cluster.journal_mut() = journal.copy_since(first);
@@ -179,33 +180,33 @@ impl Run {
         &self.commands
     }
 
-    /// Replaces the user's commands. Those that have been executed must be the same.
+    /// Replaces the user's commands. The commands that were already executed must stay the same.
     pub(crate) fn set_commands(&mut self, commands: Vec<(Instant, Command)>) {
         self.commands = commands;
     }
 
-    /// Notes that the user has given a command now. Those that were still to be repeated are discarded.
+    /// Records a command that the user has just given, and discards the future commands that were still to be replayed.
     pub(crate) fn add_command(&mut self, command: Command) {
         self.commands.truncate(self.done);
         self.commands.push((self.now(), command));
         self.done += 1;
     }
 
-    /// Returns the times of the next command of the schedule and of the user.
+    /// Returns the time of the next scheduled command and the time of the user's next command.
     fn due(&self) -> (Option<Instant>, Option<Instant>) {
         let scheduled = self.schedule.next_at();
         let by_hand = self.commands.get(self.done).map(|(at, _)| *at);
         (scheduled, by_hand)
     }
 
-    /// Returns the time of the next command of either.
+    /// Returns the time of the next command, whether it comes from the schedule or from the user.
     pub(crate) fn next_command(&self) -> Option<Instant> {
         let (scheduled, by_hand) = self.due();
         scheduled.into_iter().chain(by_hand).min()
     }
 
-    /// Executes the next command, and returns it if it is one of the user and was not refused. At one instant, the
-    /// schedule is before the user.
+    /// Executes the next command. Returns it if it came from the user and was not refused. At the same instant,
+    /// scheduled commands come before the user's commands.
     pub(crate) fn execute_next(&mut self) -> Option<ByHand> {
         let (scheduled, by_hand) = self.due();
         let is_scheduled = scheduled.is_some_and(|at| by_hand.is_none_or(|by_hand| at <= by_hand));

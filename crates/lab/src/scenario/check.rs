@@ -1,4 +1,4 @@
-//! Checks of scenarios, and their conversion into the simulator's configuration.
+//! Validates scenarios, and converts them into the simulator's configuration.
 
 use std::sync::Arc;
 
@@ -16,21 +16,21 @@ use crate::scenario::ScenarioError;
 use crate::words::Reason;
 use ringside_sorted::sort_by_key;
 
-/// The longest key, in bytes.
+/// The maximum length of a key, in bytes.
 pub const LONGEST_KEY: usize = 256;
-/// The longest value, in bytes.
+/// The maximum length of a value, in bytes.
 pub const LONGEST_VALUE: usize = 4_096;
-/// The longest text of a typed example, in bytes.
+/// The maximum length of a typed example, in bytes.
 pub const LONGEST_EXAMPLE: usize = 500_000;
-/// The longest title or description, in bytes.
+/// The maximum length of a title or description, in bytes.
 const LONGEST_TEXT: usize = 2_000;
-/// The most entries that a schedule may have.
+/// The maximum number of events in a schedule.
 pub const MOST_EVENTS: usize = 10_000;
-/// The most messages that may wait at a node.
+/// The maximum number of messages that may wait at a node.
 const MOST_WAITING: u32 = 1_000_000;
-/// The most equal partitions of a ring.
+/// The maximum number of equal partitions of the ring.
 const MOST_PARTITIONS: u32 = 4_096;
-/// The greatest drift of a clock in either direction: 1.5 times as fast, or half as fast.
+/// The maximum drift of a clock in either direction: 1.5 times as fast, or half as fast.
 const MOST_DRIFT_PPM: i32 = 500_000;
 
 impl Scenario {
@@ -38,7 +38,7 @@ impl Scenario {
     ///
     /// # Errors
     ///
-    /// The first invalid field, and the reason.
+    /// Returns the first invalid field and the reason.
     pub fn check(&self) -> Result<(), ScenarioError> {
         if self.format != FORMAT {
             let reason = text!(
@@ -70,7 +70,8 @@ impl Scenario {
             );
             return Err(ScenarioError::new("events", reason));
         }
-        // Commands in the order of their times: later ones may name the nodes that have joined before.
+        // Check the commands in order of time, because a command may name a node that joined through an earlier
+        // command.
         let mut order: Vec<usize> = (0..self.events.len()).collect();
         sort_by_key(&mut order, |&index| self.events[index].at);
         let mut nodes = self.cluster.nodes;
@@ -94,7 +95,7 @@ impl Scenario {
     ///
     /// # Errors
     ///
-    /// The errors of [`Scenario::check`].
+    /// Fails in the same cases as [`Scenario::check`].
     pub fn to_config(&self) -> Result<Config, ScenarioError> {
         self.check()?;
         let Cluster { nodes, partitions, request_timeout, coordinator, .. } = self.cluster;
@@ -158,7 +159,7 @@ impl Cluster {
     }
 }
 
-/// Combines N, R and W, or returns an error that names the one at fault.
+/// Builds a quorum from N, R and W, or returns an error that names the invalid value.
 pub(crate) fn quorum(n: u16, r: u16, w: u16) -> Result<Quorum, ScenarioError> {
     Quorum::new(n, r, w)
         .map_err(|error: QuorumError| ScenarioError::new(error.field(), error.reason()))
@@ -187,7 +188,7 @@ impl Service {
     ///
     /// # Errors
     ///
-    /// The field that is invalid, and the reason.
+    /// Returns the invalid field and the reason.
     pub(crate) fn to_sim(&self) -> Result<SimService, ScenarioError> {
         let time = self.time.as_ref().map(super::latency::LatencyModel::to_latency).transpose();
         let time = time.map_err(|error| error.within("time"))?;

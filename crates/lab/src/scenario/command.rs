@@ -21,7 +21,7 @@ use crate::words::{
 /// A command of the user or of a scenario's schedule. Commands are data: a run is a scenario, a seed and
 /// the commands with their times.
 ///
-/// In files it is written `{"crash": "A"}` or `"heal"`.
+/// In files a command is written as `{"crash": "A"}` or `"heal"`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, IntoStaticStr)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[strum(serialize_all = "snake_case")]
@@ -35,7 +35,7 @@ pub enum Command {
         /// The node that is asked to coordinate; `None` leaves the choice to the client.
         #[serde(default)]
         through: Option<NodeId>,
-        /// The time after which the value expires; `None` takes the one of the store's settings.
+        /// The time after which the value expires; `None` uses the default from the store's settings.
         #[serde(default)]
         ttl: Option<Duration>,
     },
@@ -55,8 +55,8 @@ pub enum Command {
         #[serde(default)]
         through: Option<NodeId>,
     },
-    /// Change N, R and W of the running cluster. Consistency levels end: any R or W replicas count. With data
-    /// centres, N is the sum of their replicas and stays.
+    /// Change N, R and W of the running cluster. This clears the consistency levels, so any R or W replicas count. With
+    /// data centres, N is the sum of their replicas and can't be changed.
     Quorum {
         /// Replicas of a key.
         n: u16,
@@ -65,7 +65,7 @@ pub enum Command {
         /// Acknowledgements that a write needs.
         w: u16,
     },
-    /// Change the load of the clients.
+    /// Change the clients' workload.
     Load(Load),
     /// Change the latency model between nodes.
     Latency(LatencyModel),
@@ -73,13 +73,13 @@ pub enum Command {
     Loss(f64),
     /// Stop a node: its memory is lost, its disk stays.
     Crash(NodeId),
-    /// Start a stopped node on its disk.
+    /// Start a stopped node with the data on its disk.
     Restart(NodeId),
     /// Stop a node and erase its disk; [`Command::Restart`] starts it empty.
     Wipe(NodeId),
     /// Cut every link between these nodes and the others, in both directions.
     Partition(Vec<NodeId>),
-    /// Heal every link: mend the cut ones, unclog the clogged ones, and reset the slow and lossy ones.
+    /// Heal every link: restore cut links, unclog clogged links, and reset slow and lossy links.
     Heal,
     /// Hold a message in flight where it is, until it is released.
     Hold(MessageId),
@@ -97,14 +97,14 @@ pub enum Command {
     Slow {
         /// The node.
         node: NodeId,
-        /// The additional time; zero makes it as fast as the others.
+        /// The additional time per message; zero restores the normal speed.
         by: Duration,
     },
     /// Cut single links, each in one direction.
     Cut(Vec<DirectedLink>),
     /// Cut a node off from all others, in both directions.
     Isolate(NodeId),
-    /// Mend single links, each in one direction.
+    /// Heal single links, each in one direction.
     Mend(Vec<DirectedLink>),
     /// Make messages wait on a link, in one direction, until it is unclogged.
     Clog(DirectedLink),
@@ -114,40 +114,39 @@ pub enum Command {
     Duplication(f64),
     /// Change the share of messages between nodes that take a second delay, from 0 to 1.
     Reordering(f64),
-    /// Isolate nodes one after another, and reconnect them in another order.
+    /// Isolate nodes one after another, and then reconnect them in a different order.
     Swizzle {
         /// The nodes, in the order in which they are isolated.
         nodes: Vec<NodeId>,
         /// The time from each step to the next.
         every: Duration,
     },
-    /// Set the rate of random faults: 1 for one a second, 0 for none, which ends those in force.
+    /// Set the rate of random faults: 1 means one fault a second. 0 means none, and also ends the active random faults.
     Chaos(f64),
-    /// Set the error of a node's wall clock.
+    /// Set the skew and drift of a node's wall clock.
     Clock(Clock),
     /// Change the nodes that clients choose as coordinators.
     Coordinator(CoordinatorChoice),
     /// Change the settings of the store.
     Settings(Box<Settings>),
-    /// Let a node join the cluster: the next free name, or a node that left or was removed.
+    /// Let a node join the cluster. It must have the next free name, or be a node that left or was removed.
     Join(NodeId),
     /// Let a node leave the cluster.
     Leave(NodeId),
-    /// Tell a node that another one is removed from the cluster.
+    /// Tell a node that another node is removed from the cluster.
     Remove {
         /// The removed node.
         node: NodeId,
-        /// The node that is notified; `None` takes the lowest-numbered other node that is up.
+        /// The node that is notified; `None` uses the lowest-numbered other node that is up.
         #[serde(default)]
         by: Option<NodeId>,
     },
-    /// Change the delays of the messages of writes and reads, where they differ from the others; `None`
-    /// makes them alike.
+    /// Give the messages of writes and reads their own delays; `None` makes them use the general latency model.
     Legs(Option<Legs>),
-    /// Change the regions of the nodes; `None` puts all nodes into one, unless the preset of the legs has
+    /// Change the regions of the nodes; `None` puts all nodes into one region, unless the preset of the legs has
     /// regions.
     Regions(Option<Regions>),
-    /// Send a copy of a message between nodes, in flight or held.
+    /// Duplicate a message between nodes that is in flight or held.
     Duplicate(MessageId),
     /// Delay one message, in flight or held.
     Delay {
@@ -177,18 +176,18 @@ pub enum Command {
     },
     /// Plan another command for later.
     Plan(Planned),
-    /// Cancel the planned command of this number, of the user or of the scenario.
+    /// Cancel the planned command with this number, whether the user or the scenario planned it.
     Cancel(u32),
-    /// Let the user's client at a node know what the user has read of a key elsewhere, as far as the network let
-    /// the clients talk. Its next write replaces that too.
+    /// Tell the user's client at a node which versions of a key the user has read through other nodes, as far as the
+    /// network allows the clients to talk. That client's next write also replaces these versions.
     Inform {
         /// The key.
         key: String,
-        /// The node that the client asks; `None` is the client that asks any node.
+        /// The node whose client is informed; `None` means the client that may use any node.
         #[serde(default)]
         through: Option<NodeId>,
     },
-    /// Change the consistency levels, and with them R and W. [`Command::Quorum`] ends them.
+    /// Change the consistency levels, which also sets R and W. [`Command::Quorum`] clears the levels.
     Levels {
         /// The level of reads; `None` leaves it as it is.
         #[serde(default)]
@@ -197,7 +196,7 @@ pub enum Command {
         #[serde(default)]
         write: Option<Level>,
     },
-    /// Read or write a key as a person, who has one memory whatever node is asked.
+    /// Read or write a key as a person. A person remembers the versions she has read, whichever node coordinates.
     Ask {
         /// The person.
         person: Person,
@@ -211,17 +210,17 @@ pub enum Command {
         /// The node that is asked to coordinate; `None` leaves the choice to the client.
         #[serde(default)]
         through: Option<NodeId>,
-        /// The time after which the value expires; `None` takes the one of the store's settings.
+        /// The time after which the value expires; `None` uses the default from the store's settings.
         #[serde(default)]
         ttl: Option<Duration>,
     },
-    /// Let all people know the versions of a key that its replicas hold now, as if each had read them all. Their
-    /// next writes replace these versions.
+    /// Tell all people which versions of a key its replicas hold now, as if each person had read them all. Their next
+    /// writes replace these versions.
     InformPeople {
         /// The key.
         key: String,
     },
-    /// Read or write a key as a person, with a quorum and faults of this request alone.
+    /// Read or write a key as a person, with a quorum and faults that apply only to this request.
     Request(Box<DetailedRequest>),
     /// Send a person's last request again, as a new request and without its faults.
     Retry(Person),
@@ -232,7 +231,7 @@ pub enum Command {
         /// The value.
         value: String,
     },
-    /// Release the messages that requests have made late to these nodes, or to any node if the list is empty.
+    /// Release the messages to these nodes that requests marked as late. An empty list means all nodes.
     Deliver(Vec<NodeId>),
     /// Make hints wait for [`Command::DeliverHints`] from now on.
     HoldHints,
@@ -240,9 +239,9 @@ pub enum Command {
     DeliverHints,
     /// Let the first node begin one Merkle exchange with the second.
     Sync(NodeId, NodeId),
-    /// List what each node holds of a key among the run's answers. It has no effect on the run.
+    /// Add a list of each node's values for a key to the run's answers. This has no effect on the run.
     Show(String),
-    /// The same, with the vector clock or the timestamp of each version.
+    /// Like [`Command::Show`], but also list the vector clock or the timestamp of each version.
     ShowClocks(String),
 }
 
@@ -257,13 +256,12 @@ pub struct DirectedLink {
 }
 
 impl Command {
-    /// Returns the command's name, as files have it.
+    /// Returns the command's name as it is written in files.
     pub fn name(&self) -> &'static str {
         self.into()
     }
 
-    /// Returns the number of nodes that there can be after the command, from the number before it: one
-    /// more if the next node joins.
+    /// Returns the number of nodes after the command, given the number before it. Only a new node's join adds one.
     pub(crate) fn nodes_after(&self, nodes: u16) -> u16 {
         match self {
             Self::Join(node) if node.0 == nodes => nodes.saturating_add(1).min(MAX_NODES),
@@ -276,7 +274,7 @@ impl Command {
     ///
     /// # Errors
     ///
-    /// Names the value that is impossible in any state of the cluster.
+    /// Returns an error that names a value that is invalid regardless of the cluster's state.
     pub(crate) fn check(&self, nodes: u16) -> Check {
         self.check_values(nodes).map_err(|error| error.within(self.name()))
     }
@@ -339,7 +337,7 @@ impl Command {
         }
     }
 
-    /// Checks a command that names a key. The remaining commands have nothing that can be wrong.
+    /// Checks a command that names a key. Any other command that gets here has no values to check.
     fn check_request(&self, nodes: u16) -> Check {
         self.request().map_or(Ok(()), |asked| check_asked(&asked, nodes))?;
         match self {
@@ -356,10 +354,10 @@ impl Command {
         }
     }
 
-    /// Returns the command in words, as an order: `crash A`.
+    /// Describes the command in the imperative: `crash A`.
     ///
-    /// The English words of a planned command stand in the journal, so a change of these texts changes the digests of runs
-    /// that plan something.
+    /// The journal contains the English description of each planned command. Changing these texts therefore changes the
+    /// digests of runs that plan commands.
     #[expect(clippy::too_many_lines, reason = "one arm for each command")]
     pub fn words(&self) -> String {
         match self {
@@ -465,7 +463,7 @@ impl Command {
     }
 }
 
-/// Returns the ends of links.
+/// Returns the sender and the receiver of each link.
 pub(crate) fn pairs(links: &[DirectedLink]) -> Vec<(NodeId, NodeId)> {
     links.iter().map(|link| (link.from, link.to)).collect()
 }

@@ -17,7 +17,7 @@ const CURLY_QUOTES: [char; 6] =
 ///
 /// # Errors
 ///
-/// The line and column at which the text is no valid JSON.
+/// Returns the line and column at which the text stops being valid JSON.
 pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
     // Text that was pasted may begin with the byte order mark of its file.
     let text = plain_json(text.strip_prefix('\u{feff}').unwrap_or(text));
@@ -29,7 +29,7 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
         let rest = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
         let reason = error.to_string();
         let reason = reason.split(" at line ").next().unwrap_or_default();
-        // A text that a curly quote should have ended runs into the next field or the next line.
+        // If a curly quote was meant to close a string, the parser reports the error only in the next field or line.
         let before =
             text.lines().nth(error.line().saturating_sub(2)).filter(|_| error.column() == 0);
         let reason = if rest.starts_with(CURLY_QUOTES) || has_curly_end(before.unwrap_or(line)) {
@@ -55,21 +55,21 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
     })
 }
 
-/// Whether a line has a curly quote, and a straight one without its partner.
+/// Whether a line has a curly quote and an unmatched straight quote.
 fn has_curly_end(line: &str) -> bool {
     line.contains(CURLY_QUOTES) && line.replace("\\\"", "").matches('"').count() % 2 == 1
 }
 
-/// Whether a text begins as a JSON object does, perhaps after comments.
+/// Whether a text starts with `{`, ignoring comments and white space.
 pub fn is_json_object(text: &str) -> bool {
     plain_json(text).trim_start().starts_with('{')
 }
 
-/// Returns a text with spaces in place of its comments and trailing commas. All else keeps its line and its position.
+/// Replaces comments and trailing commas with spaces. Everything else keeps its line and column.
 pub(super) fn plain_json(text: &str) -> Cow<'_, str> {
     let bytes = text.as_bytes();
     let mut blanks = Vec::new();
-    // The latest comma, as long as only spaces and comments follow it, and the latest byte that is neither.
+    // Track a comma that may turn out to be trailing, and the last byte that was not white space or a comment.
     let mut comma = None;
     let mut previous = b'[';
     let mut at = 0;
@@ -121,13 +121,13 @@ pub(super) fn string_length(text: &[u8]) -> usize {
     at.min(text.len())
 }
 
-/// Returns a warning for each of the first fields that an object has twice. Only the last of them is read.
+/// Returns warnings for the first few fields that occur twice in one object. The parser uses only the last occurrence.
 pub fn repeated_fields(text: &str) -> Vec<String> {
     const MOST: usize = 5;
     let text = plain_json(text);
     let bytes = text.as_bytes();
     let mut warnings = Vec::new();
-    // The names of each open object, with their lines.
+    // The field names seen so far in each open object, with their line numbers.
     let mut objects: Vec<BTreeMap<&[u8], u32>> = Vec::new();
     let mut line = 1;
     let mut string: &[u8] = &[];

@@ -9,7 +9,7 @@ use super::bounds::{Check, between, known, short};
 use super::{Command, LONGEST_KEY, Scenario, ScenarioError, Tokens};
 use crate::words::Reason;
 
-/// The most declared keys.
+/// The maximum number of declared keys.
 const MOST: usize = 2_000;
 
 /// A key with a type, `{"key": "likes", "type": "counter"}`, at a position, `{"key": "x", "at": 14}`, or on given replicas, `{"key": "x", "on": ["A", "C", "E"]}`.

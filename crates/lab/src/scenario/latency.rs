@@ -86,7 +86,7 @@ impl From<&PartModel> for LatencyModel {
     }
 }
 
-/// The most parts that a mixture may have.
+/// The maximum number of parts in a mixture.
 const MOST_PARTS: usize = 16;
 
 impl LatencyModel {

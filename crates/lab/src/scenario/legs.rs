@@ -17,19 +17,20 @@ use super::latency::LatencyModel;
 use crate::scenario::ScenarioError;
 use crate::words::{duration, joined, rounded};
 
-/// The number of regions of the preset WAN: one for each of the paper's three replicas.
+/// The number of regions in the WAN preset: one for each of the PBS paper's three replicas.
 const REGIONS_OF_WAN: u16 = 3;
 
-/// The delays of the four legs of WARS: `"LNKD-DISK"`, or `{"w": {"exponential": {"mean": "20ms"}}}`.
-// Files have a name or an object, and shared links the number of the variant. With `remote`, the derived
-// code, which is for shared links, becomes functions that the implementations below call.
+/// The delays of the four message legs in the WARS model (write, acknowledgement, read, response). In files this is a
+/// preset's name or an object: `"LNKD-DISK"`, or `{"w": {"exponential": {"mean": "20ms"}}}`.
+// Links store the variant's number instead. `remote = "Self"` turns the derived code into inherent functions, which the
+// trait implementations below call for links.
 #[derive(Clone, Debug, PartialEq, Serialize, serde::Deserialize)]
 #[serde(remote = "Self")]
 pub enum Legs {
     /// The delays of a production system as fitted by the PBS paper, in full precision. WAN also puts the
     /// nodes into three regions, 75 ms apart, unless the scenario names regions itself.
     Preset(Preset),
-    /// A model for each leg.
+    /// A custom latency model for each leg.
     Own(LegModels),
 }
 
@@ -52,7 +53,7 @@ impl Legs {
     ///
     /// # Errors
     ///
-    /// The leg that is invalid, and the reason.
+    /// Returns the invalid leg and the reason.
     pub(crate) fn to_sim(&self) -> Result<SimLegs, ScenarioError> {
         match self {
             Self::Preset(preset) => Ok(of_preset(&preset.legs())),
@@ -60,7 +61,7 @@ impl Legs {
         }
     }
 
-    /// Returns the regions of the preset, or `None` if it has none or the legs are no preset.
+    /// Returns the regions of the preset, or `None` if the preset has no regions or the legs are custom.
     pub fn regions(&self) -> Option<Regions> {
         let Self::Preset(preset) = self else { return None };
         let apart = duration(preset.legs().remote_ms);
@@ -69,9 +70,9 @@ impl Legs {
 }
 
 impl Legs {
-    /// Describes the mean delays of the legs that have a model, in a sentence. Empty if none has one.
+    /// Describes the mean delay of each leg that has a model, in one sentence. Empty if no leg has a model.
     pub fn words(&self) -> String {
-        // Legs that were accepted once are possible.
+        // The legs were validated when they were set, so the conversion does not fail.
         let SimLegs { w, a, r, s } = self.to_sim().unwrap_or_default();
         let legs = [
             (text!("a write"), w),
@@ -120,7 +121,7 @@ pub(crate) fn to_sim(legs: Option<&Legs>) -> Result<SimLegs, ScenarioError> {
     legs.map_or(Ok(SimLegs::default()), Legs::to_sim)
 }
 
-/// Returns the regions in force: the named ones, or else those of the legs' preset.
+/// Returns the regions that apply: the explicit regions if there are any, or else the regions of the legs' preset.
 pub(crate) fn regions_in_force(legs: Option<&Legs>, named: Option<Regions>) -> Option<Regions> {
     named.or_else(|| legs.and_then(Legs::regions))
 }

@@ -13,17 +13,19 @@ use super::bounds::{Check, between, positive};
 use crate::scenario::ScenarioError;
 use crate::words::Reason;
 
-/// The highest load, in operations per second.
+/// The maximum rate of a workload, in operations per second.
 pub const MOST_RATE: f64 = 100_000.0;
-/// The most clients of a load.
+/// The maximum number of clients of a workload.
 pub const MOST_CLIENTS: u16 = 1_000;
 
-/// An open-loop load: operations arrive at a rate, whether or not earlier ones have ended.
-// With `remote`, the derived code, which is for files, becomes functions that the implementations below call.
+/// An open-loop workload: operations arrive at a given rate, whether or not earlier operations have ended.
+// `remote = "Self"` turns the derived code into inherent functions, which the trait implementations below call for
+// files.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Load {
-    /// Whether the load is on. It is off if a scenario has no `load`, and on if its `load` does not say.
+    /// Whether the workload is on. It is off if a scenario file omits the workload, and on if the file omits only this
+    /// field.
     #[serde(default = "is_on_by_default")]
     pub on: bool,
     /// The operations per second, over all clients.
@@ -42,10 +44,10 @@ pub struct Load {
     pub blind: f64,
     /// Whether every client may write every key. Otherwise each key is written by one client only.
     pub shared_keys: bool,
-    /// The time to live of the values that are put, or `None` for that in the store's settings.
+    /// The time to live of the written values, or `None` to use the default from the store's settings.
     pub ttl: Option<Duration>,
-    /// The share of the puts that are read-modify-writes, from 0 to 1: the client reads the key first, and replaces
-    /// what it has read.
+    /// The share of the puts that are read-modify-writes, from 0 to 1. The client reads the key first, and then
+    /// replaces the versions that it has read.
     #[serde(skip_serializing_if = "is_zero")]
     pub modify_share: f64,
     /// The share of the puts that write a new key, from 0 to 1.
@@ -53,7 +55,7 @@ pub struct Load {
     pub insert_share: f64,
 }
 
-/// The distribution of a load's operations over its keys.
+/// The distribution of a workload's operations over its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Distribution {
@@ -98,11 +100,11 @@ impl Default for Load {
 }
 
 impl Load {
-    /// Checks every value of the load.
+    /// Checks every value of the workload.
     ///
     /// # Errors
     ///
-    /// Names the value that is impossible.
+    /// Returns an error that names the invalid field.
     pub fn check(&self) -> Check {
         if !(self.rate > 0.0 && self.rate <= MOST_RATE) {
             let reason = text!(
@@ -141,7 +143,7 @@ impl Load {
         table.map(|_| ()).map_err(error)
     }
 
-    /// Returns the simulator's load, or `None` if the load is off.
+    /// Returns the simulator's form of the workload, or `None` if the workload is off.
     pub(crate) fn to_sim(&self) -> Option<SimLoad> {
         let (exponent, popular) = match self.distribution {
             Distribution::Uniform => (0.0, PopularKeys::First),
@@ -174,21 +176,21 @@ const fn is_on_by_default() -> bool {
     true
 }
 
-/// Whether a share is zero. (The signature is serde's.)
+/// Whether a share is zero. It takes a reference because serde requires that.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero(share: &f64) -> bool {
     *share == 0.0
 }
 
-/// The number of keys in the binary form, with the shares that came later.
+/// The number of keys in a link, together with two shares that were added to the format later.
 struct Keys {
     number: u32,
     modify_share: f64,
     insert_share: f64,
 }
 
-/// The number that comes before the others if there are read-modify-writes or inserts. No load has zero keys, so that
-/// links of before there were these mean the same.
+/// In a link, this marker precedes the number of keys if the workload has read-modify-writes or inserts. No workload
+/// has zero keys, so older links without the marker keep their meaning.
 const MIXED: u32 = 0;
 
 impl Serialize for Load {

@@ -1,4 +1,4 @@
-//! The positions of fields in the text of a scenario file.
+//! Finds, reads and replaces fields in the text of a scenario file.
 
 use std::ops::Range;
 
@@ -29,7 +29,7 @@ fn steps(path: &str) -> Vec<Step<'_>> {
     steps
 }
 
-/// A cursor over JSON text. In other text its positions have no meaning, but they stay within bounds.
+/// A cursor over JSON text. If the text is not valid JSON, the cursor's positions are meaningless but stay in bounds.
 struct Walk<'a> {
     text: &'a [u8],
     at: usize,
@@ -49,7 +49,7 @@ impl Walk<'_> {
         }
     }
 
-    /// Skips a byte and the space around it, and returns `true`, or returns `false` if the byte is not there.
+    /// Skips `byte` and the white space around it. Returns `false` if the next byte is a different one.
     fn pass(&mut self, byte: u8) -> bool {
         self.skip_space();
         let is_there = self.peek() == Some(byte);
@@ -99,8 +99,8 @@ impl Walk<'_> {
         start..self.at
     }
 
-    /// Moves one step inwards, to the beginning of the value there. Returns the position at which its field
-    /// or item begins, including the name of a field, or `None` if there is no such value.
+    /// Descends one step of a path, and stops at the start of the value there. Returns the offset at which the item or
+    /// the field's name begins, or `None` if there is no such value.
     fn enter(&mut self, step: &Step<'_>) -> Option<usize> {
         let opens = if matches!(step, Step::Field(_)) { b'{' } else { b'[' };
         if !self.pass(opens) {
@@ -144,11 +144,11 @@ fn find(text: &str, path: &str) -> Option<Range<usize>> {
     Some(walk.value())
 }
 
-/// Returns the path of the field or item that ends or begins at a position in JSON without spaces, such as
-/// `events[2].do.crash`. At the end of an object or a list, it is the path of the whole.
+/// Returns the path of the field or item that ends or begins at `position`, such as `events[2].do.crash`. The JSON must
+/// contain no white space. At the end of an object or a list, returns the path of that object or list.
 pub(super) fn path_at(text: &str, position: usize) -> String {
     let read = text.get(..position).unwrap_or(text);
-    // The reader has passed the comma behind an item when it reports the item's error.
+    // When the parser reports an error in an item, it has already consumed the comma after the item.
     let read = read.strip_suffix(',').unwrap_or(read);
     let mut walk = Walk { text: read.as_bytes(), at: 0 };
     let mut path: Vec<String> = Vec::new();
@@ -156,7 +156,7 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
         let is_name = matches!(read.as_bytes()[..walk.at].last(), Some(b'{' | b','));
         match byte {
             b'[' => path.push("[0]".to_owned()),
-            // The name of the first field takes its place.
+            // The name of the first field replaces this placeholder.
             b'{' => path.push(String::new()),
             b'}' | b']' => _ = path.pop(),
             b',' => {
@@ -181,14 +181,14 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
         walk.at += 1;
     }
     if read.ends_with(['[', '{']) {
-        // The value that begins here is the one at fault, and not what it holds.
+        // The error is in the object or list that begins here, not in its contents.
         path.pop();
     }
     path.concat().trim_start_matches('.').to_owned()
 }
 
-/// Returns the plain value at a path in the text of a file: a string without quotation marks, any other value
-/// as JSON. `None` if there is no such value, or if it is an object or an array.
+/// Returns the scalar at a path in the text of a file: a string without quotation marks, or any other scalar as JSON.
+/// Returns `None` if there is no such value, or if it is an object or an array.
 pub fn field(text: &str, path: &str) -> Option<String> {
     match serde_json::from_str(text.get(find(text, path)?)?).ok()? {
         Value::String(text) => Some(text),
@@ -212,9 +212,9 @@ pub fn replace(text: &str, path: &str, value: &str, as_text: bool) -> Option<Str
 }
 
 impl ScenarioError {
-    /// Returns the line of the error in the text of a file, from 1 on: that of the invalid JSON, or that of
-    /// the field or, if the field is missing, of the innermost value around it. `None` if the error is about
-    /// the whole file.
+    /// Returns the line of the error in the text of a file, counted from 1. This is the line of the invalid JSON or of
+    /// the invalid field. For a missing field, it is the line of the innermost enclosing value. Returns `None` if the
+    /// error is about the whole file.
     pub fn line(&self, text: &str) -> Option<usize> {
         let path = match &self.place {
             ErrorPlace::File => return None,
@@ -233,7 +233,7 @@ impl ScenarioError {
         Some(before.matches('\n').count() + 1)
     }
 
-    /// Returns the message with the line that the error has in the text of its file.
+    /// Returns the error message, with the line number in front if the error is about a field in `text`.
     pub fn with_line(&self, text: &str) -> String {
         let error = self;
         match (&self.place, self.line(text)) {

@@ -58,7 +58,7 @@ use crate::story::Story;
 pub const FORMAT: u32 = 2;
 
 /// A scenario, in the form of its file. Every field has a default: see `defaults.rs`.
-// With `remote`, the derived code is that for files; `packed.rs` has the binary form of links.
+// `remote = "Self"` limits the derived code to files. `packed.rs` has the binary form that links use.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Scenario {
@@ -70,32 +70,33 @@ pub struct Scenario {
     pub description: String,
     /// The seed of all randomness.
     pub seed: u64,
-    /// The duration of a run without a screen, in virtual time.
+    /// The virtual time at which a non-interactive run ends, for example on the command line.
     pub duration: Duration,
-    /// The names of the nodes and of the people. Each person who is named coordinates her own requests, unless a request
-    /// names a node.
+    /// The names of the nodes and of the people. A named person coordinates her own requests, unless a request names a
+    /// node.
     #[serde(skip_serializing_if = "Names::is_empty")]
     pub names: Names,
-    /// The counters and sets, and the keys whose positions or replicas are chosen by hand.
+    /// The keys that need a declaration: counters, sets, and keys with an explicit position or explicit replicas.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<DeclaredKey>,
-    /// The nodes.
+    /// The nodes, their tokens, and the quorum sizes.
     pub cluster: Cluster,
     /// The settings of the store.
     pub store: Settings,
-    /// The channels.
+    /// The latency, loss and regions of the network.
     pub network: Network,
-    /// The load: operations that the clients send by themselves.
+    /// The workload: operations that the clients send automatically.
     pub load: Load,
-    /// The staleness objectives, and the rules of their alerts.
+    /// The staleness SLOs, and the rules for their alerts.
     pub slo: Slo,
-    /// The interventions, each with its time.
+    /// The schedule: commands, each with its time.
     pub events: Vec<Event>,
-    /// The typed example that the scenario was made from, if any. It has no part in the run.
+    /// The typed example that the scenario was made from, if any. It does not affect the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub example: Option<ExampleText>,
-    /// The story of the scenario, or `None` if it has none. In files it is the field `story`; those of the
-    /// built-in scenarios are apart ([`BuiltIn::story`]). Links do not contain it, because it has no part in the run.
+    /// The story of the scenario, or `None` if it has none. In files it is the field `story`, but built-in scenarios
+    /// keep their stories separately ([`BuiltIn::story`]). Links do not contain the story, because it does not affect
+    /// the run.
     #[serde(skip)]
     pub story: Option<Arc<Story>>,
 }
@@ -104,38 +105,38 @@ pub struct Scenario {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExampleText {
-    /// The text.
+    /// The example as the user typed it.
     pub text: String,
     /// The line that each of the scenario's events comes from, counted from 1.
     pub lines: Vec<u32>,
 }
 
 /// The nodes of a scenario.
-// With `remote`, the derived code is that for files; `packed.rs` has the binary form of links.
+// `remote = "Self"` limits the derived code to files. `packed.rs` has the binary form that links use.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Cluster {
     /// The number of nodes, 1 to 100.
     pub nodes: u16,
-    /// The number of each node's random tokens on the ring, 1 to 256, or one token for each at a given position.
-    /// Without effect if `partitions` is set.
+    /// Either the number of random tokens per node, 1 to 256, or one explicit position per node. Ignored if
+    /// `partitions` is set.
     pub tokens: Tokens,
     /// The number of equal partitions of the ring, which the nodes share evenly, or `None` for random tokens.
     /// At least the number of nodes, at most 4096.
     pub partitions: Option<u32>,
     /// The number of replicas of a key.
     pub n: u16,
-    /// The number of answers that a read needs. Without effect if `read_level` is set.
+    /// The number of answers that a read needs. Ignored if `read_level` is set.
     pub r: u16,
-    /// The number of acknowledgements that a write needs. Without effect if `write_level` is set.
+    /// The number of acknowledgements that a write needs. Ignored if `write_level` is set.
     pub w: u16,
     /// The time that a coordinator waits for answers and acknowledgements.
     pub request_timeout: Duration,
-    /// The choice of the nodes that coordinate clients' requests.
+    /// How clients choose the node that coordinates a request.
     pub coordinator: CoordinatorChoice,
     /// The time that a node takes to process a message, and the size of its mailbox.
     pub service: Service,
-    /// Wall clocks that are off.
+    /// The wall clocks that have skew or drift.
     pub clocks: Vec<Clock>,
     /// The replicas of each data centre and the racks of the nodes: `{"replicas": [3, 3], "racks": [0, 0, 1, 1]}`.
     /// `None` if the replicas of a key are the next N nodes on the ring. The data centres are the regions of the
@@ -155,13 +156,13 @@ pub struct Cluster {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Service {
-    /// The time that a node takes to process one message, one after another, or `None` for no time at all.
+    /// The time that a node takes per message, or `None` for no delay. A node processes one message at a time.
     pub time: Option<LatencyModel>,
     /// The number of messages that may wait at a node with a service time. Further messages are refused.
     pub mailbox: u32,
 }
 
-/// The channels of a scenario.
+/// The network of a scenario.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Network {
@@ -170,8 +171,8 @@ pub struct Network {
     /// The delays of the messages of writes and reads, as the name of a preset or as models, or `None` if
     /// they take as long as other messages.
     pub legs: Option<Legs>,
-    /// The regions of the nodes, or `None` for those of the legs' preset. Without either, or with one region,
-    /// all nodes are near each other.
+    /// The regions of the nodes, or `None` to use the regions of the legs' preset. With no regions or one region, there
+    /// is no extra delay between any nodes.
     pub regions: Option<Regions>,
     /// The time that messages between a client and a node take.
     pub client_latency: LatencyModel,
@@ -187,7 +188,7 @@ pub struct Network {
     pub links: Vec<Link>,
 }
 
-/// One direction of a channel that differs from the rest.
+/// One direction of a link that has its own latency or loss.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Link {
@@ -195,10 +196,10 @@ pub struct Link {
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// The time that messages take, or `None` if it is that of other links.
+    /// The time that messages take, or `None` to use the network's latency model.
     #[serde(default)]
     pub latency: Option<LatencyModel>,
-    /// The share of messages that are lost, from 0 to 1, or `None` if it is that of other links.
+    /// The share of messages that are lost, from 0 to 1, or `None` to use the network's loss rate.
     #[serde(default)]
     pub loss: Option<f64>,
 }
@@ -207,9 +208,9 @@ pub struct Link {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Event {
-    /// The time of the intervention.
+    /// The time at which the command is executed, from the start of the run.
     pub at: Duration,
-    /// The intervention.
+    /// The command to execute.
     #[serde(rename = "do")]
     pub command: Command,
 }

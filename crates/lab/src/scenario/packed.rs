@@ -1,7 +1,7 @@
 //! The binary forms of a scenario and of its cluster, which links contain.
 //!
-//! The binary form has no field names. So newer fields follow a marker number that no older link could have in that
-//! place, and a scenario that does not use them keeps its old bytes.
+//! The binary form has no field names. Newer fields therefore follow a marker: a number that no older link can have at
+//! that position. A scenario that does not use the newer fields is encoded exactly as before.
 
 use std::fmt;
 
@@ -16,7 +16,8 @@ fn next<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(binary: &mut A) -> Result<T
     binary.next_element()?.ok_or_else(|| de::Error::invalid_length(0, &"a further field"))
 }
 
-/// The format in the binary form that is followed by the names, the keys and the example, and then by the other fields.
+/// This marker takes the position of the format number if the names, the declared keys and the example come first. The
+/// original fields follow them.
 const NAMED: u32 = 0;
 
 impl Serialize for Scenario {
@@ -56,7 +57,7 @@ impl<'de> Deserialize<'de> for Scenario {
     }
 }
 
-/// A visitor of a scenario: an object in JSON, never a list, and a sequence in the binary form.
+/// Deserialises a scenario from a JSON object or from a binary sequence. A JSON list is not accepted.
 struct ScenarioVisitor;
 
 impl<'de> Visitor<'de> for ScenarioVisitor {
@@ -103,8 +104,8 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
     }
 }
 
-/// The number of nodes in the binary form that is followed by the placement and the levels, and then by the other
-/// fields. No cluster has zero nodes, so that links of before there were data centres mean the same.
+/// This marker takes the position of the number of nodes if the placement and the levels come first. The original
+/// fields follow them. No cluster has zero nodes, so links from before data centres existed keep their meaning.
 const PLACED: u16 = 0;
 
 impl Serialize for Cluster {
@@ -134,7 +135,7 @@ impl<'de> Deserialize<'de> for Cluster {
     }
 }
 
-/// A visitor of a cluster: an object in JSON, never a list, and a sequence in the binary form.
+/// Deserialises a cluster from a JSON object or from a binary sequence. A JSON list is not accepted.
 struct ClusterVisitor;
 
 impl<'de> Visitor<'de> for ClusterVisitor {

@@ -5,8 +5,8 @@ use super::Scenario;
 impl Scenario {
     /// Whether the runs of both scenarios are the same for the same commands and the same time.
     ///
-    /// Parsed scenarios are compared, so that a file of an earlier format, or one without a field that has its default,
-    /// equals one that spells it out. The texts, the objectives and the duration have no part in a run.
+    /// This compares parsed scenarios, so neither the file's format version nor an omitted default makes a difference.
+    /// The texts, the SLOs and the duration do not affect a run, and are ignored.
     pub fn has_same_run(&self, other: &Self) -> bool {
         // Every field is named, so that a new one does not compile before it is decided here.
         let Self {

@@ -12,13 +12,13 @@ use serde::{Serialize, Serializer, de};
 use super::bounds::{Check, between};
 use crate::scenario::ScenarioError;
 
-/// The most random tokens of a node.
+/// The maximum number of random tokens per node.
 const MOST_RANDOM: u16 = 256;
-/// The most positions of a ring with placed tokens.
+/// The maximum number of positions on a ring with explicitly placed tokens.
 const MOST_POSITIONS: u32 = 1_000_000_000;
 
-/// The tokens of the nodes: `8` for eight random ones each, or one for each node at a given position:
-/// `{"ring": 1000, "at": [100, 300, 500]}`.
+/// The tokens of the nodes. In files, `8` gives each node eight random tokens, and
+/// `{"ring": 1000, "at": [100, 300, 500]}` gives each node one token at an explicit position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Tokens {
     /// The number of each node's random tokens, 1 to 256.
@@ -31,10 +31,10 @@ pub enum Tokens {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PlacedTokens {
-    /// The number of positions on the ring. They begin at 0, which is at the top.
+    /// The number of positions on the ring. Position 0 is at the top.
     pub ring: u32,
-    /// The position of each node's token, that of A first. Positions after those of the first nodes are for
-    /// nodes that join; a node without one takes a random position.
+    /// The position of each node's token, starting with node A. Extra positions are for nodes that join later. A
+    /// joining node without a position gets a random position.
     pub at: Vec<u32>,
 }
 
@@ -77,15 +77,15 @@ impl PlacedTokens {
         Ok(())
     }
 
-    /// Returns the position on the store's ring, which has 2^64 positions.
+    /// Scales a position to the store's ring, which has 2^64 positions.
     pub(super) fn position(&self, at: u32) -> Position {
         let scaled = (u128::from(at) << 64) / u128::from(self.ring.max(1));
         Position::try_from(scaled).unwrap_or(Position::MAX)
     }
 }
 
-/// The number in the binary form that is followed by placed tokens. No node can have zero random tokens, so that
-/// links of before there were placed tokens mean the same.
+/// In a link, this marker takes the position of the token count if placed tokens follow. No node can have zero random
+/// tokens, so links from before placed tokens existed keep their meaning.
 const PLACED: u16 = 0;
 
 impl Serialize for Tokens {
@@ -128,7 +128,7 @@ impl<'de> Visitor<'de> for NumberOrPlaced {
     }
 }
 
-/// A visitor of the binary form.
+/// A visitor that reads tokens from the binary form in links.
 struct Packed;
 
 impl<'de> Visitor<'de> for Packed {

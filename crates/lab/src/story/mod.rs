@@ -78,11 +78,11 @@ impl Look {
     }
 }
 
-/// A view of the run, by the name of the page's lens.
+/// The view of the app that a step shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum View {
-    /// The copies of the selected key, with the messages in flight.
+    /// The replicas of the selected key, with the messages in flight.
     Ring,
     /// The messages of the selected operation.
     #[serde(alias = "messages")]

@@ -9,9 +9,9 @@ use strum::{IntoStaticStr, VariantNames};
 use super::watched::Seen;
 use crate::observers::{Mark, MarkKind};
 
-/// The moment of a step: a time, or the first event that meets a condition.
+/// The trigger of a step: a time, or the first event that meets a condition.
 ///
-/// In files it is written `{"at": "2s"}` or `{"stale_read": {"key": "cart"}}`; `{}` after a name stands for any
+/// In files it is written as `{"at": "2s"}` or `{"stale_read": {"key": "cart"}}`. The empty filter `{}` matches any
 /// operation or node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, IntoStaticStr, VariantNames)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
@@ -27,40 +27,40 @@ pub enum Moment {
     Fails(OfOperation),
     /// A read misses the newest write that was acknowledged before it began.
     StaleRead(OfOperation),
-    /// A read lacks what its client had read before.
+    /// A read misses a version that its client had read before.
     BackwardRead(OfOperation),
-    /// A read lacks what its client had written before.
+    /// A read misses a version that its client had written before.
     MissedWrite(OfOperation),
     /// A read returns siblings.
     Conflict(OfOperation),
     /// An acknowledged write is dropped.
     #[serde(alias = "lost_write")]
     LostUpdate(OfOperation),
-    /// The update of a read-modify-write is lost: another one replaces the same version.
+    /// A lost update: a read-modify-write is overwritten by another that replaces the same version.
     Overwritten(OfOperation),
     /// A read finds no value.
     NotFound(OfOperation),
-    /// An alert of the service-level objectives begins or ends.
+    /// An SLO alert begins or ends.
     Alert(Any),
     /// A command or a random fault changes the cluster.
     Changed(Change),
     /// A node keeps a hint for its peer.
     HintKept(OfNode),
-    /// A node keeps no hint for its peer, because it holds too many or the peer has been away for too long.
+    /// A node refuses to keep a hint for its peer, because it holds too many hints or the peer has been away too long.
     HintRefused(OfNode),
     /// A node has delivered a hint to its peer.
     HintDelivered(OfNode),
-    /// A node drops hints for its peer that are older than the window.
+    /// A node drops hints for its peer because they are older than the hint window.
     HintsExpired(OfNode),
-    /// A read brings a node versions that it lacked.
+    /// Read repair gives a node versions that it lacked.
     ReadRepair(OfNode),
     /// A coordinator finds that a digest does not match.
     DigestMismatch(OfNode),
-    /// A coordinator asks one more replica, its peer.
+    /// A coordinator sends a speculative read to one more replica. That replica is the filter's peer.
     Speculation(OfNode),
     /// A node finds in a Merkle exchange that it and its peer hold different versions.
     Difference(OfNode),
-    /// A Merkle exchange brings a node versions that it lacked.
+    /// A Merkle exchange gives a node versions that it lacked.
     Exchanged(OfNode),
     /// A node begins to suspect its peer.
     Suspects(OfNode),
@@ -68,9 +68,9 @@ pub enum Moment {
     Recovers(OfNode),
     /// A node has fetched a range of the ring that it is about to own.
     Streamed(OfNode),
-    /// A node knows that its peer, or itself, is a full member of the ring.
+    /// A node learns that its peer, or the node itself, is a full member of the ring.
     Joined(OfNode),
-    /// A node knows that its peer, or itself, has left the ring.
+    /// A node learns that its peer, or the node itself, has left the ring.
     Left(OfNode),
     /// A value expires at a node.
     Expired(OfNode),
@@ -82,7 +82,7 @@ pub enum Moment {
     MailboxFull(OfNode),
 }
 
-/// A filter that everything passes: `{}`.
+/// A filter that matches everything: `{}`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Any {}
@@ -97,22 +97,22 @@ pub struct OfOperation {
     /// The key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The value that a put writes, or one that a get returns.
+    /// The value that a put writes, or one of the values that a get returns.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
-    /// The node that the user asked.
+    /// The node that the user chose as the coordinator.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub through: Option<NodeId>,
 }
 
-/// A filter of what nodes do. Every field that is given must match.
+/// A filter of events at nodes. Every field that is given must match.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct OfNode {
     /// The node that acts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node: Option<NodeId>,
-    /// The other node.
+    /// The other node that the event involves.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub peer: Option<NodeId>,
     /// The key.
@@ -120,7 +120,7 @@ pub struct OfNode {
     pub key: Option<String>,
 }
 
-/// A change of the cluster from outside, by the name of its command.
+/// A kind of outside change to the cluster, named after its command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Change {
@@ -136,13 +136,13 @@ pub enum Change {
     Resume,
     /// Links were cut.
     Cut,
-    /// All links, or some, were mended.
+    /// Some or all links were healed.
     Heal,
     /// N, R or W changed.
     Quorum,
     /// The settings of the store changed.
     Settings,
-    /// The load changed.
+    /// The workload changed.
     Load,
     /// The latency or its legs changed.
     Latency,
@@ -154,7 +154,7 @@ pub enum Change {
     Leave,
     /// A node was removed.
     Remove,
-    /// The choice of coordinators changed.
+    /// The way in which clients choose coordinators changed.
     Coordinator,
 }
 
@@ -171,7 +171,7 @@ impl OfOperation {
         self.is_kind_of(request, seen) && self.value.as_deref().is_none_or(|it| Some(it) == value)
     }
 
-    /// Whether an operation with its outcome matches.
+    /// Whether an ended operation matches. For a read, the filter's value is compared with the returned values.
     fn matches(&self, request: RequestId, seen: &Seen, outcome: &Outcome) -> bool {
         match (&self.value, outcome) {
             (Some(value), Outcome::Answered(Response::Found { siblings, .. })) => {
@@ -196,12 +196,12 @@ impl OfNode {
 }
 
 impl Moment {
-    /// Returns the name of the condition, as files have it.
+    /// Returns the name of the condition as it is written in files.
     pub fn name(&self) -> &'static str {
         self.into()
     }
 
-    /// Whether a mark of the instruments meets the condition. `seen` is the operation of the mark.
+    /// Whether an anomaly or an alert meets the condition. `seen` is the operation that the mark belongs to.
     pub fn is_mark(&self, mark: &Mark, seen: Option<&Seen>) -> bool {
         let of = match (self, mark.kind) {
             (Self::StaleRead(of), MarkKind::StaleRead)
@@ -241,7 +241,7 @@ impl Moment {
         }
     }
 
-    /// Returns the filter of the operation, if an outcome is the one of the condition.
+    /// Returns the condition's filter if the condition is about operations that end with this outcome.
     fn is_end(&self, outcome: &Outcome) -> Option<&OfOperation> {
         let found = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
@@ -301,7 +301,7 @@ impl Moment {
     }
 }
 
-/// Returns the name of an intervention, or `None` if stories have none for it.
+/// Returns the kind of change that an intervention makes, or `None` if stories can't refer to it.
 const fn change_of(intervention: &Intervention) -> Option<Change> {
     let change = match intervention {
         Intervention::Crash(_) => Change::Crash,

@@ -7,37 +7,38 @@ use super::telling::{Telling, ToldStep};
 use crate::lab::Lab;
 use crate::story::pace::{Attention, Stretch, Stride};
 
-/// The real time to read a caption, in milliseconds: a start, and an addition for each word.
+/// The real time that reading any caption takes, before its words are counted, in milliseconds.
 const READ_START_MS: f64 = 1_200.0;
+/// The additional reading time for each word of a caption, in milliseconds.
 const READ_WORD_MS: f64 = 240.0;
-/// The real time in which the run passes from one operation of a story to the next, in milliseconds.
+/// The real time that it takes to skip from one operation of a story to the next, in milliseconds.
 const GAP_MS: f64 = 1_200.0;
-/// The longest real time between two questions to the narrator in a rehearsal, in milliseconds.
+/// The maximum real time between two calls of [`Narrator::cue`] in a rehearsal, in milliseconds.
 const TICK_MS: f64 = 50.0;
 
-/// The narrator's instruction for the next moments of a run.
+/// The narrator's instruction for what the player of a story does next.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Cue {
-    /// Run on at this speed. A speed of zero lets the run stand still while a caption is read.
+    /// Advance the run at this speed. A speed of zero pauses the run while a caption is read.
     Run(Stretch),
-    /// Show the step of this index, and ask again.
+    /// Show the step with this index, and then ask for the next cue.
     Show(usize),
-    /// Wait until the story is continued.
+    /// Wait until the user continues the story.
     Stop,
     /// The story is over.
     End,
 }
 
-/// The position in a story that is being played.
+/// Tracks the progress of a story that is being played, and decides what happens next.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Narrator {
     /// The number of steps that have been shown.
     shown: usize,
     /// The real time since the last step was shown, at the default pace, in milliseconds.
     since_ms: f64,
-    /// The beginning of the gap that is being passed over.
+    /// The virtual time at which the current skip to the next step began, or `None` if there is no such skip.
     gap: Option<Instant>,
-    /// Whether the story waits at the last step.
+    /// Whether the story is waiting for the user at the step that was shown last.
     stopped: bool,
 }
 
@@ -69,8 +70,8 @@ impl Narrator {
         self.since_ms += real_ms;
     }
 
-    /// Returns the instruction for the present moment of the run. After [`Cue::Run`], call [`Narrator::pass`] with
-    /// the real time that the run took, and then ask again.
+    /// Returns the instruction for the current state of the run. After [`Cue::Run`], call [`Narrator::pass`] with the
+    /// real time that has passed, and then call this again.
     pub fn cue(&mut self, telling: &Telling, lab: &Lab) -> Cue {
         if self.stopped {
             return Cue::Stop;
@@ -91,7 +92,7 @@ impl Narrator {
             return Cue::Show(self.shown - 1);
         }
         if now >= next.from {
-            // The caption comes first, and then the run goes on.
+            // Let the user finish reading the caption before the run continues.
             if !is_read {
                 return Cue::Run(Stretch::still(now));
             }
@@ -110,13 +111,13 @@ impl Narrator {
     }
 }
 
-/// Returns the real time that a caption is shown at least, in milliseconds.
+/// Returns the minimum real time for which a caption is shown, in milliseconds.
 fn reading_ms(caption: &str) -> f64 {
     READ_START_MS + READ_WORD_MS * caption.split_whitespace().count() as f64
 }
 
-/// Returns the pace at which the run goes on after a step: its operation is followed to the end, and then the caption
-/// is read. `None` if both are over.
+/// Returns the pace just after a step. The run follows the step's operation to its end, and then lingers until the
+/// caption has been read. Returns `None` once both are done.
 fn dwell(last: &ToldStep, is_read: bool, lab: &Lab) -> Option<Stretch> {
     let followed = last.request.filter(|request| lab.is_under_way(*request));
     match followed {
@@ -132,7 +133,7 @@ fn dwell(last: &ToldStep, is_read: bool, lab: &Lab) -> Option<Stretch> {
     }
 }
 
-/// A rehearsal of a story: its real times at the default pace.
+/// The real times of a story's steps when it is played at the default pace.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Rehearsal {
     /// The real time at which each step is shown, in milliseconds.
@@ -147,7 +148,7 @@ impl Telling {
         self.rehearse_with(&mut lab, &mut |_, _| {})
     }
 
-    /// As [`Telling::rehearse`], and shows the run and the real time to `watch` after each stretch.
+    /// Like [`Telling::rehearse`], but calls `watch` with the run and the elapsed real time after each advance.
     pub fn rehearse_with(&self, lab: &mut Lab, watch: &mut dyn FnMut(&Lab, f64)) -> Rehearsal {
         let mut narrator = Narrator::default();
         let mut rehearsal = Rehearsal::default();

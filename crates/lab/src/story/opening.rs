@@ -15,7 +15,7 @@ use crate::scenario::{Cluster, Command, Event, LatencyModel, Load, Network, Plan
 pub const KEY: &str = "colour";
 /// The values, in the order in which they are written.
 pub const VALUES: [&str; 3] = ["blue", "yellow", "green"];
-/// The moment at which all copies have the first value, and the run is first shown.
+/// The time at which all replicas have the first value, and the run is first shown.
 pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
 
 /// A seed with which the reader's copy is late in the first two rounds.
@@ -79,7 +79,7 @@ pub enum OpeningCue {
 /// The part of the opening that is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum OpeningStage {
-    /// The copies, before anybody asks.
+    /// The replicas are idle, before any request.
     #[default]
     AtRest,
     /// The first write and its read.

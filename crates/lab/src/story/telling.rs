@@ -18,42 +18,42 @@ use crate::scenario::ScenarioError;
 /// The number of journal entries that are examined at once.
 const SLICE: u64 = 2_000;
 
-/// A story with the moments of its steps in one run.
+/// A story with the times at which its steps happen in one run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Telling {
-    /// The steps whose moments came, in order.
+    /// The steps that happened, in order.
     pub steps: Vec<ToldStep>,
-    /// The first step whose moment did not come, or `None` if the story is complete.
+    /// The first step that never happened, or `None` if the story is complete.
     pub untold: Option<Untold>,
 }
 
-/// A step of a story, with its moment.
+/// A step of a story, with the time at which it happens.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ToldStep {
-    /// The step.
+    /// The step as the story defines it.
     pub step: Step,
-    /// The virtual time of its moment.
+    /// The virtual time at which the step's condition is met.
     pub at: Instant,
-    /// The virtual time from which its operation is followed: the beginning of the operation, but not before the
-    /// previous step.
+    /// The virtual time from which the step's operation is followed. This is the start of the operation, but not before
+    /// the previous step.
     pub from: Instant,
-    /// The virtual time at which its caption appears while the story plays: its moment, or the beginning of a write that
-    /// the caption introduces.
+    /// The virtual time at which the caption appears while the story plays. This is usually `at`, but a caption that
+    /// introduces a write appears when the write begins.
     pub shown: Instant,
-    /// The operation or background task of its event, or `None` if it has none.
+    /// The operation or background task that triggered the step, if any.
     pub request: Option<RequestId>,
-    /// The key to select: that of the step, of its operation, or of an earlier step.
+    /// The key to select. It comes from the step, or else from the step's operation, or else from an earlier step.
     pub key: Option<String>,
-    /// The view of the run: that of the step or of an earlier one, or `None` if no step names one.
+    /// The view to show. It comes from the step or from an earlier step, and is `None` if no step so far names a view.
     pub lens: Option<View>,
 }
 
-/// A step whose moment did not come within the scenario.
+/// A step whose condition was not met before the scenario ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Untold {
     /// The index of the step.
     pub step: usize,
-    /// The name of its condition.
+    /// The name of the step's condition.
     pub condition: &'static str,
 }
 
@@ -65,11 +65,11 @@ impl fmt::Display for Untold {
 }
 
 impl Scenario {
-    /// Runs the scenario and finds the moments of its story, or returns `None` if it has no story.
+    /// Runs the scenario and finds the time of each step of its story. Returns `None` if the scenario has no story.
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn tell(&self) -> Result<Option<Telling>, ScenarioError> {
         let Some(mut search) = Search::begin(self)? else { return Ok(None) };
         while !search.advance(u64::MAX) {}
@@ -77,7 +77,7 @@ impl Scenario {
     }
 }
 
-/// The search for the moments of a story, in a run of its own. It can be interrupted, so that a page stays responsive.
+/// Searches a separate run for the times of a story's steps. It works in slices, so that the app stays responsive.
 #[derive(Debug)]
 pub struct Search {
     story: Arc<Story>,
@@ -88,11 +88,11 @@ pub struct Search {
 }
 
 impl Search {
-    /// Starts the search at the beginning of a scenario, or returns `None` if it has no story.
+    /// Starts the search at the beginning of a scenario. Returns `None` if the scenario has no story.
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn begin(scenario: &Scenario) -> Result<Option<Self>, ScenarioError> {
         let Some(story) = scenario.story.clone() else { return Ok(None) };
         let lab = Lab::open(scenario.clone())?;
@@ -100,7 +100,7 @@ impl Search {
         Ok(Some(Self { story, lab, end, steps: Vec::new(), watched: Watched::default() }))
     }
 
-    /// Searches on, but stops once about `most` journal entries are examined. Returns whether the search is over.
+    /// Continues the search for about `most` journal entries. Returns whether the search is over.
     pub fn advance(&mut self, most: u64) -> bool {
         let (end, stop) = (self.end, self.lab.written().saturating_add(most));
         while self.steps.len() < self.story.steps.len() {
@@ -122,12 +122,12 @@ impl Search {
         true
     }
 
-    /// The steps whose moments have come so far.
+    /// Returns the steps that have been found so far.
     pub fn steps(&self) -> &[ToldStep] {
         &self.steps
     }
 
-    /// Returns what was found.
+    /// Ends the search, and returns the steps that were found.
     pub fn telling(self) -> Telling {
         let step = self.steps.len();
         let untold =
@@ -135,8 +135,7 @@ impl Search {
         Telling { steps: self.steps, untold }
     }
 
-    /// Compares an entry, and what the instruments have found up to the next one, with the conditions of the next
-    /// steps.
+    /// Checks whether a journal entry, or a mark between it and the next entry, triggers the next steps.
     fn examine(&mut self, entry: &Entry, marks: &[Mark]) {
         self.pass(entry.at);
         let request = self.watched.note(entry);
@@ -150,7 +149,7 @@ impl Search {
         let mut now = entry.at;
         let first = marks.partition_point(|mark| mark.number < entry.number);
         for mark in marks[first..].iter().take_while(|mark| mark.number == entry.number) {
-            // An entry is the moment of one step. What was found at a later time is another moment.
+            // An entry and its marks trigger at most one step. Only a mark with a later time can trigger another step.
             if mark.at > now {
                 now = mark.at;
                 self.pass(now);
@@ -172,7 +171,7 @@ impl Search {
         is_met
     }
 
-    /// Adds the next steps whose moment is a time that has come.
+    /// Adds the next steps whose trigger is a fixed time that is not after `now`.
     fn pass(&mut self, now: Instant) {
         while let Some(Step { when: Moment::At(at), .. }) = self.story.steps.get(self.steps.len()) {
             let at = Instant::ZERO + *at;
@@ -183,7 +182,7 @@ impl Search {
         }
     }
 
-    /// The moment of the last step that was told.
+    /// Returns the time of the last step that was found.
     fn last(&self) -> Instant {
         self.steps.last().map_or(Instant::ZERO, |step| step.at)
     }
@@ -199,8 +198,8 @@ impl Search {
         self.steps.push(ToldStep { step, at, from, shown, request, key, lens });
     }
 
-    /// Whether a step is the first to speak of a write that succeeds. Its caption then has no outcome to give away, unless
-    /// a question is asked at it or just before it.
+    /// Whether a step is the first to mention a successful write. Its caption can then appear early without revealing
+    /// an outcome. This does not apply if the story stops for a question at this step or the previous step.
     fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
         let is_write = self.watched.of(request).is_some_and(|it| it.operation != Operation::Get);
         let is_asked = step.stop || self.steps.last().is_some_and(|last| last.step.stop);

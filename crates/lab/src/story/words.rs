@@ -7,7 +7,7 @@ use super::{Change, Moment, OfNode, OfOperation};
 use crate::lenses::promises::Invariant;
 
 impl Moment {
-    /// Returns the condition for operations on one key only, or `None` if it is not about operations.
+    /// Returns this condition restricted to one key, or `None` if the condition is not about operations.
     pub fn of_key(&self, key: &str) -> Option<Self> {
         let mut moment = self.clone();
         match &mut moment {
@@ -98,7 +98,8 @@ impl Moment {
     }
 }
 
-/// Describes the operations of a filter: `a read of cart through A`. `usual` stands for any kind of operation.
+/// Describes the operations that a filter matches: `a read of cart through A`. `usual` is used if the filter names no
+/// kind of operation.
 fn subject(of: &OfOperation, usual: &str) -> String {
     let mut words = match of.operation {
         Some(Operation::Get) => text!("a read"),
@@ -122,7 +123,7 @@ fn subject(of: &OfOperation, usual: &str) -> String {
     words
 }
 
-/// Describes what a node does, and the other node after `towards`.
+/// Describes an event at a node. If the filter names a peer, the peer follows `towards`.
 fn event(of: &OfNode, does: &str, towards: &str) -> String {
     let node = of.node.map_or_else(|| text!("a node").to_owned(), |node| node.to_string());
     let space = if towards == ":" { "" } else { " " };
@@ -156,7 +157,8 @@ fn changed(change: Change) -> &'static str {
 }
 
 impl Invariant {
-    /// Returns the condition with which a run that breaks it can be found, or `None` if no event of a run shows it.
+    /// Returns the condition that detects a violation of this invariant, or `None` if no single event shows a
+    /// violation.
     pub fn breach(self) -> Option<Moment> {
         let any = OfOperation::default();
         match self {

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::lab::Lab;
 
-/// The most checkpoints that are kept: an odd number, so that the last one is never halfway. They take most of the
-/// memory of a long run, and with fewer of them a seek takes longer.
+/// The maximum number of checkpoints. It is odd, so that the last checkpoint is never one of the halfway checkpoints
+/// that get dropped. Checkpoints take most of a long run's memory, but with fewer of them a seek takes longer.
 const MOST: usize = 15;
 /// The first distance between two checkpoints, in journal entries. It doubles each time that there would be too
 /// many checkpoints.
@@ -13,7 +13,7 @@ const FIRST_DISTANCE: u64 = 16_000;
 /// The number of nodes for which that distance is meant. A larger cluster takes longer to copy, so its distance grows with it.
 const NODES_PER_DISTANCE: u64 = 16;
 
-/// Copies of a lab at some moments, oldest first. A fork of the run shares them.
+/// Snapshots of a lab at several times, oldest first. A fork of the run shares them.
 #[derive(Clone, Debug)]
 pub(super) struct Checkpoints {
     labs: Vec<Arc<Lab>>,

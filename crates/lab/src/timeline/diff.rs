@@ -8,24 +8,23 @@ use crate::lenses::frame::{Frame, NodeFrame};
 use crate::observers::instruments::Outcomes;
 use crate::words::{joined, levels_words, list, percent};
 
-/// The most links that are named one by one.
+/// The maximum number of links that are listed by name.
 const NAMED_LINKS: usize = 3;
 
 /// The differences between two moments of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FrameDiff {
-    /// Whether this moment is the earlier one. If so, the parts describe what was different then, and
-    /// otherwise what has changed.
+    /// Whether the diff goes back in time. If so, the parts describe how things were at the earlier time. Otherwise
+    /// they describe what has changed.
     pub back: bool,
-    /// The time between them.
+    /// The time between the two frames.
     pub apart: Duration,
-    /// The differences, the most important ones first; empty if the frames show none.
+    /// A phrase for each difference, the most important first. Empty if the frames do not differ.
     pub parts: Vec<String>,
 }
 
 impl Frame {
-    /// Returns the changes since another moment of the same run, or what was different if this moment is the
-    /// earlier one.
+    /// Describes how this frame differs from `other`, which is a frame of the same run at an earlier or later time.
     pub fn diff_since(&self, other: &Self) -> FrameDiff {
         let back = (self.now, self.totals.events) < (other.now, other.totals.events);
         let apart = if back { other.now.since(self.now) } else { self.now.since(other.now) };
@@ -42,7 +41,7 @@ impl Frame {
 }
 
 impl FrameDiff {
-    /// Adds a part if something differs: `came` in the forward direction, `was` in the backward direction.
+    /// Adds a phrase if `differs` is true. Uses `came` if the diff goes forward in time, and `was` if it goes back.
     fn add<T: Into<String>, U: Into<String>>(
         &mut self,
         differs: bool,
@@ -275,7 +274,7 @@ fn pairs(cuts: &[(NodeId, NodeId)]) -> SortedSet<(NodeId, NodeId)> {
     SortedSet::of_many(cuts.iter().map(|&(a, b)| (a.min(b), a.max(b))))
 }
 
-/// Returns the names of a few links, or the number of many.
+/// Lists a few links by name, or gives only their number if there are many.
 fn linked(links: &[(NodeId, NodeId)]) -> String {
     if links.len() > NAMED_LINKS {
         return text!("{number} links", number = links.len());
@@ -296,7 +295,7 @@ impl Ended {
         Self { all: later.ok.saturating_sub(earlier.ok) + failed, failed }
     }
 
-    /// Adds to their number in words how many were stale and how many failed.
+    /// Appends the numbers of stale and failed operations to a text such as "3 reads".
     fn noted(&self, words: String, stale: u64) -> String {
         let failed = self.failed;
         match (stale, failed) {

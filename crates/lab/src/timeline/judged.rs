@@ -12,8 +12,8 @@ use crate::lenses::verdict::{Breach, Verdict};
 use crate::observers::Anomaly;
 
 impl Timeline {
-    /// Judges the history of a key so far, as [`Lab::verdict`](crate::Lab::verdict) does. The answer that broke the
-    /// history gets a mark, and is an anomaly of its operation from then on.
+    /// Checks the history of a key so far, as [`Lab::verdict`](crate::Lab::verdict) does. The answer that made the
+    /// history non-linearizable gets a mark, and its operation has that anomaly from then on.
     pub fn verdict(&mut self, key: &str) -> Option<Verdict> {
         let verdict = self.lab.verdict(key)?;
         if let Some((breach, witness)) = verdict.broken_by.zip(verdict.witness.as_ref()) {

@@ -1,4 +1,4 @@
-//! Landmarks: kinds of entries to step by, and the search for them in both directions.
+//! Landmarks: kinds of journal entries that the user can step to, and the search for them in both directions.
 
 use ringside_sim::{Entry, EntryKind};
 use ringside_store::{Event, Instant, NodeId, RequestId};
@@ -7,7 +7,7 @@ use super::{Sought, Timeline};
 use crate::lab::{KEPT, Lab};
 use crate::lenses::explain::Explanation;
 
-/// A kind of entry to step by.
+/// A kind of journal entry that the user can step to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Landmark {
     /// A message of an operation is sent, delivered, queued or lost, or the operation ends.
@@ -51,7 +51,7 @@ impl Landmark {
         }
     }
 
-    /// Whether there can be no such entry before this one.
+    /// Whether this entry starts the operation, exchange or run, so that no matching entry can come before it.
     fn begins_with(self, entry: &Entry) -> bool {
         match self {
             Self::Message(of) | Self::End(of) => {
@@ -78,43 +78,43 @@ const fn is_step(event: &Event) -> bool {
     )
 }
 
-/// The result of a search in a part of the past.
+/// The result of one slice of a backward search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchBack {
-    /// It was found.
+    /// The landmark was found.
     Found {
         /// The time of the entry.
         at: Instant,
-        /// The number of its entry.
+        /// The number of the journal entry.
         number: u64,
-        /// The operation that it belongs to.
+        /// The operation that the entry belongs to.
         request: Option<RequestId>,
     },
-    /// It is not in this part: the search continues before the entry of this number.
+    /// The landmark is not in this slice. Continue the search before the entry with this number.
     Before(u64),
-    /// There is none.
+    /// The run has no such landmark in the past.
     Nothing,
 }
 
-/// The result of a search in the next part of the run.
+/// The result of one slice of a forward search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchForward {
-    /// It was found, and the run is just after it.
+    /// The landmark was found, and the run is now just after it.
     Found {
-        /// The number of its entry.
+        /// The number of the journal entry.
         number: u64,
-        /// The operation that it belongs to.
+        /// The operation that the entry belongs to.
         request: Option<RequestId>,
     },
-    /// It is not in this part.
+    /// The landmark is not in this slice. Search again to continue.
     NotYet,
     /// Nothing is left to be executed.
     Nothing,
 }
 
 impl Timeline {
-    /// Returns the journal position of the present moment: the first entry that was written together with the
-    /// entry of the last seek, if the run has not moved since, or else the first entry of this instant.
+    /// Returns the number of the journal entry at which the current moment begins. Directly after a seek to an entry,
+    /// this is the first entry of the same step. Otherwise it is the first entry of the current instant.
     pub fn here(&self) -> u64 {
         let written = self.lab.written();
         if let Some(sought) = self.sought_here() {
@@ -125,8 +125,8 @@ impl Timeline {
         of_now.last().map_or(written, |entry| entry.number)
     }
 
-    /// Searches the last landmark before the entry of this number, in the part of the run since the checkpoint
-    /// before it. The run does not move.
+    /// Searches for the last landmark before entry `before`. One call searches the kept journal and then replays from
+    /// one earlier checkpoint. The run itself does not move.
     pub fn search_back(&self, landmark: Landmark, before: u64) -> SearchBack {
         let mut reached = before;
         for entry in self.lab.journal(0..before).rev() {
@@ -174,8 +174,8 @@ impl Timeline {
     }
 
     /// Explains the outcome of an operation, as [`Lab::explain`] does. If the journal is short because the run
-    /// continued from a checkpoint, the part before it is executed again for the evidence. What the verdicts so far say
-    /// of the operation comes last.
+    /// continued from a checkpoint, the earlier part is replayed to get the evidence. A linearizability violation that
+    /// a verdict has found for the operation is explained last.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
         let here = self.lab.written();
         let first = self.lab.journal(0..u64::MAX).next().map_or(here, |entry| entry.number);
@@ -187,8 +187,8 @@ impl Timeline {
         Some(explanation)
     }
 
-    /// Begins to record a node's suspicion of another, as [`Lab::watch_phi`] does. The part of the run before,
-    /// as far as the journal reaches, is executed again for the record.
+    /// Starts recording a node's suspicion of another node, as [`Lab::watch_phi`] does. The recent past is replayed, so
+    /// that the record reaches back as far as a full journal.
     pub fn watch_phi(&mut self, pair: Option<(NodeId, NodeId)>) {
         self.lab.watch_phi(pair);
         if pair.is_some() {
@@ -202,7 +202,7 @@ impl Timeline {
         }
     }
 
-    /// Returns the run at the present moment with its journal as long as it is ever kept.
+    /// Replays the run up to the current moment from an earlier checkpoint, so that its journal has the full length.
     fn with_full_journal(&self) -> Lab {
         let here = self.lab.written();
         let start = self.checkpoints.last(|lab| lab.written() + KEPT <= here);

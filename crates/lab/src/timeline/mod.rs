@@ -1,7 +1,7 @@
 //! Time travel: a run that can be shown at any time.
 //!
-//! A run depends only on its scenario, its seed and its commands. So its past is not recorded. It is executed again
-//! from the nearest checkpoint, with the same commands at the same instants.
+//! A run depends only on its scenario, its seed and its commands, so its past does not have to be recorded. A seek
+//! replays the run from the nearest checkpoint, with the same commands at the same instants.
 
 mod checkpoints;
 mod diff;
@@ -28,7 +28,7 @@ use checkpoints::Checkpoints;
 /// The number of entries that one slice of a seek writes before it returns to its caller: a few milliseconds of
 /// work.
 const SEEK_SLICE: u64 = 4_000;
-/// The distance in entries of the checkpoint that a step back keeps for the next step back.
+/// How many entries before its target a step back leaves a checkpoint, so that the next step back is fast.
 const APPROACH: u64 = 400;
 /// The number of marks that are kept.
 const MAX_MARKS: usize = 50_000;
@@ -57,29 +57,29 @@ pub struct Timeline {
     furthest: Instant,
     /// The marks of the run up to its furthest moment, oldest first.
     marks: VecDeque<Mark>,
-    /// The answers that broke the history of a key, by their operations, each with the contradiction.
+    /// The answers that made a key's history non-linearizable, by operation, each with an explanation.
     breaches: SortedMap<RequestId, (Breach, String)>,
     /// The result of the last seek to an entry.
     sought: Option<Sought>,
-    /// The line of operations as it was before the run went back.
+    /// The timeline's columns from before the last rewind, so that the known future stays visible.
     line_ahead: Vec<Column>,
 }
 
 /// The position of the run after a seek to an entry.
 #[derive(Clone, Copy, Debug)]
 struct Sought {
-    /// The time of the run then.
+    /// The run's time after the seek.
     at: Instant,
-    /// The number of the entry.
+    /// The number of the target entry.
     number: u64,
-    /// The number of the first entry that was written together with it.
+    /// The number of the first entry that was written in the same step as the target.
     first: u64,
-    /// The number of entries written then.
+    /// The number of entries that the run had written after the seek.
     written: u64,
 }
 
 impl Timeline {
-    /// Creates the timeline of a lab, whose past can be shown as well.
+    /// Creates a timeline for a lab. If the lab has already advanced, the timeline can seek to its past too.
     pub fn new(lab: Lab) -> Self {
         let furthest = lab.now();
         let checkpoints = Checkpoints::new(lab.at_start());
@@ -108,12 +108,12 @@ impl Timeline {
         self.furthest
     }
 
-    /// Whether the present moment is before the furthest one.
+    /// Whether the run has been rewound to before its furthest moment.
     pub fn is_in_the_past(&self) -> bool {
         self.now() < self.furthest
     }
 
-    /// Runs until `until`, including what is due at `until`.
+    /// Runs until `until`, including the events that are due at `until`.
     pub fn advance_to(&mut self, until: Instant) {
         while !self.advance(until, u64::MAX) {}
     }
@@ -132,27 +132,27 @@ impl Timeline {
         }
     }
 
-    /// Executes the next event, at any time. Returns `false` if there is none.
+    /// Executes the next event, whenever it is due. Returns `false` if there is no event.
     pub fn step(&mut self) -> bool {
         let stepped = self.lab.step();
         self.note();
         stepped
     }
 
-    /// Executes a command now. Returns the request of a put, get or delete. At a past moment, the future is
-    /// discarded; a clone of the timeline keeps it.
+    /// Executes a command now. Returns the request ID if the command is a put, get or delete. If the run was rewound,
+    /// this discards the known future; clone the timeline first to keep it.
     ///
     /// # Errors
     ///
-    /// As [`Lab::command`]; nothing is discarded then.
+    /// Fails in the same cases as [`Lab::command`]. The future is not discarded in that case.
     pub fn command(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let request = self.lab.command(command)?;
         self.discard_future();
         Ok(request)
     }
 
-    /// Takes back all commands but the first `kept`, and goes to a position before them, as [`Timeline::restore`] does.
-    /// The run ends there.
+    /// Undoes all but the first `kept` commands, and seeks to a position before the undone commands, as
+    /// [`Timeline::restore`] does. That position becomes the end of the run.
     pub fn take_back(&mut self, kept: usize, at: Instant, written: u64) {
         let commands = self.lab.run.all_commands().iter().take(kept).cloned().collect();
         self.adopt(commands);
@@ -170,26 +170,26 @@ impl Timeline {
         self.note();
     }
 
-    /// The marks of the run up to its furthest moment, oldest first: the latest 50,000.
+    /// Lists the latest 50,000 marks up to the run's furthest moment, oldest first.
     pub fn marks(&self) -> impl DoubleEndedIterator<Item = &Mark> + ExactSizeIterator {
         self.marks.iter()
     }
 
-    /// The operations and changes of the run up to its furthest moment, in a few dozen columns.
+    /// Returns the operations and changes up to the run's furthest moment, grouped into a few dozen columns.
     pub fn line(&self) -> &[Column] {
         let is_ahead = self.line_ahead.last().is_some_and(|last| last.entry >= self.lab.written());
         if is_ahead { &self.line_ahead } else { &self.lab.observers.line.0 }
     }
 
-    /// Returns the next mark after the present moment, of one kind or of any.
+    /// Returns the next mark after the present moment. If `kind` is given, only marks of that kind count.
     pub fn next_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
         let (now, written) = (self.now(), self.lab.written());
         let mut ahead = self.marks.iter().filter(|it| it.is_ahead_of(now, written));
         ahead.find(|it| kind.is_none_or(|kind| kind == it.kind))
     }
 
-    /// Returns the last mark before the present moment, of one kind or of any. If the run has not moved since a
-    /// seek to an entry, the mark is before that entry.
+    /// Returns the last mark before the present moment. If `kind` is given, only marks of that kind count. Directly
+    /// after a seek to an entry, returns the last mark before that entry.
     pub fn previous_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
         let before = |mark: &&Mark| match self.sought_here() {
             Some(sought) => mark.number < sought.number,
@@ -198,8 +198,8 @@ impl Timeline {
         self.marks.iter().rev().filter(before).find(|it| kind.is_none_or(|kind| kind == it.kind))
     }
 
-    /// Returns the operation to look at if none is selected: that of the latest mark after `since`, or else the latest
-    /// one of a client. `None` if there was none lately.
+    /// Returns the operation to show if none is selected: the operation of the latest mark after `since`, or else the
+    /// latest client operation. Returns `None` if the kept journal has no operation.
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
         let (now, written) = (self.now(), self.lab.written());
         let mut marks = self.marks.iter().rev().skip_while(|it| it.is_ahead_of(now, written));
@@ -212,8 +212,8 @@ impl Timeline {
         })
     }
 
-    /// Returns the latest operation of a client that has been answered, on one key or on any, or `None` if there was none
-    /// lately.
+    /// Returns the latest client operation that has ended, on `key` if one is given. Returns `None` if the kept journal
+    /// has no such operation.
     pub fn latest_answered(&self, key: Option<&str>) -> Option<RequestId> {
         let mut answered = SortedSet::new();
         let entries = self.lab.journal(0..self.lab.written());
@@ -230,35 +230,35 @@ impl Timeline {
         })
     }
 
-    /// Returns a copy of the run at the present moment, without most of its journal, to run ahead of it.
+    /// Returns a copy of the run at the present moment, which the caller can advance to look ahead. The copy keeps only
+    /// the latest journal entries.
     pub fn copy_ahead(&mut self) -> Lab {
         self.lab.checkpoint()
     }
 
-    /// Packs the run up to now into a link's text, after what is due at this instant. See [`Lab::link`].
+    /// Executes the events that are due at this instant, and encodes the run up to now as a link. See [`Lab::link`].
     ///
     /// # Errors
     ///
-    /// Refuses a run that is too long for a link.
+    /// Fails if the run is too long for a link.
     pub fn link(&mut self) -> Result<String, LinkError> {
         self.lab.advance_to(self.lab.now());
         self.lab.link_to_now()
     }
 
-    /// Packs the whole run up to its furthest moment into a link's text. Unlike [`Timeline::link`], it does not
-    /// move the run, and keeps the commands ahead of the present moment. [`Timeline::restore`] leads back to that
+    /// Encodes the whole run up to its furthest moment as a link. Unlike [`Timeline::link`], this does not advance the
+    /// run, and includes future commands. After opening the link, use [`Timeline::restore`] to return to the present
     /// moment.
     ///
     /// # Errors
     ///
-    /// Refuses a run that is too long for a link.
+    /// Fails if the run is too long for a link.
     pub fn whole_link(&self) -> Result<String, LinkError> {
         self.lab.whole_link(self.furthest)
     }
 
-    /// Seeks to the position at which `at` was the time and `written` the number of journal entries, as
-    /// [`Timeline::now`] and [`Lab::written`] returned them. Several steps can share one instant, which a seek to a
-    /// moment would complete.
+    /// Seeks to the exact position at which [`Timeline::now`] returned `at` and [`Lab::written`] returned `written`. A
+    /// seek by time alone is not exact, because it executes all steps that share the instant.
     pub fn restore(&mut self, at: Instant, written: u64) {
         self.seek(at);
         if self.lab.written() > written {
@@ -266,18 +266,18 @@ impl Timeline {
                 Some(last) => _ = self.seek_entry(last),
                 None => self.go_back(|lab| lab.written() == 0),
             }
-            // Steps that write nothing may have led from that entry to the instant.
+            // Steps that write no entries may lie between that entry and `at`.
             while self.now() < at && self.lab.written() == written && self.step() {}
         }
     }
 
-    /// Seeks to a moment in the past or the future, after what is due then. Beyond the furthest moment, the run
-    /// continues.
+    /// Seeks to a time in the past or the future, including the events that are due then. Beyond the furthest moment,
+    /// the run simply continues.
     pub fn seek(&mut self, to: Instant) {
         while !self.seek_some(to) {}
     }
 
-    /// Does a slice of a seek, so that a page stays responsive. Returns `true` once the moment is reached.
+    /// Does one slice of a seek, so that the app stays responsive. Returns `true` once the run has reached `to`.
     pub fn seek_some(&mut self, to: Instant) -> bool {
         if to < self.now() || self.checkpoints.is_nearer(&self.lab, |lab| lab.now() <= to) {
             self.go_back(|lab| lab.now() <= to);
@@ -285,9 +285,9 @@ impl Timeline {
         self.advance(to, SEEK_SLICE)
     }
 
-    /// Seeks to just after the journal entry of this number, in the past or the future. Entries that are written
-    /// together, as a message's arrival and its effects at the receiver, are not separated. Returns `false` if the
-    /// run up to its furthest moment has no such entry.
+    /// Seeks to just after the journal entry with this number, in the past or the future. Entries of one step, such as
+    /// a message's arrival and its effects at the receiver, are not separated. Returns `false` if the run has no such
+    /// entry up to its furthest moment.
     pub fn seek_entry(&mut self, number: u64) -> bool {
         if number < self.lab.written() {
             self.go_back(|lab| lab.written() <= number);
@@ -295,7 +295,7 @@ impl Timeline {
         let mut first = self.lab.written();
         while self.lab.written() <= number {
             first = self.lab.written();
-            // Single steps only near the entry.
+            // Advance in large slices while the entry is far away, and in single steps near it.
             let far = number.saturating_sub(first) > SEEK_SLICE;
             if self.lab.now() > self.furthest || !self.step_or_run(far) {
                 return false;
@@ -306,8 +306,8 @@ impl Timeline {
         true
     }
 
-    /// Does a slice of a seek to just after the entry of this number, which was written at `at`. Returns `true`
-    /// once it is reached. See [`Timeline::seek_entry`].
+    /// Does one slice of a seek to just after the entry with this number, which was written at `at`. Returns `true`
+    /// once the run is there. See [`Timeline::seek_entry`].
     pub fn seek_entry_some(&mut self, number: u64, at: Instant) -> bool {
         let before = Instant::from_us(at.as_us().saturating_sub(1));
         let is_close = self.lab.written() <= number && self.now() >= before;
@@ -328,8 +328,7 @@ impl Timeline {
         self.go_back(|lab| lab.written() < here);
         self.approach(here);
         let start = self.lab.clone();
-        // One step can write several entries. So the steps up to here are counted, and all but the last one
-        // are executed again.
+        // One step can write several entries, so count the steps up to the old position, and replay all but the last.
         let mut steps = 0_u32;
         while self.step() && self.lab.written() < here {
             steps += 1;
@@ -339,14 +338,14 @@ impl Timeline {
         true
     }
 
-    /// Returns the run at a checkpoint before the entry of this number.
+    /// Returns a copy of the run at the last checkpoint before the entry with this number.
     pub(crate) fn lab_before(&self, number: u64) -> Lab {
         let past = self.checkpoints.last(|lab| lab.written() <= number).clone();
         past.with_commands_of(&self.lab)
     }
 
-    /// Replaces the user's commands. If the run has executed other ones, it goes back to before the first of
-    /// them.
+    /// Replaces the user's commands. If the run has already passed the first command that differs, it rewinds to a
+    /// checkpoint before that command.
     pub(crate) fn adopt(&mut self, commands: Vec<(Instant, Command)>) {
         let own = self.lab.run.all_commands();
         let same = own.iter().zip(&commands).take_while(|(own, it)| own == it).count();
@@ -365,7 +364,7 @@ impl Timeline {
         self.lab.run.set_commands(commands);
     }
 
-    /// Runs to shortly before a distant entry, and keeps a checkpoint there.
+    /// If the entry with this number is far ahead, runs to shortly before it and saves a checkpoint there.
     fn approach(&mut self, number: u64) {
         let far = number.saturating_sub(APPROACH).saturating_sub(self.lab.written());
         if far <= APPROACH {
@@ -376,12 +375,12 @@ impl Timeline {
         if self.lab.written() < number {
             self.checkpoints.keep_near(&mut self.lab);
         } else {
-            // A single step wrote more entries than that.
+            // A single step wrote so many entries that it passed the target.
             self.lab = start;
         }
     }
 
-    /// Updates the furthest moment and the marks, and keeps a checkpoint if one is due.
+    /// Updates the furthest moment and the marks, and saves a checkpoint if one is due.
     fn note(&mut self) {
         self.furthest = self.furthest.max(self.lab.now());
         let known = self.marks.back().map(|mark| (mark.at, mark.number));
@@ -401,6 +400,7 @@ impl Timeline {
         self.sought.filter(|it| (it.at, it.written) == (self.now(), self.lab.written()))
     }
 
+    /// Advances by a slice if the target is far, or else by one step. Returns `false` if the run can go no further.
     fn step_or_run(&mut self, far: bool) -> bool {
         if far {
             !self.advance(self.furthest, SEEK_SLICE) || self.is_in_the_past()
@@ -409,7 +409,7 @@ impl Timeline {
         }
     }
 
-    /// Goes back to the last checkpoint that `fits`. Later commands of the user will be repeated.
+    /// Continues from the last checkpoint that `fits` accepts. The user's later commands will be replayed.
     fn go_back(&mut self, fits: impl Fn(&Lab) -> bool) {
         self.line_ahead = self.line().to_vec();
         let past = self.checkpoints.last(fits).clone();

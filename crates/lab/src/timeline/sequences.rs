@@ -7,9 +7,9 @@ use super::Timeline;
 use crate::lab::Lab;
 use crate::lenses::sequence::{Sequence, build};
 
-/// The most journal entries by which a copy of the run goes ahead to find the end of the operations.
+/// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
 const MOST_AHEAD: u64 = 30_000;
-/// The virtual time by which that copy goes ahead at once.
+/// The virtual time by which that copy advances in each step.
 const STEP_AHEAD: Duration = Duration::from_ms(20);
 
 impl Timeline {

@@ -40,7 +40,7 @@ pub struct AnsweredOperations {
     pub p99_ms: Option<f64>,
 }
 
-/// A judge of one run's answers, which sees the operations of its clients and no copies.
+/// Checks the answers of one run. It sees only the clients' operations, not the state of the replicas.
 #[derive(Clone, Debug)]
 pub(super) struct Judge {
     oracle: Oracle<RingsideStore>,
@@ -48,7 +48,7 @@ pub(super) struct Judge {
 }
 
 impl Judge {
-    /// Creates the judge of a run that begins with these settings.
+    /// Creates the checker for a run that begins with these settings.
     pub(super) fn new(settings: &Settings) -> Self {
         // Without replicas, each write has converged at once.
         let ring = Arc::new(Ring::new([], 1));
@@ -65,7 +65,7 @@ impl Judge {
         self.rules.pass_operation(&mut self.oracle, entry);
         let is_end =
             |it: &Finding| matches!(it, Finding::Read(_) | Finding::Write(_) | Finding::Failed(_));
-        // The other findings are about copies. All are drained.
+        // The other findings are about replicas. They are drained too, and ignored.
         self.oracle.drain().filter(is_end).last()
     }
 }

@@ -14,9 +14,9 @@ use crate::timeline::Timeline;
 
 /// A run that follows the shown run through time, and is compared with it operation by operation.
 ///
-/// The companion is a twin of the shown run with one knob changed from the beginning on, or another run
-/// altogether. A twin repeats the commands of the shown run, at the same instants, but keeps its knob.
-/// Commands that act on single messages are not repeated.
+/// The companion is either a twin or an unrelated run. A twin is the shown run with one setting changed from the start.
+/// It repeats the shown run's commands at the same instants, but no command can change that setting. Commands that act
+/// on single messages are not repeated.
 ///
 /// ```
 /// use ringside_lab::timeline::Timeline;
@@ -44,11 +44,11 @@ pub struct Companion {
 }
 
 impl Companion {
-    /// Makes a twin of the shown run with another setting of one knob, at time zero.
+    /// Creates a twin of the shown run at time zero, with one setting changed.
     ///
     /// # Errors
     ///
-    /// The reason why the run's scenario is invalid with this setting.
+    /// Returns the reason if the run's scenario is invalid with this setting.
     pub fn twin(shown: &Timeline, knob: Knob) -> Result<Self, ScenarioError> {
         let mut scenario = shown.lab().scenario().clone();
         knob.apply(&mut scenario);
@@ -58,7 +58,7 @@ impl Companion {
         Ok(companion)
     }
 
-    /// Makes a companion of another run, such as a fork of the shown run.
+    /// Creates a companion from another run, such as a fork of the shown run.
     pub fn beside(other: Timeline, shown: &Timeline) -> Self {
         Self {
             comparison: compare(shown, &other),
@@ -75,20 +75,20 @@ impl Companion {
         &self.timeline
     }
 
-    /// Returns a copy of the companion's run to continue from.
+    /// Returns a copy of the companion's run, which the caller can advance to look ahead.
     pub fn copy_ahead(&mut self) -> Lab {
         self.timeline.copy_ahead()
     }
 
-    /// Returns the knob that is changed in the twin, or `None` if the companion is another run.
+    /// Returns the setting that is changed in the twin, or `None` if the companion is not a twin.
     pub const fn knob(&self) -> Option<Knob> {
         self.knob
     }
 
-    /// Advances towards the present time of the shown run, and compares what both runs have done.
+    /// Advances towards the present time of the shown run, and compares the operations of both runs.
     ///
-    /// One call does a bounded amount of work, so that a page stays responsive. Returns `true` if the
-    /// companion has caught up and nothing is left to compare; call again otherwise.
+    /// One call does a bounded amount of work, so that the app stays responsive. Returns `true` if the companion has
+    /// caught up and nothing is left to compare; call again otherwise.
     pub fn follow(&mut self, shown: &Timeline) -> bool {
         self.sync_commands(shown);
         let arrived = self.timeline.seek_some(shown.now());
@@ -122,13 +122,12 @@ impl Companion {
         self.comparison.first_answer()
     }
 
-    /// Returns the number of operations that have ended in both runs, and the number of those with different
-    /// answers.
+    /// Returns the number of operations that have ended in both runs, and how many of them got different answers.
     pub const fn compared(&self) -> (u64, u64) {
         self.comparison.compared()
     }
 
-    /// Returns the comparison for a file, whose texts are English in any language.
+    /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
     pub fn compared_in_english(&self) -> ComparedAnswers {
         self.comparison.in_english()
     }
@@ -139,7 +138,7 @@ impl Companion {
         self.comparison.answered()
     }
 
-    /// Returns the operations that only the shown run has answered, and those that only the companion has.
+    /// Counts the operations that only the shown run has answered, and the operations that only the companion has.
     pub fn unpaired(&self) -> [Unpaired; 2] {
         self.comparison.unpaired()
     }
@@ -149,8 +148,8 @@ impl Companion {
         self.until
     }
 
-    /// Repeats the commands that the shown run has received since the previous call. If its compared past has
-    /// changed, the comparison starts again.
+    /// Repeats the commands that the shown run has received since the previous call. If they change the part of the run
+    /// that was already compared, the comparison starts again.
     fn sync_commands(&mut self, shown: &Timeline) {
         let commands = shown.lab().run.all_commands();
         if self.commands == commands {
@@ -171,7 +170,7 @@ impl Companion {
     }
 }
 
-/// Begins the comparison of two runs, from their beginnings on.
+/// Creates an empty comparison of two runs.
 fn compare(shown: &Timeline, other: &Timeline) -> Comparison {
     Comparison::new([&shown.lab().scenario().store, &other.lab().scenario().store])
 }

@@ -11,22 +11,21 @@ use serde::Serialize;
 use super::answered::{Answered, Judge, Meter};
 use crate::words::{capital, client_name, operation_name, read_result};
 
-/// The most operations of one side that wait for the other side. Operations that only one side has, as after
-/// a command by hand, wait forever.
+/// The maximum number of ended operations of one run that wait for the other run. A limit is needed because an
+/// operation that only one run has, for example after a user's command, waits forever.
 const MOST_WAITING: usize = 10_000;
 
-/// The operations of two runs, in pairs.
+/// Pairs up the operations of two runs, and compares them. Each array has one element per run.
 ///
-/// Each journal must be read from its beginning and in its order. The two journals may be read in any
-/// alternation.
+/// Each journal must be read in order from its beginning. Entries of the two journals may be interleaved in any way.
 #[derive(Clone, Debug)]
 pub(super) struct Comparison {
     /// The requests of the open operations.
     asked: [SortedMap<RequestId, Asked>; 2],
-    /// The outcomes on one side of operations that have not ended on the other.
+    /// The operations that have ended in this run, but not yet in the other run.
     waiting: [SortedMap<RequestId, End>; 2],
     judges: [Judge; 2],
-    /// The measurements of the operations that have ended on both sides.
+    /// The measurements of the operations that have ended in both runs.
     meters: [Meter; 2],
     first: Option<First>,
     first_answer: Option<First>,
@@ -41,7 +40,7 @@ struct First {
     difference: Difference,
 }
 
-/// A request. In two forks, one request ID may stand for two different requests of the user.
+/// The content of a request. It is compared too, because two forks may use one request ID for different user requests.
 #[derive(Clone, Debug, PartialEq)]
 struct Asked {
     at: Instant,
@@ -50,6 +49,7 @@ struct Asked {
     value: Option<Value>,
 }
 
+/// An operation that has ended in one run.
 #[derive(Clone, Debug)]
 struct End {
     asked: Asked,
@@ -62,22 +62,22 @@ struct End {
 /// The answers of two runs to the operations that both have answered.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ComparedAnswers {
-    /// The number of operations.
+    /// The number of operations that both runs have answered.
     pub compared: u64,
-    /// The number of those with different answers.
+    /// The number of operations that got different answers.
     pub different: u64,
-    /// The earliest requested one whose answers or latencies differ, in English, or `None` if there is none.
+    /// The earliest requested operation whose answers or latencies differ, if any. Its texts are in English.
     pub first: Option<Difference>,
-    /// The earliest requested one whose answers differ, in English, or `None` if there is none.
+    /// The earliest requested operation whose answers differ, if any. Its texts are in English.
     pub first_answer: Option<Difference>,
 }
 
 /// The operations that one run has answered and the other has not.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Unpaired {
-    /// The number of those that are still open in the other run.
+    /// The number of these operations that are still in progress in the other run.
     pub open: u64,
-    /// The number of those that were never requested in the other run.
+    /// The number of these operations that were never requested in the other run.
     pub alone: u64,
 }
 
@@ -98,7 +98,7 @@ pub struct Difference {
     pub request: RequestId,
     /// The time of the request.
     pub invoked: Instant,
-    /// The operation, as `Client 2: get k7`.
+    /// A description of the operation, such as `Client 2: get k7`.
     pub words: String,
     /// The answer in each run.
     #[serde(rename = "told")]
@@ -124,7 +124,7 @@ impl Comparison {
         }
     }
 
-    /// Processes an entry of one side's journal.
+    /// Processes a journal entry of one run. `side` is the index of the run, 0 or 1.
     pub(super) fn take(&mut self, side: usize, entry: &Entry) {
         let finding = self.judges[side].take(entry);
         match &entry.kind {
@@ -154,13 +154,12 @@ impl Comparison {
         difference_of(self.first_answer.as_ref())
     }
 
-    /// Returns the number of operations that have ended in both runs, and the number of those with different
-    /// answers.
+    /// Returns the number of operations that have ended in both runs, and how many of them got different answers.
     pub(super) const fn compared(&self) -> (u64, u64) {
         (self.compared, self.different)
     }
 
-    /// Returns the comparison for a file, whose texts are English in any language.
+    /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
     pub(super) fn in_english(&self) -> ComparedAnswers {
         let english = |first: &Option<First>| {
             first.as_ref().map(|it| in_english(|| difference(it.difference.request, &it.ends)))
@@ -173,12 +172,12 @@ impl Comparison {
         }
     }
 
-    /// Returns the measurements of each side over the operations that have ended in both runs.
+    /// Returns the measurements of each run over the operations that have ended in both runs.
     pub(super) fn answered(&self) -> [Answered; 2] {
         self.meters.each_ref().map(Meter::read)
     }
 
-    /// Returns for each side the operations that have ended on that side only.
+    /// Counts, for each run, the operations that have ended only in that run.
     pub(super) fn unpaired(&self) -> [Unpaired; 2] {
         [0, 1].map(|side| {
             let (ended, other) = (self.waiting[side].keys(), &self.asked[1 - side]);
@@ -218,7 +217,7 @@ impl Comparison {
 fn answer_of(outcome: &Outcome) -> Answer {
     match outcome {
         Outcome::Answered(Response::Found { siblings, .. }) => {
-            // Equal values may have different dots. A client asked for the values.
+            // Compare only the values. Equal values may have different dots, which do not matter to a client.
             let mut values: Vec<Value> = siblings.values().cloned().collect();
             sort_few(&mut values);
             Answer::Found(values)
@@ -256,7 +255,7 @@ fn difference(request: RequestId, ends: &[End; 2]) -> Difference {
     }
 }
 
-/// Keeps an operation that differs if it was requested before the one that is kept.
+/// Stores a differing operation in `first`, unless `first` already has an operation that was requested earlier.
 fn keep_first(first: &mut Option<First>, request: RequestId, ends: &[End; 2]) {
     let found = (ends[0].asked.at, request);
     let is_earlier = |kept: &First| found < (kept.difference.invoked, kept.difference.request);

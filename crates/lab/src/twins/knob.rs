@@ -14,7 +14,7 @@ use crate::scenario::{Command, Planned};
 use crate::scenario::{Legs, Scenario};
 use crate::words::rounded;
 
-/// A setting in which a twin differs from its run from the beginning on, with its value in the twin.
+/// The one setting in which a twin differs from the shown run, with its value in the twin.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub enum Knob {
     /// The number of replicas of a key.
@@ -23,7 +23,7 @@ pub enum Knob {
     R(u16),
     /// The number of acknowledgements that a write needs.
     W(u16),
-    /// Whether stand-ins count towards a quorum.
+    /// Whether fallback nodes count towards a quorum.
     Sloppy(bool),
     /// The replicas that a read asks.
     Ask(Ask),
@@ -45,18 +45,18 @@ pub enum Knob {
     Latency(Option<Preset>),
     /// The share of messages between nodes that are lost.
     Loss(f64),
-    /// The choice of the nodes that coordinate clients' requests.
+    /// How clients choose the node that coordinates a request.
     Coordinator(CoordinatorChoice),
 }
 
 /// The selectable shares of lost messages.
 const LOSSES: [f64; 5] = [0.0, 0.01, 0.05, 0.1, 0.2];
-/// The most replicas of a key that can be selected.
+/// The highest N that can be selected.
 const MOST_REPLICAS: u16 = 7;
 
 impl Knob {
-    /// Lists the knobs of a run, each with all its selectable values except the present one. A knob without
-    /// such values is left out.
+    /// Lists the alternatives for a run: for each setting, all selectable values except the current value. A setting
+    /// without alternatives is left out.
     pub fn others(lab: &Lab) -> Vec<Vec<Self>> {
         let quorum = lab.cluster().quorum();
         let most = lab.cluster().nodes().count().min(usize::from(MOST_REPLICAS)) as u16;
@@ -70,20 +70,20 @@ impl Knob {
         others.filter(|values: &Vec<Self>| !values.is_empty()).collect()
     }
 
-    /// Lists every knob with its present value in a run. The latency is left out if it is no preset.
+    /// Lists every setting with its current value in a run. The latency is left out if the run has custom legs.
     pub fn all_in_force(lab: &Lab) -> Vec<Self> {
         let any = choices(1..=1, 1..=1).into_iter().filter_map(|values| values.first().copied());
         any.filter_map(|knob| knob.in_force(lab)).collect()
     }
 
-    /// Finds a knob by its [name](Self::name) and its [value](Self::value), or returns `None` if there is no
-    /// such knob or selectable value. A particular run may still not allow the value.
+    /// Finds a setting by its [name](Self::name) and its [value](Self::value), or returns `None` if there is no such
+    /// setting or selectable value. A particular run may still not allow the value.
     pub fn find(name: &str, value: &str) -> Option<Self> {
         let all = choices(1..=MOST_REPLICAS, 1..=MAX_NODES);
         all.into_iter().flatten().find(|it| it.name() == name && it.value() == value)
     }
 
-    /// Returns the same knob with its present value in a run, or `None` if that value can't be selected.
+    /// Returns the same setting with its current value in a run, or `None` if that value can't be selected.
     pub fn in_force(self, lab: &Lab) -> Option<Self> {
         let cluster = lab.cluster();
         let (quorum, settings) = (cluster.quorum(), cluster.settings());
@@ -110,12 +110,12 @@ impl Knob {
         })
     }
 
-    /// Returns the name of the knob in addresses.
+    /// Returns the setting's name as it is written in URLs.
     pub const fn name(self) -> &'static str {
         self.label().english()
     }
 
-    /// Returns the name of the knob in the language of the reader.
+    /// Returns the setting's name in the reader's language.
     pub fn title(&self) -> &'static str {
         self.label().text()
     }
@@ -140,19 +140,19 @@ impl Knob {
         }
     }
 
-    /// Returns the text of the knob's value in addresses.
+    /// Returns the setting's value as it is written in URLs.
     pub fn value(self) -> String {
         match self {
             Self::N(count) | Self::R(count) | Self::W(count) => count.to_string(),
             Self::Loss(share) => format!("{}%", (share * 1e4).round() / 1e2),
             Self::Latency(Some(preset)) => preset.name().to_owned(),
-            // Released addresses spell this value differently from its label.
+            // URLs of released versions spell this value differently from its label.
             Self::Coordinator(CoordinatorChoice::Apart) => "no replica".to_owned(),
             _ => self.choice().map(Label::english).unwrap_or_default().to_owned(),
         }
     }
 
-    /// Returns the text of the knob's value in the language of the reader.
+    /// Returns the setting's value in the reader's language.
     pub fn shown_value(&self) -> String {
         match (self, self.choice()) {
             (_, Some(choice)) => choice.text().to_owned(),
@@ -161,7 +161,7 @@ impl Knob {
         }
     }
 
-    /// Returns the words for the knob's value, or `None` if it is a number or the name of a preset.
+    /// Returns the label of the setting's value, or `None` if the value is a number or the name of a preset.
     const fn choice(self) -> Option<Label> {
         Some(match self {
             Self::N(_) | Self::R(_) | Self::W(_) | Self::Loss(_) | Self::Latency(Some(_)) => {
@@ -197,7 +197,7 @@ impl Knob {
         })
     }
 
-    /// Applies the knob to a scenario and to the commands of its events.
+    /// Applies the setting to a scenario and to its scheduled commands.
     pub(super) fn apply(self, scenario: &mut Scenario) {
         let cluster = &mut scenario.cluster;
         match self {
@@ -216,15 +216,15 @@ impl Knob {
         }
     }
 
-    /// Adapts the commands of the shown run to the twin, and drops those that act on a single message.
+    /// Adapts the commands of the shown run to the twin, and drops the commands that act on a single message.
     pub(super) fn applied_to(self, commands: &[(Instant, Command)]) -> Vec<(Instant, Command)> {
         let adapted =
             |(at, command): &(Instant, Command)| Some((*at, self.applied_to_command(command)?));
         commands.iter().filter_map(adapted).collect()
     }
 
-    /// Adapts a command to the twin, so that it keeps the twin's knob. `None` if the command acts on a single
-    /// message: messages are numbered, and the twin's message of that number is a different one.
+    /// Adapts a command so that it does not override the twin's setting. Returns `None` if the command acts on a single
+    /// message, because the same message number means a different message in the twin.
     fn applied_to_command(self, command: &Command) -> Option<Command> {
         Some(match (command, self) {
             (
@@ -236,7 +236,8 @@ impl Knob {
                 _,
             ) => return None,
             (Command::Plan(planned), _) => {
-                // Plans are numbered as well: one that means nothing in the twin still takes its number.
+                // Planned commands are numbered too, so a plan that does not apply to the twin must still use up its
+                // number.
                 let nothing = Command::Release(MessageId(u64::MAX));
                 let command = self.applied_to_command(&planned.command).unwrap_or(nothing);
                 Command::Plan(Planned { at: planned.at, command: Box::new(command) })
@@ -260,7 +261,7 @@ impl Knob {
         })
     }
 
-    /// Applies the knob to the store's settings. No effect if the knob is not one of them.
+    /// Applies this setting to the store's settings. Has no effect if it is a setting of the cluster or the network.
     const fn set(self, settings: &mut Settings) {
         match self {
             Self::Sloppy(sloppy) => settings.quorum.sloppy = sloppy,
@@ -282,7 +283,7 @@ impl Knob {
     }
 }
 
-/// Lists all knobs with their selectable values: N from `replicas`, R and W from `needed`.
+/// Lists all settings, each with its selectable values. N comes from `replicas`, and R and W come from `needed`.
 fn choices(replicas: RangeInclusive<u16>, needed: RangeInclusive<u16>) -> [Vec<Knob>; 15] {
     let both = [false, true];
     let orders = [Order::Dotted, Order::Plain, Order::LastWriteWins];

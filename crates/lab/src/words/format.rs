@@ -1,4 +1,4 @@
-//! Formats of numbers, times and lists.
+//! Formats numbers, times and lists.
 
 use std::fmt::Display;
 
@@ -6,8 +6,8 @@ use ringside_language::{count, grouped as thousands, number, text};
 use ringside_staleness::slo::READS_FOR_A_RATE;
 use ringside_store::{Duration, Instant};
 
-/// Formats a measured length of time with about three digits, and from 1,000 seconds on in two units:
-/// `999 µs`, `12.3 ms`, `250 ms`, `1.50 s`, `600 s`, `108 min 20 s`, `3 h 5 min`.
+/// Formats a measured duration with about three digits. From 1,000 seconds on, it uses two units: `999 µs`, `12.3 ms`,
+/// `250 ms`, `1.50 s`, `600 s`, `108 min 20 s`, `3 h 5 min`.
 pub fn length(duration: Duration) -> String {
     match duration.as_us() {
         us @ 0..1_000 => format!("{us} µs"),
@@ -20,7 +20,8 @@ pub fn length(duration: Duration) -> String {
     }
 }
 
-/// Formats a number of small units, of which sixty make a large one, and leaves out a zero.
+/// Formats a count of seconds as minutes and seconds, or a count of minutes as hours and minutes. Omits a zero
+/// remainder.
 fn two_units(small: u64, [large_name, small_name]: [&str; 2]) -> String {
     match (small / 60, small % 60) {
         (large, 0) => format!("{large} {large_name}"),
@@ -28,8 +29,8 @@ fn two_units(small: u64, [large_name, small_name]: [&str; 2]) -> String {
     }
 }
 
-/// Formats a length of time that was set, with at most two decimals: in the largest unit that says it
-/// exactly, or else rounded in the largest unit: `500 ms`, `1.5 s`, `100 s`, `3 h`.
+/// Formats a configured duration with at most two decimals: `500 ms`, `1.5 s`, `100 s`, `3 h`. It uses the largest unit
+/// in which the value is exact. If there is none, it rounds the value in the largest unit that fits.
 pub fn span(duration: Duration) -> String {
     const UNITS: [(u64, &str); 6] = [
         (86_400_000_000, "d"),
@@ -48,17 +49,17 @@ pub fn span(duration: Duration) -> String {
     }
 }
 
-/// Formats a measured length of time that is a float of milliseconds, as [`length`] does.
+/// Like [`length`], for a duration in milliseconds.
 pub fn length_ms(ms: f64) -> String {
     length(Duration::from_us(whole_us(ms)))
 }
 
-/// Formats a set length of time that is a float of milliseconds, as [`span`] does.
+/// Like [`span`], for a duration in milliseconds.
 pub fn span_ms(ms: f64) -> String {
     span(Duration::from_us(whole_us(ms)))
 }
 
-/// Formats an instant that is a float of milliseconds, as [`moment`] does.
+/// Like [`moment`], for a time in milliseconds.
 pub fn moment_ms(ms: f64) -> String {
     moment(Instant::from_us(whole_us(ms)))
 }
@@ -74,8 +75,8 @@ pub fn moment(at: Instant) -> String {
     format!("{}{part} s", thousands(ms / 1_000))
 }
 
-/// Formats a share from 0 to 1 as a percentage with at most two decimals, or as many as its first
-/// two digits need: `0.5%`, `99.95%`, `0.0012%`.
+/// Formats a share from 0 to 1 as a percentage with at most two decimals. Very small shares get enough decimals for two
+/// significant digits: `0.5%`, `99.95%`, `0.0012%`.
 pub fn percent(share: f64) -> String {
     let number = share * 100.0;
     let decimals = match number.abs() {
@@ -87,7 +88,7 @@ pub fn percent(share: f64) -> String {
     text!("{number}%", number = rounded(number, decimals))
 }
 
-/// Shortens a text to `most` letters by leaving out its middle, since values often begin alike.
+/// Shortens a text to `most` characters by cutting out its middle, because values often share a prefix.
 pub fn shortened(text: &str, most: usize) -> String {
     let letters = text.chars().count();
     if letters <= most {
@@ -97,14 +98,14 @@ pub fn shortened(text: &str, most: usize) -> String {
     text.chars().take(head).chain(['\u{2026}']).chain(text.chars().skip(letters - tail)).collect()
 }
 
-/// Shortens a message that quotes a file, whose words and lines may have any length.
+/// Shortens an error message that quotes a file, because the quoted words and lines may have any length.
 pub fn brief(message: &str) -> String {
     let words: Vec<String> = message.split(' ').map(|word| shortened(word, 300)).collect();
     shortened(&words.join(" "), 1_000)
 }
 
-/// Formats a share of cases: `3 of 41`, and from a hundred cases on `0.75%`. A percentage of a few would claim more than they
-/// show.
+/// Formats a share of cases as `3 of 41`, or as `0.75%` from a hundred cases on. With fewer cases, a percentage would
+/// suggest too much precision.
 pub fn share_of(part: u64, cases: u64) -> String {
     if cases < READS_FOR_A_RATE {
         return text!("{part} of {cases}");
@@ -112,7 +113,7 @@ pub fn share_of(part: u64, cases: u64) -> String {
     percent(part as f64 / cases as f64)
 }
 
-/// Formats a number with at most `decimals` decimals, and no zeros at their end: `2.5`, `12`.
+/// Formats a number with at most `decimals` decimals, without trailing zeros: `2.5`, `12`.
 pub fn rounded(number: f64, decimals: u8) -> String {
     let scale = f64::from(10_u32.pow(decimals.into()));
     without_minus_zero(&format!("{}", (number * scale).round() / scale))
@@ -123,8 +124,8 @@ pub fn fixed(number: f64, decimals: u8) -> String {
     without_minus_zero(&format!("{number:.*}", usize::from(decimals)))
 }
 
-/// Removes the minus of a number whose digits are all zero, and writes the number as the language does. The sum of no
-/// floats is such a number.
+/// Removes the minus sign from a formatted zero, and localises the number. Negative zero does occur: it is the sum of
+/// an empty list of floats.
 fn without_minus_zero(text: &str) -> String {
     number(match text.strip_prefix('-') {
         Some(digits) if digits.chars().all(|it| matches!(it, '0' | '.')) => digits,
@@ -153,7 +154,7 @@ pub fn bytes(bytes: u64) -> String {
     }
 }
 
-/// Returns the words with a capital at the beginning.
+/// Returns the text with its first letter in upper case.
 pub fn capital(words: &str) -> String {
     let mut letters = words.chars();
     letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
@@ -173,7 +174,7 @@ pub fn joined<T: Display>(items: &[T]) -> String {
     items.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// Joins the first items with commas and counts the others, where there are more than `most`:
+/// Joins items with commas. If there are more than `most`, lists only the first few and counts the others:
 /// `A, B and 98 more`.
 pub fn first_few<T: Display>(items: &[T], most: usize) -> String {
     if items.len() <= most {

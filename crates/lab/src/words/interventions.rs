@@ -135,7 +135,7 @@ pub fn intervention_words(intervention: &Intervention) -> String {
     }
 }
 
-/// Names the nodes that clients ask.
+/// Describes which node clients choose as the coordinator.
 pub(crate) fn coordinator_words(choice: CoordinatorChoice) -> &'static str {
     match choice {
         CoordinatorChoice::Replica => text!("one of the key's replicas"),
@@ -146,7 +146,7 @@ pub(crate) fn coordinator_words(choice: CoordinatorChoice) -> &'static str {
     }
 }
 
-/// Returns the names of one or two links, or the number of more.
+/// Lists one or two links by name, or gives only their number if there are more.
 pub(crate) fn few_links(links: &[(NodeId, NodeId)]) -> String {
     if links.is_empty() || links.len() > 2 {
         return text!("{count} links", count = links.len());
@@ -178,7 +178,7 @@ fn average(latency: &Latency) -> String {
     }
 }
 
-/// Returns the store's settings that are not at their defaults, in words.
+/// Describes the store's settings that differ from their defaults.
 fn settings_words(settings: &Settings) -> String {
     let changes = setting_changes(&Settings::default(), settings);
     if changes.is_empty() {
@@ -189,7 +189,7 @@ fn settings_words(settings: &Settings) -> String {
     text!("the store's settings are the defaults except {changes}", changes = changes.join(", "))
 }
 
-/// Writes a number of microseconds as a duration with its sign: `-250ms`.
+/// Formats a number of microseconds as a signed duration: `-250ms`.
 pub(crate) fn signed(us: i64) -> String {
     let sign = if us < 0 { "-" } else { "" };
     format!("{sign}{}", Duration::from_us(us.unsigned_abs()))

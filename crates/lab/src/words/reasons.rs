@@ -9,9 +9,9 @@ use ringside_staleness::slo::{Slo, SloFault};
 use ringside_store::crdt::{DataType, LARGEST_AMOUNT, TypeError};
 use ringside_store::{QuorumError, SettingsBound};
 
-/// An error that has a reason in words.
+/// An error that can explain itself in the reader's language.
 pub trait Reason {
-    /// Returns the reason as a clause: "node B is stopped already".
+    /// Returns the reason as a clause: "node B is already stopped".
     fn reason(&self) -> String;
 }
 

@@ -25,7 +25,7 @@ pub fn indicator_value(indicator: Indicator, value: f64) -> String {
     }
 }
 
-/// Returns the name of an indicator within a sentence.
+/// Returns the name of an indicator for use within a sentence.
 fn phrase(indicator: Indicator) -> String {
     match indicator {
         Indicator::StalenessAge { quantile } => {
@@ -39,7 +39,7 @@ fn phrase(indicator: Indicator) -> String {
     }
 }
 
-/// Returns the clause for the absence of what an indicator counts, in the time that a rule looks at.
+/// Returns a clause which says that the indicator had nothing to measure in the period that an alert rule covers.
 fn no_events(indicator: Indicator, lasting: Lasting) -> &'static str {
     if indicator == Indicator::LostWrites {
         return text!("no write was acknowledged or lost in that time");
@@ -64,7 +64,7 @@ pub fn severity_name(severity: Severity) -> &'static str {
     }
 }
 
-/// Returns the name of an objective's standing: "fine", "above target".
+/// Returns the name of an SLO target's standing: "fine", "above target".
 pub fn standing_name(standing: Standing) -> &'static str {
     match standing {
         Standing::NoData => text!("no data"),
@@ -96,7 +96,7 @@ pub fn runbook_words(entry: RunbookEntry) -> &'static str {
     }
 }
 
-/// Describes the reason for the end of an alert.
+/// Describes why an alert ended.
 pub fn alert_end(end: &AlertEnd) -> String {
     let AlertEnd { indicator, rule, value, has_events, above_ms, compression } = *end;
     let limit = indicator_value(indicator, rule.above);
@@ -147,7 +147,7 @@ fn share(value: f64) -> String {
 /// Formats a time in milliseconds: "0.24 ms", "340 ms", "2.1 s", "3 min 20 s", "2 h 5 min".
 fn time(ms: f64) -> String {
     let seconds = ms / 1_000.0;
-    // The bounds are those above which the rounded number would need another unit.
+    // Each bound is the value from which rounding would need the next format.
     if ms < 9.995 {
         format!("{} ms", decimal(ms, 2))
     } else if ms < 99.95 {
@@ -163,7 +163,7 @@ fn time(ms: f64) -> String {
     }
 }
 
-/// Formats a number of small units as large ones and the rest.
+/// Formats a count of small units as large units and a remainder. Omits a zero remainder.
 fn two_units(small: u64, per_large: u64, large_name: &str, small_name: &str) -> String {
     match (small / per_large, small % per_large) {
         (large, 0) => format!("{large} {large_name}"),

@@ -149,7 +149,7 @@ fn the_second_replica_is_not_in_the_rack_of_the_first() {
     assert_eq!(replicas(&[("cluster.placement", "null")]), [2, 3].map(NodeId));
 }
 
-/// Without the acknowledgement there is no broken promise: the write at `EACH_QUORUM` fails while the line is down.
+/// An unacknowledged write violates no guarantee: the write at `EACH_QUORUM` fails while the line is down.
 #[test]
 fn each_quorum_for_writes_leaves_no_stale_read_in_the_other_data_centre() {
     let counts = |level| {

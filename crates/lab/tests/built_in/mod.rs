@@ -23,7 +23,7 @@ use crate::{invariants, laws};
 struct Expected {
     /// The heading of its group in lists.
     group: String,
-    /// Its place in them.
+    /// The scenario's position in lists.
     #[serde(rename = "place")]
     _place: u32,
     /// The counters that a mechanism which does nothing leaves at zero.
@@ -35,8 +35,8 @@ struct Expected {
 // One test for each folder of `scenarios/`.
 include!(concat!(env!("OUT_DIR"), "/scenario_tests.rs"));
 
-/// Runs a scenario once, with all judges attached: its counters, its digest, the laws of the instruments, the checkers on
-/// its transcript, the invariants, and its story.
+/// Runs a scenario once, and checks everything about the run: its counters, its digest, the laws of the metrics, the
+/// consistency of its transcript, the invariants, and its story.
 fn check(name: &str) {
     let built_in = BuiltIn::find(name).expect("it is built in");
     let expected: Expected = serde_json::from_str(built_in.expected()).expect("expected.json");

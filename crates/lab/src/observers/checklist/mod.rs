@@ -20,7 +20,7 @@ pub enum Task {
     FailedPut,
     /// Get a read that returns two versions or more.
     Siblings,
-    /// Mend a fault, and see a replica get what it has missed.
+    /// Heal a fault, and see a replica receive the writes that it missed.
     Repair,
 }
 

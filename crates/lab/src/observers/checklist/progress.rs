@@ -17,7 +17,7 @@ const MAX_OPERATIONS: usize = 256;
 pub(crate) struct Progress {
     /// The requests of the user's commands, with their commands.
     own: SortedMap<RequestId, Command>,
-    /// Whether the user has mended a fault.
+    /// Whether the user has healed a fault.
     mended: bool,
     done: SortedSet<Task>,
 }

@@ -85,8 +85,8 @@ impl Instruments {
         self.monitor.gauges().pending
     }
 
-    /// Returns the number of those that are not older than a limit at the end of a second. Of each only the second of
-    /// its acknowledgement is known: it counts by the least age that it can have, as for the objectives.
+    /// Returns the number of pending writes that are at most `limit_ms` old at the end of a second. Only the second of
+    /// each acknowledgement is known, so a write counts with its lowest possible age, as it does for the SLOs.
     pub(crate) fn pending_within(&self, limit_ms: f64, end: Instant) -> u64 {
         // A rounding error must not make a whole second a longer one.
         let whole_us = (limit_ms * 1e3 + 1e-3) as u64;

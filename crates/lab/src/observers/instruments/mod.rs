@@ -33,33 +33,34 @@ use quorums::QuorumMeter;
 use truth::Truth;
 use updates::{LostUpdate, UpdateMeter};
 
-/// The factor by which the compressed board divides the durations of an SLO: an hour becomes a minute.
+/// The factor by which the compressed timescale shortens the durations of an SLO, so that an hour becomes a minute.
 pub const COMPRESSION: f64 = 60.0;
 
-/// A second of virtual time, after which the objectives are judged, in microseconds.
+/// One second of virtual time, in microseconds. The SLOs are evaluated at the end of each second.
 pub const SECOND_US: u64 = 1_000_000;
 
-/// The instruments of a run.
+/// The observer that measures staleness, convergence and SLOs in a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Instruments {
     pub(crate) monitor: Monitor<RingsideStore>,
     pub(crate) quorums: QuorumMeter,
     pub(crate) updates: UpdateMeter,
     pub(crate) truth: Truth,
-    /// The latest load, also after it was switched off.
+    /// The latest workload. It is remembered after the workload is switched off.
     load: Option<Load>,
     /// The present N: the number of replicas of a key.
     n: u16,
     rules: Rules,
-    /// The anomalies since they were last taken.
+    /// The anomalies that were found since the last call of `take_anomalies`.
     anomalies: Vec<FoundAnomaly>,
-    /// The number of alert changes of the compressed board at the previous reading.
+    /// The number of times that alerts on the compressed timescale had begun or ended at the last call of
+    /// `take_alerts`.
     alerts: u64,
-    /// The time of the last of them.
+    /// The time of the latest alert change that was taken.
     alerted: Instant,
-    /// The end of the second of virtual time that is not closed yet, in microseconds.
+    /// The end of the current second of virtual time, in microseconds.
     second_end_us: u64,
-    /// The metrics of a run whose alert rules are tested.
+    /// The metrics for testing alert rules, or `None` if this run tests no rules.
     metrics: Option<Metrics>,
 }
 
@@ -68,13 +69,13 @@ pub(crate) struct Instruments {
 pub(crate) struct FoundAnomaly {
     /// The time at which it was found.
     pub(crate) at: Instant,
-    /// The operation, or `None` for the one that has just ended.
+    /// The operation that has the anomaly, or `None` for the operation that has just ended.
     pub(crate) request: Option<RequestId>,
     pub(crate) anomaly: Anomaly,
 }
 
 impl Instruments {
-    /// Makes the instruments of a run, at time zero.
+    /// Creates the observer for a run at time zero.
     pub(crate) fn new(
         slo: Slo,
         replicas: Replicas,
@@ -129,7 +130,7 @@ impl Instruments {
         );
     }
 
-    /// Counts the read-modify-writes, and marks those that are lost.
+    /// Counts the read-modify-writes, and records an anomaly for each lost update.
     fn observe_updates(&mut self, entry: &Entry) {
         let lost = self.updates.observe(&entry.kind, self.rules.has_one_version());
         if let Some(LostUpdate { lost, by }) = lost {
@@ -143,8 +144,8 @@ impl Instruments {
         self.feed(now, |_, _| {});
     }
 
-    /// Closes the seconds that ended by the time of a journal entry, and returns whether there were any. Not every
-    /// entry is an event for the oracle, and an alert must not wait for one that is.
+    /// Evaluates the seconds that have ended by the time of a journal entry, and returns whether there were any. Many
+    /// entries are not events for the oracle, and an alert must not be delayed until the oracle's next event.
     pub(crate) fn close_seconds(&mut self, at: Instant) -> bool {
         let is_due = at.as_us() >= self.second_end_us;
         if is_due {
@@ -160,7 +161,7 @@ impl Instruments {
             || self.monitor.alert_changes(Timescale::Compressed) != self.alerts
     }
 
-    /// Returns the times at which alerts of the compressed board have begun or ended since the previous call, in
+    /// Returns the times at which alerts on the compressed timescale have begun or ended since the previous call, in
     /// ascending order.
     pub(crate) fn take_alerts(&mut self) -> Vec<Instant> {
         let changes = self.monitor.alert_changes(Timescale::Compressed);

@@ -12,7 +12,7 @@ use ringside_store::{Instant, Operation, RequestId, Response};
 use super::store_adapter::{Copy, RingsideStore, Write};
 use crate::observers::verdict::is_undone;
 
-/// The settings of the store by which the oracle judges.
+/// The store's settings that affect the oracle's findings.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Rules {
     /// Whether the last write wins, by the clocks of the coordinators. The writes of a register are ordered by
@@ -39,7 +39,7 @@ impl Rules {
         self.latest_wins || self.register
     }
 
-    /// Returns versions in the form of the oracle.
+    /// Converts siblings to the form that the oracle uses.
     pub(super) const fn copy(self, versions: Siblings) -> Copy {
         Copy::new(versions, self.latest_wins)
     }

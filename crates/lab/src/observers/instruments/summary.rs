@@ -23,7 +23,7 @@ pub struct Summary {
     begun: HashTable<RequestId, (Instant, Operation)>,
 }
 
-/// The operations of one sort, reads or writes.
+/// The counters for either reads or writes.
 #[derive(Clone, Debug)]
 struct Tally {
     ok: u64,
@@ -34,7 +34,7 @@ struct Tally {
 
 impl Default for Tally {
     fn default() -> Self {
-        // Three digits are more than a table shows. The histogram widens by itself.
+        // Three significant digits are more than any table shows. The histogram grows as needed.
         let latency_us = Histogram::new(3).expect("three digits are possible");
         Self { ok: 0, failed: 0, latency_us }
     }
@@ -46,7 +46,7 @@ impl Summary {
         self.mechanisms.record(observation);
     }
 
-    /// Copies the numbers of entries and messages that the journal counts.
+    /// Updates the counts of entries and messages from the journal, which keeps these totals itself.
     pub(crate) const fn copy_counts(&mut self, journal: &Journal) {
         (self.events, self.messages) = (journal.written(), *journal.messages());
     }
@@ -75,7 +75,8 @@ impl Summary {
         &self.mechanisms
     }
 
-    /// Returns the counters of a frame. `stale` is the number of stale reads, which the instruments count.
+    /// Returns the counters for a frame. The caller passes the number of stale reads, which the metrics observer
+    /// counts.
     pub(crate) fn totals(&self, stale: u64) -> Totals {
         Totals {
             events: self.events,
@@ -145,11 +146,11 @@ pub struct Totals {
     pub delivered: u64,
     /// Messages lost.
     pub dropped: u64,
-    /// Reads.
+    /// The numbers of successful and failed reads.
     pub reads: Outcomes,
     /// Reads that met their quorum and were stale.
     pub stale: u64,
-    /// Writes.
+    /// The numbers of successful and failed writes.
     pub writes: Outcomes,
 }
 
@@ -158,7 +159,7 @@ pub struct Totals {
 pub struct Outcomes {
     /// Operations that met their quorum.
     pub ok: u64,
-    /// Operations that did not, or were not answered.
+    /// Operations that missed their quorum or got no answer.
     pub failed: u64,
 }
 
@@ -180,7 +181,7 @@ pub struct Report {
     pub mechanisms: Mechanisms,
 }
 
-/// The ring in force as plain data.
+/// Statistics of the current ring, as plain data.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct RingReport {
     /// The number of nodes in the ring.
@@ -199,16 +200,16 @@ pub struct Messages {
     pub sent: SortedMap<&'static str, u64>,
     /// The number of messages that arrived.
     pub delivered: SortedMap<&'static str, u64>,
-    /// The number of messages that were lost: by chance, on a cut link, at a stopped node or by hand.
+    /// The number of messages that were lost: at random, on a cut link, at a stopped node or by a command.
     pub dropped: SortedMap<&'static str, u64>,
 }
 
-/// The operations of one sort, reads or writes.
+/// The outcomes and latencies of either reads or writes.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Operations {
     /// The number of operations that met their quorum.
     pub ok: u64,
-    /// The number of operations that did not meet it, were refused, or were not answered in time.
+    /// The number of operations that missed their quorum, were refused, or were not answered in time.
     pub failed: u64,
     /// The latencies of the operations that met their quorum, as their clients saw them.
     pub latency_ms: Quantiles,

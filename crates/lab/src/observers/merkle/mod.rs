@@ -1,7 +1,7 @@
 //! The latest anti-entropy exchanges, from the journal and from observations.
 //!
-//! The journal drops its older entries within seconds, so the latest exchanges are kept here: those that are
-//! running, the last ones that found a difference, and the last ones that found none.
+//! The journal drops its older entries within seconds, so the latest exchanges are kept here: all running exchanges,
+//! the latest that found a difference, and the latest that found none.
 
 mod record;
 
@@ -22,9 +22,9 @@ use ringside_store::{Event, Instant, NodeId, RequestId};
 use super::{Anomalies, Observer};
 use record::Bucket;
 
-/// The most ended exchanges that are kept with differences, and the most without.
+/// The maximum number of ended exchanges that are kept. It applies separately to those with and without differences.
 const MOST_ENDED: usize = 24;
-/// The most exchanges that are followed at once: more than a hundred nodes run.
+/// The maximum number of running exchanges that are tracked. A cluster of a hundred nodes runs fewer than this.
 const MOST_RUNNING: usize = 512;
 
 /// The latest exchanges of a run.
@@ -132,6 +132,7 @@ impl Exchanges {
         }
     }
 
+    /// Ends the running exchanges that match a predicate, because of a crash or a change of settings.
     fn break_off(&mut self, at: Instant, which: impl Fn(&Record) -> bool) {
         let broken = self.running.values().filter(|record| which(record));
         let broken: Vec<RequestId> = broken.map(|record| record.id()).collect();
@@ -149,8 +150,8 @@ impl Exchanges {
         ended.push_back(record);
     }
 
-    /// Changes the record of an exchange, if it is kept. The last message of an exchange arrives after its
-    /// end.
+    /// Applies `change` to the record of an exchange, if the record is still kept. Ended exchanges are searched too,
+    /// because the last message of an exchange arrives after its end.
     fn with(&mut self, exchange: RequestId, change: impl FnOnce(&mut Record)) {
         let ended = self.differing.iter_mut().chain(&mut self.equal);
         let record = match self.running.get_mut(&exchange) {

@@ -1,4 +1,4 @@
-//! Histories of keys as clients saw them, operation by operation: the input of verdicts.
+//! Records the history of each key as clients saw it. The consistency checkers compute their verdicts from it.
 
 mod key_history;
 mod log;
@@ -21,57 +21,57 @@ use super::{Anomalies, Anomaly, Observer};
 use log::Log;
 use record::{Record, RecordKind};
 
-/// The most operations of one key that are kept.
+/// The maximum number of operations that are kept for one key.
 const MOST_OF_KEY: u32 = 10_000;
-/// The most operations that are kept in all. An answer with many siblings or long clocks counts as several.
-/// Packed, an operation of the default load takes 30 bytes. One that repeats nothing takes up to three times
-/// as many.
+/// The maximum number of operations that are kept for all keys together. An answer with many siblings or long clocks
+/// counts as several operations. A packed operation of the default workload takes 30 bytes, or up to three times as
+/// many if it shares nothing with earlier operations.
 const MOST: u32 = 100_000;
-/// The most further operations by hand that are kept: the user needs verdicts after a long load as well.
+/// The extra allowance for the user's own operations, so that the user still gets verdicts after a long workload.
 const MOST_BY_HAND: u32 = 10_000;
-/// The number of known keys from which on further keys of a load are not recorded.
+/// The number of recorded keys at which new keys of the workload are no longer recorded.
 const MOST_KEYS: usize = 20_000;
 
 /// The histories of all keys from the beginning of the run on.
 ///
-/// Memory is bounded, and the kept part of a key's history is always its beginning: once an operation is left
-/// out, so are all later ones of its key. A beginning can be judged by itself, because nothing later can undo
-/// a violation; a history with holes can't be, because a read may have found a write from a hole.
+/// Memory is bounded, so only a prefix of each key's history is kept: once an operation is left out, so are all later
+/// operations on its key. A prefix can be checked on its own, because no later operation can undo a violation. A
+/// history with gaps can't be checked, because a read may have returned a write from a gap.
 ///
 /// Clones share the packed records.
 #[derive(Clone, Debug)]
 pub(crate) struct Histories {
     slots: HashTable<Key, u32>,
-    /// The kept part of each key's history.
+    /// The counters of each key's history, by the key's index.
     kept: Vec<Kept>,
-    /// Whether there were too many keys to record the history of each.
+    /// Whether some keys have no history, because there were too many keys.
     overlooked: bool,
     /// The kept operations that may get further records.
     open: HashTable<RequestId, Open>,
     log: Log,
-    /// The number of the journal entry that is processed.
+    /// The number of the journal entry that is being processed.
     entry: u64,
     /// The size of all histories, in operations.
     weight: u32,
     rules: Rules,
 }
 
-/// The kept part of a key's history.
+/// The size of the recorded prefix of a key's history, and the key's first violations.
 #[derive(Clone, Copy, Debug, Default)]
 struct Kept {
     operations: u32,
     left_out: u64,
-    /// The number of records of the kept part.
+    /// The number of records in the prefix. An operation has several records.
     records: u32,
     unkept: Unkept,
 }
 
-/// The first reads of a key that broke a session guarantee.
+/// The first read of a key that violated each session guarantee.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Unkept {
-    /// The read that lacked what its client had read before.
+    /// The first read that missed a version that its client had read before.
     pub(crate) went_back: Option<RequestId>,
-    /// The read that lacked what its client had written before.
+    /// The first read that missed a version that its client had written before.
     pub(crate) missed_own: Option<RequestId>,
 }
 
@@ -80,9 +80,9 @@ pub(crate) struct Unkept {
 struct Open {
     slot: u32,
     operation: Operation,
-    /// The dot of a write, once it has one.
+    /// The dot of a write, once the coordinator has assigned it.
     dot: Option<Dot>,
-    /// Whether the client has given up. The operation may be coordinated all the same.
+    /// Whether the client has given up. A coordinator may still execute the operation.
     is_over: bool,
 }
 
@@ -91,11 +91,11 @@ struct Open {
 struct Rules {
     /// Whether all values have a time to live.
     expire: bool,
-    /// Whether the latest timestamp or the highest rank wins, whatever its writer had seen.
+    /// Whether the latest timestamp or the highest rank wins, regardless of which versions its writer had seen.
     latest_wins: bool,
 }
 
-/// Whether one version of a key wins, whatever its writer had seen.
+/// Whether a key keeps only one version, regardless of which versions its writer had seen.
 pub(crate) fn latest_wins(settings: &Settings) -> bool {
     settings.quorum.register || settings.versions.order == Order::LastWriteWins
 }
@@ -145,7 +145,7 @@ impl Observer for Histories {
         }
     }
 
-    /// All records are packed, because the copy may never grow again.
+    /// Packs all records, because a checkpoint may never grow again.
     fn thinned(&self) -> Self {
         let mut copy = self.clone();
         copy.log.pack();
@@ -154,7 +154,7 @@ impl Observer for Histories {
 }
 
 impl Histories {
-    /// Makes the empty histories of a run with these settings.
+    /// Creates empty histories for a run with these settings.
     fn new(settings: &Settings) -> Self {
         Self {
             slots: HashTable::default(),
@@ -168,19 +168,19 @@ impl Histories {
         }
     }
 
-    /// Returns the number of records and left-out operations of a key. As long as it stays the same, so does
-    /// the verdict on the key.
+    /// Returns the number of records and left-out operations of a key. The verdict on the key can change only when this
+    /// number changes.
     pub(crate) fn length(&self, key: &Key) -> u64 {
         let kept = self.slots.get(key).map(|&slot| &self.kept[slot as usize]);
         kept.map_or(0, |kept| u64::from(kept.records) + kept.left_out)
     }
 
-    /// Whether there were too many keys to record the history of each.
+    /// Whether some keys have no history, because there were too many keys.
     pub(crate) const fn overlooked(&self) -> bool {
         self.overlooked
     }
 
-    /// Admits one more operation of a key. Returns the key's number, or `None` if the operation is left out.
+    /// Counts one more operation on a key. Returns the key's index, or `None` if a limit excludes the operation.
     fn admit(&mut self, key: &Key, client: ClientId) -> Option<u32> {
         let by_hand = client.is_user();
         let is_full = self.weight >= if by_hand { MOST + MOST_BY_HAND } else { MOST };
@@ -212,7 +212,7 @@ impl Histories {
         self.log.push(Record { at, request, slot, entry: self.entry as u32, kind });
     }
 
-    /// Notes the dot of a write.
+    /// Remembers the dot of a write. If the client has already given up, adds a record for the dot.
     fn name(&mut self, at: Instant, request: RequestId, dot: Dot) {
         let Some(open) = self.open.get_mut(&request) else { return };
         if open.is_over {
@@ -224,7 +224,7 @@ impl Histories {
         }
     }
 
-    /// Notes the first read of a key with an anomaly that breaks a session guarantee.
+    /// Remembers a read if it is the first on its key to violate a session guarantee.
     fn note_unkept(&mut self, request: RequestId, anomalies: &[Anomaly]) {
         let Some(open) = self.open.get(&request) else { return };
         let Unkept { went_back, missed_own } = &mut self.kept[open.slot as usize].unkept;
@@ -263,7 +263,7 @@ impl Histories {
         self.note(at, request, slot, kind);
     }
 
-    /// Switches to new settings. Puts in progress may come under them.
+    /// Switches to new settings. A new default time to live may also apply to the puts in progress.
     fn change_rules(&mut self, at: Instant, settings: &Settings) {
         let now = Rules::new(settings);
         let before = std::mem::replace(&mut self.rules, now);
@@ -277,8 +277,8 @@ impl Histories {
     }
 }
 
-/// Whether an operation was certainly not done and never will be: no node coordinated it, or its coordinator
-/// sent nothing.
+/// Whether an operation certainly had no effect and never will, because no node coordinated it or its coordinator sent
+/// nothing.
 pub(crate) const fn is_undone(outcome: &Outcome) -> bool {
     match outcome {
         Outcome::Refused => true,
@@ -289,7 +289,7 @@ pub(crate) const fn is_undone(outcome: &Outcome) -> bool {
     }
 }
 
-/// Returns the number of further operations that the clock of a version counts as: one per eight entries.
+/// Returns the extra size of a version's clock, in operations: one for every eight clock entries.
 fn surplus(version: &Version) -> u32 {
     let entries = version.past.vector().iter().count() + version.past.beyond().len();
     entries as u32 / 8

@@ -1,4 +1,4 @@
-//! A compact form of records.
+//! A compact binary encoding of history records.
 
 use std::sync::Arc;
 
@@ -11,14 +11,14 @@ use serde::{Deserialize, Serialize};
 use super::record::{Record, RecordKind};
 use ringside_sorted::sort_by_key;
 
-/// The number of latest versions to which a record can refer: most reads return one of the latest few.
+/// The number of recent versions that a record can refer to. Most reads return one of the latest few versions.
 const RECENT: usize = 32;
 
-/// Immutable records, grouped by key, in about an eighth of the space. A repeated operation or version is a
-/// reference, and a version vector holds the increase of each counter over the previous vector.
+/// Immutable records, grouped by key, in about an eighth of their unpacked size. An operation or version that occurs
+/// again is stored as a back reference. A version vector is stored as its difference from the previous vector.
 #[derive(Debug)]
 pub(crate) struct Packed {
-    /// The number of each key, in ascending order, with the end of its records in `bytes`.
+    /// The index of each key, in ascending order, with the offset in `bytes` at which the key's records end.
     ends: Box<[(u32, u32)]>,
     bytes: Box<[u8]>,
 }
@@ -61,7 +61,7 @@ impl Packed {
     }
 }
 
-/// Bytes to which a serialiser appends.
+/// A postcard output that appends to an existing buffer.
 struct Appended<'a>(&'a mut Vec<u8>);
 
 impl Flavor for Appended<'_> {
@@ -115,7 +115,7 @@ enum PackedKind<'text> {
 /// A reference to the operation of a record, among the packed records of its key.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 enum OperationRef {
-    /// The operation with this number of later requests.
+    /// A back reference: the number of requests that were recorded after the operation's request.
     Recent(u32),
     /// An operation whose request is not among the records.
     Other { client: u16, ordinal: u64 },
@@ -124,7 +124,7 @@ enum OperationRef {
 /// A reference to a version, or a new version.
 #[derive(Serialize, Deserialize)]
 enum VersionRef<'text> {
-    /// The version with this number of later new versions.
+    /// A back reference: the number of new versions that were recorded after this version.
     Recent(u32),
     /// A new version.
     New {
@@ -143,7 +143,7 @@ enum VersionRef<'text> {
 /// The context of a version in its packed form.
 #[derive(Serialize, Deserialize)]
 enum Past {
-    /// A vector with the same actors as the latest new version's vector: the increase of each counter.
+    /// A vector with the same actors as the previous new version's vector, stored as the change of each counter.
     Further(Vec<i64>),
     /// Any other context.
     Other(Context),
@@ -154,13 +154,14 @@ enum Past {
 enum Text<'text> {
     /// No value: a tombstone.
     Nothing,
-    /// The value that the operation requested to write.
+    /// The same value as in the operation's request.
     Asked,
     /// Any other value.
     Other(&'text str),
 }
 
-/// The previous operations and versions of a key, to which records refer.
+/// Encodes and decodes the records of one key. It remembers earlier operations and versions, which later records refer
+/// to.
 #[derive(Default)]
 struct Before {
     at: Instant,
@@ -171,7 +172,7 @@ struct Before {
 }
 
 impl Before {
-    /// Forgets everything, and keeps the memory.
+    /// Resets the codec for the next key, and keeps its allocations.
     fn clear(&mut self) {
         (self.at, self.entry) = (Instant::ZERO, 0);
         self.asked.clear();
@@ -196,7 +197,7 @@ impl Before {
         }
     }
 
-    /// Returns the number of new versions since `version`, or `None` if it is not a recent one.
+    /// Returns how many versions were added after `version`, or `None` if it is not among the recent versions.
     fn ago(&self, version: &Arc<Version>) -> Option<u32> {
         let mut recent = self.versions.iter().rev().take(RECENT).zip(0..);
         recent.find_map(|(it, ago)| (it == version).then_some(ago))
@@ -341,6 +342,7 @@ impl Before {
         )
     }
 
+    /// Adds a change to each counter of the latest version's vector.
     fn further(&self, steps: &[i64]) -> VersionVector {
         let mut vector = VersionVector::new();
         let latest = self.versions.last().into_iter().flat_map(|it| it.past.vector().iter());

@@ -10,7 +10,7 @@ use ringside_store::{Instant, Operation, RequestId, Value};
 pub(crate) struct Record {
     pub(crate) at: Instant,
     pub(crate) request: RequestId,
-    /// The number of the key.
+    /// The index of the key among all recorded keys.
     pub(crate) slot: u32,
     /// The lower half of the number of the journal entry. The numbers of a key's records ascend.
     pub(crate) entry: u32,

@@ -20,53 +20,52 @@ use ringside_store::{Duration, Instant, RequestId};
 
 use crate::lab::Lab;
 
-/// The real time that a message between two nodes of the followed operation takes, in milliseconds.
+/// The real time in which a message of the followed operation travels between two nodes, in milliseconds.
 const FOLLOWED_MS: f64 = 2_000.0;
-/// The real time that such a message between a client and a node takes, in milliseconds.
+/// The real time in which a message of the followed operation travels between a client and a node, in milliseconds.
 const CLIENT_MS: f64 = 1_000.0;
-/// The least real time of any message of the followed operation, in milliseconds. A message that is lost disappears
-/// halfway.
+/// The minimum real time for which a message is shown in flight, in milliseconds. A lost message disappears halfway.
 const LEAST_MS: f64 = 1_000.0;
-/// The real time that another message takes, in milliseconds.
+/// The target real time for any other message, in milliseconds. `LEAST_MS` takes precedence if it is longer.
 const OTHER_MS: f64 = 800.0;
 /// The real time in which the followed operation waits for a timeout, in milliseconds.
 const TIMEOUT_MS: f64 = 3_000.0;
-/// The real time in which a gap without messages is passed over, in milliseconds.
+/// The real time that it takes to skip a period without messages, in milliseconds.
 const GAP_MS: f64 = 400.0;
-/// The speed while nothing at all is due, and that of figures: real time, in virtual microseconds per millisecond.
+/// Real-time speed, in virtual microseconds per real millisecond. It is used for measurements and when nothing is due.
 const REAL_TIME: f64 = 1_000.0;
 
-/// The object of the automatic pace.
+/// The part of a run that the automatic pace makes visible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Attention {
     /// The messages of one operation or background task, until all have arrived. After that, any messages.
     Operation(RequestId),
-    /// As [`Attention::Operation`], but more quickly: it is not the one that is looked at.
+    /// Like [`Attention::Operation`], but faster, because the operation is not the one that the user has selected.
     Aside(RequestId),
     /// Any messages.
     Messages,
-    /// Measurements, which need time to pass and not messages to be seen.
+    /// Measurements. They need time to pass, and single messages do not have to be visible.
     Figures,
 }
 
-/// A stretch of the run at one speed.
+/// An interval of the run that is played at one speed.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Stretch {
-    /// The end of the stretch. The speed has to be determined again there.
+    /// The end of the stretch, at which the speed must be computed again.
     pub until: Instant,
-    /// The speed, in virtual microseconds per real millisecond. Zero if the run stands still.
+    /// The speed, in virtual microseconds per real millisecond. Zero if the run is paused.
     pub us_per_ms: f64,
-    /// Whether the stretch passes over a time at which nothing moves.
+    /// Whether the stretch skips a period in which no message moves.
     pub skips: bool,
 }
 
 impl Stretch {
-    /// Returns a stretch at which the run stands still.
+    /// Returns a stretch in which the run is paused.
     pub const fn still(now: Instant) -> Self {
         Self { until: now, us_per_ms: 0.0, skips: false }
     }
 
-    /// Returns the stretch at a fixed ratio of virtual to real time. A run that stands still keeps doing so.
+    /// Returns the stretch with a fixed ratio of virtual to real time. A paused stretch stays paused.
     #[must_use]
     pub fn at_ratio(self, ratio: f64) -> Self {
         if self.us_per_ms <= 0.0 {
@@ -75,7 +74,7 @@ impl Stretch {
         Self { us_per_ms: ratio * REAL_TIME, skips: false, ..self }
     }
 
-    /// Whether the run is at least as fast as real time, at which a message passes within a few frames.
+    /// Whether the speed is at least real time. Messages then arrive within a few frames, too fast to follow.
     pub fn is_too_fast_for_messages(self) -> bool {
         self.us_per_ms >= REAL_TIME
     }
@@ -87,16 +86,16 @@ impl Stretch {
     }
 }
 
-/// The conversion of real time into virtual time along stretches. It loses no time to rounding.
+/// Converts real time into virtual time, and carries fractions over so that no time is lost to rounding.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Stride {
-    /// The part of a microsecond that is still due.
+    /// The fraction of a microsecond that is left over from the previous call.
     carry_us: f64,
 }
 
 impl Stride {
-    /// Returns the moment up to which a run at `now` goes on in `left_ms` of real time, and takes what this needs
-    /// from `left_ms`: all of it, or less if the stretch ends before.
+    /// Returns the virtual time that a run at `now` reaches within `left_ms` of real time, at most the end of the
+    /// stretch. Subtracts the real time that this uses from `left_ms`.
     pub fn take(&mut self, now: Instant, stretch: Stretch, left_ms: &mut f64) -> Instant {
         if stretch.us_per_ms <= 0.0 {
             *left_ms = 0.0;
@@ -116,7 +115,7 @@ impl Stride {
 }
 
 impl Lab {
-    /// Returns the speed of the automatic pace at the present moment, and its end.
+    /// Returns the current speed of the automatic pace, and the time until which that speed applies.
     pub fn pace(&self, attention: Attention) -> Stretch {
         match attention {
             Attention::Figures => {
@@ -138,19 +137,19 @@ impl Lab {
         }
     }
 
-    /// Whether an operation or a background task is waited for, or has messages under way.
+    /// Whether an operation or a background task is still waiting for answers, or has messages in flight.
     pub fn is_under_way(&self, request: RequestId) -> bool {
         self.run.cluster.deadline(request).is_some()
             || self.in_flight().any(|flight| flight.request == request && flight.held.is_none())
     }
 
-    /// Returns the pace that shows the messages of an operation, or `None` if it is over.
+    /// Returns the pace that shows the messages of an operation, or `None` if the operation is over.
     fn pace_of(&self, request: RequestId, real_ms: impl Fn(&InFlight) -> f64) -> Option<Stretch> {
         let own = |flight: &InFlight| flight.request == request && flight.held.is_none();
         if let Some(stretch) = self.show(self.in_flight().filter(own), real_ms) {
             return Some(stretch);
         }
-        // Nothing is under way: the operation waits for a node's work or for its timeout.
+        // No message is in flight, so the operation is waiting for a node's work or for its timeout.
         let (_, deadline) = self.run.cluster.deadline(request)?;
         let timeout = self.scenario().cluster.request_timeout;
         let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_MS;
@@ -159,7 +158,8 @@ impl Lab {
         Some(Stretch { until, us_per_ms, skips: false })
     }
 
-    /// Returns the pace that shows any messages, those of clients' operations first.
+    /// Returns the pace that shows any messages. Messages of clients' operations take priority over background
+    /// messages.
     fn pace_of_any(&self) -> Stretch {
         let is_moving = |flight: &InFlight| flight.held.is_none();
         let is_client = |flight: &InFlight| !ClientId::of(flight.request).is_background();
@@ -169,7 +169,8 @@ impl Lab {
             .unwrap_or_else(|| self.pass_gap())
     }
 
-    /// Returns the speed at which a typical message of these takes its real time, or `None` if there are none.
+    /// Returns the pace at which the median message takes the real time that `real_ms` gives it, and no message passes
+    /// too quickly to see. Returns `None` if there are no messages.
     fn show(
         &self,
         flights: impl Iterator<Item = InFlight>,
@@ -190,7 +191,7 @@ impl Lab {
         Some(Stretch { until, us_per_ms: typical.min(fastest), skips: false })
     }
 
-    /// Returns the speed that passes over a time without messages.
+    /// Returns the pace that skips a period without messages.
     fn pass_gap(&self) -> Stretch {
         let now = self.now();
         let Some(next) = self.next_due().filter(|next| *next > now) else {
@@ -201,7 +202,7 @@ impl Lab {
         Stretch { until: next, us_per_ms: (gap_us / GAP_MS).max(REAL_TIME), skips: true }
     }
 
-    /// Returns the time at which the run goes on by itself, or `None` if nothing is due.
+    /// Returns the time of the next event or command, or `None` if nothing is due.
     fn next_due(&self) -> Option<Instant> {
         self.run.cluster.next_due().into_iter().chain(self.run.next_command()).min()
     }

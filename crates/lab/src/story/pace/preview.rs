@@ -11,7 +11,7 @@ use crate::observers::{Mark, MarkKind};
 
 /// The number of journal entries that are examined at once.
 const SLICE: u64 = 500;
-/// The most entries that a preview writes. Under a heavy load it ends before its time.
+/// The maximum number of journal entries that a preview writes. Under a heavy workload the preview ends early.
 const MOST: u64 = 40_000;
 /// The time after the pause in which an anomaly is preferred to an ordinary operation.
 const PREFERENCE: Duration = Duration::from_ms(500);
