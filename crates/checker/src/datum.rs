@@ -11,9 +11,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::read;
 
-/// A key or a value of a history that was read from a file: JSON's and EDN's data alike.
+/// A key or a value in a history file. It can represent any JSON or EDN value.
 ///
-/// Equal data are equal values of a register; the checkers need nothing else of them.
+/// The checkers only compare data: two equal data are the same register value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Datum {
     /// `nil` or `null`: the value of a register before anything was written.
@@ -21,12 +21,12 @@ pub enum Datum {
     Nil,
     /// A boolean.
     Bool(bool),
-    /// An integer of 64 bits.
+    /// A 64-bit integer.
     Int(i64),
     /// A string.
     Text(String),
-    /// Any other single word, as it is written: a keyword with its colon, a symbol, a character, any other
-    /// number. In JSON it is written as a string.
+    /// Any other single token, as it is written: a keyword with its colon, a symbol, a character, or a number that is
+    /// not a 64-bit integer. In JSON it is written as a string.
     Word(String),
     /// A vector, list or array.
     List(Vec<Datum>),
@@ -34,17 +34,17 @@ pub enum Datum {
     Set(BTreeSet<Datum>),
     /// A map or object.
     Map(BTreeMap<Datum, Datum>),
-    /// A tagged datum, as `#inst "2026-01-31"`, with the name of the tag. In JSON it is written as a string.
+    /// A tagged datum, such as `#inst "2026-01-31"`, with the name of the tag. In JSON it is written as a string.
     Tagged(String, Box<Datum>),
 }
 
 impl Datum {
-    /// Returns the data of a list, or nothing if it is no list.
+    /// Returns the elements of a list, or an empty slice if this datum is not a list.
     pub fn as_list(&self) -> &[Self] {
         if let Self::List(list) = self { list } else { &[] }
     }
 
-    /// Converts a list of two into a pair, or returns `None` for other data.
+    /// Converts a two-element list into a pair. Returns `None` for any other datum.
     pub(crate) fn into_pair(self) -> Option<(Self, Self)> {
         let Self::List(list) = self else { return None };
         let [first, second] = <[Self; 2]>::try_from(list).ok()?;
@@ -52,7 +52,7 @@ impl Datum {
     }
 }
 
-/// Reads a datum as people type it: as in EDN or JSON, except that a plain word is a string.
+/// Parses a datum that a user has typed. The syntax is EDN or JSON, except that a plain word is a string.
 impl FromStr for Datum {
     type Err = Infallible;
 
@@ -70,7 +70,7 @@ impl FromStr for Datum {
     }
 }
 
-/// Reads a datum from JSON, in which `1` and `1.0` are one number.
+/// Reads a datum from JSON, where `1` and `1.0` are the same number.
 impl<'de> Deserialize<'de> for Datum {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(JsonVisitor)
@@ -103,8 +103,8 @@ impl<'de> Visitor<'de> for JsonVisitor {
     }
 
     fn visit_f64<E: Error>(self, it: f64) -> Result<Datum, E> {
-        // Up to 2^53 every whole number has a float of its own. Beyond 64 bits also integers are read as floats, so that
-        // two of them could be taken for one.
+        // Floats represent every integer up to 2^53 exactly. The JSON parser also reads integers above 64 bits as
+        // floats. Those are rejected, because two different integers could round to the same float.
         if it.abs() <= (1_u64 << 53) as f64 && it.fract() == 0.0 {
             return Ok(Datum::Int(it as i64));
         }
@@ -184,7 +184,7 @@ impl Serialize for Datum {
             Self::List(list) => serializer.collect_seq(list),
             Self::Set(set) => serializer.collect_seq(set),
             Self::Map(map) => {
-                // JSON's keys are strings, and those of a map may be anything: its text stands for each.
+                // JSON keys must be strings, but a map's keys can be any data, so each key is written as its text.
                 let mut object = serializer.serialize_map(Some(map.len()))?;
                 for (key, datum) in map {
                     object.serialize_entry(&key.to_string(), datum)?;

@@ -5,18 +5,18 @@ use std::fmt::Display;
 
 use crate::{Call, Completion, Operation, OperationId};
 
-/// The operations of clients on a store of registers, over one sequence of events.
+/// The operations that clients performed on a store of registers, as one sequence of events.
 ///
-/// Only the order of events counts. An operation that ended before another one began precedes it in real
-/// time; two that overlap may have happened in either order.
+/// Only the order of events matters. An operation that ended before another operation began precedes it in real time.
+/// Two overlapping operations may have happened in either order.
 ///
-/// A process may have several operations open at once, also on one key.
+/// A process may have several operations open at once, even on the same key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct History<K, V> {
     operations: Vec<Operation<K, V>>,
-    /// The operation of each event. The event's place is its index here, plus one.
+    /// The operation that each event belongs to. An event's position is its index here, plus one.
     events: Vec<OperationId>,
-    /// The names of the processes that have one.
+    /// The names of the named processes, by process number.
     names: BTreeMap<u64, String>,
 }
 
@@ -34,7 +34,7 @@ pub enum Phase {
 }
 
 impl Phase {
-    /// Returns its name in histories: `invoke`, `ok`, `fail` or `info`.
+    /// Returns the name of the phase in history files: `invoke`, `ok`, `fail` or `info`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Invoke => "invoke",
@@ -68,9 +68,9 @@ impl<K, V> History<K, V> {
         Self { operations: Vec::new(), events: Vec::new(), names: BTreeMap::new() }
     }
 
-    /// Records that a process invokes an operation, and returns the operation's number, with which its
-    /// result is recorded later. Without a result, the outcome is unknown. A read's value is ignored until
-    /// [`Self::ok_read`].
+    /// Records that a process invokes an operation. Returns the operation's number, which the caller passes in later to
+    /// record the result. Until then the outcome is unknown. The value in a read's call is ignored: [`Self::ok_read`]
+    /// sets it.
     pub fn invoke(&mut self, process: u64, key: K, call: Call<V>) -> OperationId {
         let id = OperationId(self.operations.len() as u32);
         let call = if matches!(call, Call::Read(_)) { Call::Read(None) } else { call };
@@ -88,8 +88,8 @@ impl<K, V> History<K, V> {
         id
     }
 
-    /// Records that a write puts back, modified, what an earlier read of the same process and key has returned.
-    /// Anything else is ignored.
+    /// Records that `write` and `read` form a read-modify-write. Does nothing unless `read` is a successful read, by
+    /// the same process and of the same key, that ended before `write` began.
     pub fn modifies(&mut self, write: OperationId, read: OperationId)
     where
         K: PartialEq,
@@ -103,27 +103,27 @@ impl<K, V> History<K, V> {
         }
     }
 
-    /// Records that a read has found a delete beside the value; see [`Operation::is_partial`].
+    /// Records that a read found a tombstone as a sibling of its value; see [`Operation::is_partial`].
     pub fn partial(&mut self, id: OperationId) {
         self.operations[id.0 as usize].is_partial = true;
     }
 
-    /// Records that the store does not take an operation to come after all that its process had seen; see
+    /// Records that the store does not order an operation after everything that its process had seen; see
     /// [`Operation::is_unordered`].
     pub fn unordered(&mut self, id: OperationId) {
         self.operations[id.0 as usize].is_unordered = true;
     }
 
-    /// Records that a write or a cas took effect. Only the first result of an operation counts, and a
-    /// read's is recorded by [`Self::ok_read`]: anything else is ignored.
+    /// Records that a write or a cas took effect. Does nothing if the operation already has a result, or if it is a
+    /// read; use [`Self::ok_read`] for reads.
     pub fn ok(&mut self, id: OperationId) {
         if self.get_open(id).is_some_and(|open| !matches!(open.call, Call::Read(_))) {
             self.end(id, Completion::Ok);
         }
     }
 
-    /// Records the value that a read returned. Only the first result of an operation counts, and it must be
-    /// a read: anything else is ignored.
+    /// Records the value that a read returned. Does nothing if the operation already has a result, or if it is not a
+    /// read.
     pub fn ok_read(&mut self, id: OperationId, value: V) {
         if self.get_open(id).is_some_and(|open| matches!(open.call, Call::Read(_))) {
             self.end(id, Completion::Ok);
@@ -131,18 +131,18 @@ impl<K, V> History<K, V> {
         }
     }
 
-    /// Records that an operation has not taken effect and never will. Only the first result counts.
+    /// Records that an operation has not taken effect and never will. Does nothing if it already has a result.
     pub fn fail(&mut self, id: OperationId) {
         self.end(id, Completion::Fail);
     }
 
-    /// Records that a client gave up on an operation: it may take effect at any time, or never. Only the
-    /// first result counts.
+    /// Records that a client gave up on an operation, which may take effect at any time, or never. Does nothing if the
+    /// operation already has a result.
     pub fn info(&mut self, id: OperationId) {
         self.end(id, |place| Completion::Info(Some(place)));
     }
 
-    /// Sets the name of a process, which describes it instead of its number.
+    /// Names a process. Descriptions then use the name instead of the process's number.
     pub fn name_process(&mut self, process: u64, name: String) {
         self.names.insert(process, name);
     }
@@ -152,11 +152,11 @@ impl<K, V> History<K, V> {
         self.names.get(&process).map_or_else(|| process.to_string(), String::clone)
     }
 
-    /// Describes an operation within a sentence: "process 2's read of 7".
+    /// Describes an operation as a noun phrase, such as "process 2's read of 7".
     ///
     /// # Panics
     ///
-    /// If no operation of this history has the number.
+    /// Panics if `id` is not an operation of this history.
     pub fn describe(&self, id: OperationId) -> String
     where
         V: Display,
@@ -165,17 +165,17 @@ impl<K, V> History<K, V> {
         operation.describe(&self.process_name(operation.process))
     }
 
-    /// Lists the operations, by number.
+    /// Returns the operations in the order of their invocations. An operation's number is its index.
     pub fn operations(&self) -> &[Operation<K, V>] {
         &self.operations
     }
 
-    /// Returns the operation with a number from [`Self::invoke`].
+    /// Returns the operation whose number [`Self::invoke`] returned, or `None` if the number is unknown.
     pub fn get(&self, id: OperationId) -> Option<&Operation<K, V>> {
         self.operations.get(id.0 as usize)
     }
 
-    /// Lists the events in their order.
+    /// Iterates over the events, oldest first.
     pub fn events(&self) -> impl Iterator<Item = Event<'_, K, V>> {
         self.events.iter().zip(1..).map(|(&id, place)| {
             let operation = &self.operations[id.0 as usize];
@@ -189,10 +189,12 @@ impl<K, V> History<K, V> {
         })
     }
 
+    /// Returns an operation if it has no result yet.
     fn get_open(&self, id: OperationId) -> Option<&Operation<K, V>> {
         self.get(id).filter(|operation| operation.end == Completion::Info(None))
     }
 
+    /// Appends an event of an operation, and returns the event's position.
     fn push_event(&mut self, id: OperationId) -> u32 {
         self.events.push(id);
         self.events.len() as u32
@@ -207,8 +209,8 @@ impl<K, V> History<K, V> {
 }
 
 impl<K: Ord, V> History<K, V> {
-    /// Groups the operations by key. Each key is judged by itself: a history is linearizable if and only
-    /// if it is so for every object (Herlihy and Wing 1990, section 3.1).
+    /// Groups the operations by key. Each key can be checked separately, because a history is linearizable if and only
+    /// if the history of every object is linearizable (Herlihy and Wing 1990, section 3.1).
     pub(crate) fn by_key(&self) -> BTreeMap<&K, Vec<OperationId>> {
         let mut keys: BTreeMap<&K, Vec<OperationId>> = BTreeMap::new();
         for (operation, number) in self.operations.iter().zip(0..) {

@@ -26,7 +26,7 @@ pub enum Call<V> {
 }
 
 impl<V> Call<V> {
-    /// Returns the value that it leaves, if it changes the register.
+    /// Returns the value that the call writes, or `None` for a read.
     pub const fn written(&self) -> Option<&V> {
         match self {
             Self::Read(_) => None,
@@ -34,7 +34,7 @@ impl<V> Call<V> {
         }
     }
 
-    /// Returns the value that it must have found, if it observes the register.
+    /// Returns the value that a read returned or a cas expects. Returns `None` for a write or an unfinished read.
     pub const fn observed(&self) -> Option<&V> {
         match self {
             Self::Read(value) => value.as_ref(),
@@ -43,7 +43,7 @@ impl<V> Call<V> {
         }
     }
 
-    /// Returns its name in histories: `read`, `write` or `cas`.
+    /// Returns the name of the call in history files: `read`, `write` or `cas`.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Read(_) => "read",
@@ -53,42 +53,43 @@ impl<V> Call<V> {
     }
 }
 
-/// The end of an operation. Places count all events of the history, invocations and ends, from one.
+/// The result of an operation, with the position of the event that ended it. Positions number all events of the
+/// history, both invocations and ends, starting at one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Completion {
-    /// It took effect, before this place.
+    /// The operation took effect before this position.
     Ok(u32),
-    /// It never takes effect.
+    /// The operation never takes effect.
     Fail(u32),
-    /// The outcome is unknown: it may take effect at any time after its invocation, or never. The place is
-    /// that of the client's time-out, or `None` if the history ended first.
+    /// The outcome is unknown: the operation may take effect at any time after its invocation, or never. Holds the
+    /// position of the client's timeout, or `None` if the history ended first.
     Info(Option<u32>),
 }
 
 /// An operation of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation<K, V> {
-    /// The process that invoked it, which is its session.
+    /// The process that invoked the operation. Each process is one session.
     pub process: u64,
     /// The key of the register.
     pub key: K,
-    /// Its call.
+    /// The read, write or cas, with its values.
     pub call: Call<V>,
-    /// The place of its invocation among all events, from one.
+    /// The position of the invocation among all events, starting at one.
     pub invoked: u32,
-    /// Its end.
+    /// The result.
     pub end: Completion,
-    /// The read whose result it modifies, if it is the write of a read-modify-write.
+    /// The read whose result this write modifies, if the two form a read-modify-write.
     pub modifies: Option<OperationId>,
-    /// Whether a read has found a delete beside the value.
+    /// Whether this read found a tombstone as a sibling of its value.
     pub is_partial: bool,
-    /// Whether its store does not take it to come after all that its process had seen before. One of unknown outcome may
-    /// not.
+    /// Whether the store does not order this operation after everything that its process had seen. For an operation of
+    /// unknown outcome, the flag only means that this is possible.
     pub is_unordered: bool,
 }
 
 impl<K, V> Operation<K, V> {
-    /// Returns the place by which it had certainly taken effect, or `u32::MAX` for any other outcome.
+    /// Returns the position at which the operation succeeded, or `u32::MAX` for any other outcome.
     pub const fn returned(&self) -> u32 {
         match self.end {
             Completion::Ok(place) => place,
@@ -96,14 +97,14 @@ impl<K, V> Operation<K, V> {
         }
     }
 
-    /// Whether it took effect, or may have.
+    /// Whether the operation took effect, or may have.
     pub const fn may_count(&self) -> bool {
         !matches!(self.end, Completion::Fail(_))
     }
 }
 
 impl<K, V: fmt::Display> Operation<K, V> {
-    /// Describes it within a sentence, as an operation of the process with this name.
+    /// Describes the operation as a noun phrase. `process` is the name of its process.
     pub(crate) fn describe(&self, process: &str) -> String {
         match &self.call {
             Call::Read(Some(value)) => format!("process {process}'s read of {value}"),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::{Call, Completion, History, Operation, OperationId};
 
-/// The number of a write among those of one value, from 1 on. Zero stands for a value that no write has left.
+/// The number of a write among the writes of the same value, starting at 1. Zero means that no write wrote the value.
 pub(crate) type Origin = u64;
 
 /// The writes of one key, by their values. The initial value counts as a write before all others.
@@ -13,9 +13,10 @@ pub(crate) struct Origins<'history, V>(BTreeMap<&'history V, Writes>);
 /// The writes of one value.
 #[derive(Default)]
 struct Writes {
-    /// The place at which each was invoked, in ascending order.
+    /// The position of each write's invocation, in ascending order.
     invoked: Vec<u32>,
-    /// The place from which on each was overwritten, in ascending order, with the sum of the origins up to it.
+    /// The position at which each write was certainly overwritten, in ascending order, with the running sum of the
+    /// writes' numbers.
     overwritten: Vec<(u32, Origin)>,
 }
 
@@ -34,7 +35,7 @@ impl<'history, V: Ord> Origins<'history, V> {
                 Call::Read(_) => None,
             })
             .collect();
-        // For each write, the place of the first acknowledgement of it or of a write that was invoked later.
+        // For each write, the position of the first acknowledgement of that write or of a write invoked later.
         let mut first_end = vec![u32::MAX; writes.len() + 1];
         for (index, (write, _)) in writes.iter().enumerate().rev() {
             let end = if let Completion::Ok(place) = write.end { place } else { u32::MAX };
@@ -57,8 +58,8 @@ impl<'history, V: Ord> Origins<'history, V> {
         Self(origins)
     }
 
-    /// Returns the origin of a value that a read has found: the only write of it so far, or else the only one that was not
-    /// overwritten when the read began. `None` if there is no such write.
+    /// Returns the write that a read's value came from: the only write of that value so far, or else the only such
+    /// write that was not yet overwritten when the read began. Returns `None` if several writes are possible.
     pub(crate) fn find<K>(&self, value: &V, read: &Operation<K, V>) -> Option<Origin> {
         let Some(writes) = self.0.get(value) else { return Some(0) };
         let begun = writes.invoked.partition_point(|place| *place < read.returned()) as u64;
@@ -67,7 +68,7 @@ impl<'history, V: Ord> Origins<'history, V> {
         }
         let gone = writes.overwritten.partition_point(|(place, _)| *place < read.invoked);
         let sum_of_gone = gone.checked_sub(1).map_or(0, |last| writes.overwritten[last].1);
-        // If all but one are gone, the sums of the origins differ by that one.
+        // If exactly one write is not overwritten, its number is the difference between the two sums.
         (begun == gone as u64 + 1).then(|| begun * (begun + 1) / 2 - sum_of_gone)
     }
 }

@@ -38,20 +38,20 @@ use std::fmt::Display;
 use crate::origins::{Origin, Origins};
 use crate::{Completion, History, Operation, OperationId};
 
-/// The read-modify-writes of a history.
+/// The result of checking the read-modify-writes of a history, which are called updates here.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UpdateReport<K> {
     /// The number of read-modify-writes that succeeded.
     pub updates: u64,
-    /// The number of these that replaced a version which an earlier one had replaced.
+    /// The number of updates that replaced a version which an earlier update had already replaced.
     pub conflicting: u64,
-    /// The number of other ones that read the same value as an earlier one, where several writes have left that value. The
-    /// history does not tell whether they replaced the same version.
+    /// The number of other updates that read the same value as an earlier update, where that value was written several
+    /// times. The history does not show whether the two replaced the same version.
     pub undecided: u64,
-    /// Whether reads found siblings: the store has kept the conflicting updates side by side.
+    /// Whether any read returned siblings, which shows that the store keeps conflicting updates side by side.
     pub keeps_siblings: bool,
-    /// Whether a read after two conflicting updates found one value alone: one of the two is lost. If there is neither such
-    /// a read nor one of siblings, the history does not tell.
+    /// Whether a read after two conflicting updates returned a single value, which shows that one update was lost. If
+    /// neither this flag nor `keeps_siblings` is set, the history does not show what happened.
     pub is_lost: bool,
     /// Two updates that replaced the same version, or `None` if there are none.
     pub witness: Option<UpdateWitness<K>>,
@@ -60,18 +60,18 @@ pub struct UpdateReport<K> {
 /// Two read-modify-writes that replaced the same version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UpdateWitness<K> {
-    /// Their key.
+    /// The key of both updates.
     pub key: K,
-    /// The reads and writes of both, in the order of their invocations.
+    /// The reads and writes of both updates, in the order of their invocations.
     pub operations: Vec<OperationId>,
     /// The explanation, as a clause.
     pub why: String,
 }
 
-/// Finds the read-modify-writes that replaced the same version, in a history of registers that began with `initial`.
+/// Finds the read-modify-writes that replaced the same version. `initial` is the initial value of every register.
 ///
-/// `siblings` returns the values of a read that found several at once, or nothing for a single value. If several
-/// writes have left a value, as deletes do, a read is taken to show the one that was not yet overwritten.
+/// `siblings` splits a read's result into its siblings, and returns an empty slice for a single value. If several
+/// writes wrote the same value, as deletes do, a read is assumed to return the write that was not yet overwritten.
 pub fn check<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -140,15 +140,15 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
     report
 }
 
-/// The values that updates of a key have replaced, with the first update that replaced each of their versions.
+/// For each value of a key, the first update that replaced each version with that value.
 struct Replaced<'history, V>(BTreeMap<&'history V, BTreeMap<Option<Origin>, OperationId>>);
 
-/// What earlier updates have in common with an update.
+/// The conflict between an update and the earlier updates of its key.
 enum Earlier<'history, V> {
     Nothing,
-    /// One has read the same value, which several writes have left.
+    /// An earlier update read the same value, but that value was written several times.
     SameValue,
-    /// This one has replaced the same version, which has this value.
+    /// This earlier update replaced the same version, which has this value.
     SameVersion(OperationId, &'history V),
 }
 
@@ -157,8 +157,8 @@ impl<'history, V: Ord> Replaced<'history, V> {
         Self(BTreeMap::new())
     }
 
-    /// Adds an update with the values that it has read. Deletes leave the `initial` value, and a stale read of an earlier
-    /// delete looks like a fresh read of a later one.
+    /// Adds an update with the values that it read, and returns its conflict with earlier updates. The `initial` value
+    /// is ambiguous: every delete writes it, so a stale read of an old delete looks like a fresh read of a new one.
     fn add(
         &mut self,
         update: OperationId,
@@ -185,7 +185,7 @@ impl<'history, V: Ord> Replaced<'history, V> {
     }
 }
 
-/// Lists the writes of read-modify-writes that succeeded, each with its read, in the order in which they ended.
+/// Lists the successful read-modify-writes as pairs of the write and the read, in the order in which they ended.
 fn acknowledged_updates<K, V>(
     history: &History<K, V>,
     ids: &[OperationId],
@@ -240,7 +240,7 @@ mod tests {
             let report = check(&history, &0, |_| &[]);
             prop_assert_eq!((report.updates, report.conflicting), (updates, conflicting));
             prop_assert_eq!(report.witness.is_some(), conflicting > 0);
-            // The file has all that the judgement needs.
+            // The exported file has everything that the check needs.
             let text = to_json_lines(&history).expect("numbers");
             if !choices.is_empty() {
                 let record = read(text.as_bytes()).expect("its own form");

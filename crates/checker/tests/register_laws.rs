@@ -205,7 +205,7 @@ proptest! {
         }
     }
 
-    /// Each key is judged by itself, and the whole is linearizable if all keys are.
+    /// Each key is checked separately, and the whole history is linearizable if all keys are.
     #[test]
     fn a_history_is_linearizable_if_each_key_is(
         histories in prop::collection::vec(histories(Values::Few, 6), 1..4),

@@ -1,14 +1,15 @@
 //! The ordering constraints that every valid order of a history must satisfy.
 //!
-//! They begin with each process's order, and with each write before its reads. Then two rules are applied to a read `r`
-//! of a write `w`, and another write `v` of its key, until nothing follows any more:
+//! The first constraints are the order of each process, and that each write comes before the reads of its value. Then
+//! two rules are applied until they add nothing new. In the rules, `r` is a read of a write `w`, and `v` is another
+//! write of the same key:
 //!
 //! ```text
 //!   v before r   ⇒   v before w          w before v   ⇒   r before v
 //! ```
 //!
-//! A cycle is a contradiction. For one process and unique values, the lack of a cycle also means that there is an order
-//! (Bouajjani et al., "On Verifying Causal Consistency", POPL 2017).
+//! A cycle is a contradiction. For one process and unique values, the absence of a cycle also proves that a valid order
+//! exists (Bouajjani et al., "On Verifying Causal Consistency", POPL 2017).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -17,20 +18,22 @@ use super::{Precedence, Why};
 use crate::register::Exhausted;
 use crate::register::limits::SearchBudget;
 
-/// A graph of precedences between the steps of a problem.
+/// A graph whose vertices are the steps of a problem, and whose edges say which step must precede which.
 pub(super) struct Constraints<'problem> {
     pub(super) problem: &'problem Problem,
+    /// For each step, the write that it read from, if that is known.
     sources: &'problem [Option<Source>],
-    /// The process whose reads must be explained, or `None` for all.
+    /// The process whose reads must be explained, or `None` for all processes.
     process: Option<u64>,
-    /// For each step, those that must come after it.
+    /// For each step, the steps that must directly follow it, each with the reason.
     pub(super) later: Vec<Vec<(usize, Why)>>,
-    /// For each step, whether an order must have it.
+    /// For each step, whether a valid order must include it.
     pub(super) is_needed: Vec<bool>,
 }
 
-/// For each step, the set of all steps that must come after it.
+/// The transitive closure: for each step, a bit set of all steps that must come after it.
 struct Closure {
+    /// The length of each step's bit set, in 64-bit words.
     words_per_step: usize,
     bits: Vec<u64>,
 }
@@ -61,13 +64,13 @@ impl<'problem> Constraints<'problem> {
         Self { problem, sources, process, later, is_needed }
     }
 
-    /// Whether a step must find its value in the order.
+    /// Whether a step is a read or a cas whose value the order must explain.
     pub(super) fn is_checked(&self, index: usize) -> bool {
         let step = &self.problem.steps[index];
         step.reads.is_some() && self.process.is_none_or(|process| process == step.process)
     }
 
-    /// Counts the steps that must come right before each step.
+    /// Counts the direct predecessors of each step.
     pub(super) fn count_earlier(&self) -> Vec<u32> {
         let mut counts = vec![0; self.later.len()];
         for (later, _) in self.later.iter().flatten() {
@@ -76,7 +79,7 @@ impl<'problem> Constraints<'problem> {
         counts
     }
 
-    /// Adds all precedences that follow. Returns a cycle if there is one.
+    /// Applies both rules until they add nothing new. Returns a cycle if the constraints contradict each other.
     pub(super) fn derive(
         &mut self,
         budget: &mut SearchBudget,
@@ -92,7 +95,7 @@ impl<'problem> Constraints<'problem> {
             let Some(closure) = self.closure(budget)? else {
                 return self.shortest_cycle(budget).map(Some);
             };
-            // The first rule goes first, because its cycles are easier to follow.
+            // Prefer the first rule, because its cycles are easier for a person to follow.
             if !self.apply_rule(&closure, &writes, true, budget)?
                 && !self.apply_rule(&closure, &writes, false, budget)?
             {
@@ -101,7 +104,7 @@ impl<'problem> Constraints<'problem> {
         }
     }
 
-    /// Applies the first or the second rule to all reads. Returns whether it has added a precedence.
+    /// Applies the first or the second rule to all reads. Returns whether any precedence was added.
     fn apply_rule(
         &mut self,
         closure: &Closure,
@@ -111,7 +114,7 @@ impl<'problem> Constraints<'problem> {
     ) -> Result<bool, Exhausted> {
         let mut has_added = false;
         for (read, step) in self.problem.steps.iter().enumerate() {
-            // If a value was written several times, the read may find it in another write than the chosen one.
+            // If a value was written several times, the read may have found it in a write other than the chosen source.
             let has_one_source = || self.problem.possible_sources(read).nth(1).is_none();
             let source = match self.sources[read] {
                 Some(source) if self.is_checked(read) && has_one_source() => source,
@@ -119,7 +122,8 @@ impl<'problem> Constraints<'problem> {
             };
             let others = writes.get(&step.key).map_or(&[][..], Vec::as_slice);
             budget.spend(others.len() / 4)?;
-            // Of several writes in a row, only the nearest needs a precedence of its own.
+            // If several writes are already ordered, only the nearest write needs a new edge. The others follow from
+            // it.
             let mut added: Option<usize> = None;
             for place in 0..others.len() {
                 let other = others[if is_first { others.len() - 1 - place } else { place }];
@@ -186,8 +190,8 @@ impl<'problem> Constraints<'problem> {
         Ok(Some(Closure { words_per_step, bits }))
     }
 
-    /// Returns a shortest cycle. Among many steps it returns none, because the cycle is sought again among the few
-    /// that remain of a contradiction.
+    /// Returns a shortest cycle, or an empty list if the problem has too many steps. That loses nothing, because the
+    /// caller searches again after shrinking the contradiction to a few steps.
     fn shortest_cycle(&self, budget: &mut SearchBudget) -> Result<Vec<Precedence>, Exhausted> {
         const MOST_STEPS: usize = 200;
         let mut shortest: Vec<Precedence> = Vec::new();
@@ -204,7 +208,7 @@ impl<'problem> Constraints<'problem> {
         Ok(shortest)
     }
 
-    /// Finds a shortest cycle through a step, by a breadth-first search. The list is empty if there is none.
+    /// Finds a shortest cycle through a step by breadth-first search. Returns an empty list if there is no cycle.
     fn cycle_through(&self, start: usize) -> Vec<Precedence> {
         let mut reached_from: Vec<Option<(usize, Why)>> = vec![None; self.later.len()];
         let mut queue = VecDeque::from([start]);

@@ -3,8 +3,8 @@
 //! - A history is *sequentially consistent* if one order of all operations keeps the order of each process and lets
 //!   every read return the latest write (Lamport, "How to Make a Multiprocessor Computer That Correctly Executes
 //!   Multiprocess Programs", 1979).
-//! - It is *causally consistent* if each process has such an order of its own reads and all writes, which also keeps every
-//!   write behind whatever its writer had read (Ahamad et al., "Causal Memory", 1995).
+//! - It is *causally consistent* if each process has such an order of its own reads and all writes, and that order also
+//!   puts every write after the writes that its writer had read (Ahamad et al., "Causal Memory", 1995).
 //!
 //! Both questions are NP-complete in general, so the search has limits. A write of unknown outcome may take effect or not.
 //!
@@ -38,7 +38,7 @@ use crate::{Call, History, OperationId};
 use constraints::Constraints;
 use problem::{Problem, Source};
 
-/// A consistency model without real time.
+/// A consistency model that ignores real time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Model {
     /// Sequential consistency.
@@ -47,25 +47,26 @@ pub enum Model {
     Causal,
 }
 
-/// The result of a check.
+/// The result of checking a history against a [`Model`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// These orders explain all reads: one order, or for causal memory one for each process that reads.
+    /// These orders explain all reads. Sequential consistency has one order; causal memory has one order for each
+    /// process that reads.
     Explained(Vec<Explanation>),
     /// No order explains the reads.
     Contradicted(Contradiction),
-    /// The search has reached a limit.
+    /// The search reached a limit before it could decide.
     Unknown(Exhausted),
-    /// Causal memory has only reads and writes, and this operation is a compare-and-set.
+    /// This operation is a compare-and-set, but causal memory is defined only for reads and writes.
     Unsupported(OperationId),
 }
 
 /// An order in which each read returns the latest write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
-    /// The process whose reads it explains, or `None` for all.
+    /// The process whose reads the order explains, or `None` for all processes.
     pub process: Option<u64>,
-    /// The operations.
+    /// The operations, in an order that explains the reads.
     pub order: Vec<OperationId>,
 }
 
@@ -74,21 +75,21 @@ pub struct Explanation {
 pub struct Contradiction {
     /// The operations, by number.
     pub operations: Vec<OperationId>,
-    /// Whether the contradiction ends if any one of them is left out, a write together with the reads of its value. This
-    /// is unknown if the search for fewer operations has reached a limit.
+    /// Whether removing any one operation resolves the contradiction. Removing a write also removes the reads of its
+    /// value. The flag is `false` if shrinking reached a search limit.
     pub is_minimal: bool,
-    /// The reason.
+    /// The reason why no order exists.
     pub cause: Cause,
 }
 
-/// The reason of a contradiction.
+/// The reason for a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cause {
     /// This read returns a value that nobody wrote.
     Unwritten(OperationId),
     /// Each of these operations must come before the next, and the last before the first.
     Cycle(Vec<Precedence>),
-    /// There is no order, and no short reason for that.
+    /// No order exists, but no short cycle shows why.
     NoOrder,
 }
 
@@ -99,24 +100,24 @@ pub struct Precedence {
     pub earlier: OperationId,
     /// The operation that comes later.
     pub later: OperationId,
-    /// The reason.
+    /// The reason why `earlier` must come before `later`.
     pub why: Why,
 }
 
-/// The reason of a [`Precedence`].
+/// The reason for a [`Precedence`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Why {
-    /// One process made them in this order.
+    /// The same process performed both operations, in this order.
     ProgramOrder,
-    /// The later one returns the value of the earlier one.
+    /// The later operation returns the value that the earlier operation wrote.
     ReadsFrom,
-    /// Both are writes. This read comes after the earlier one, and returns the value of the later one.
+    /// Both operations are writes. This read comes after the earlier write, but returns the value of the later write.
     StillRead(OperationId),
-    /// The earlier one is a read of a value that the later one replaces.
+    /// The earlier operation reads a value that the later operation overwrites.
     NotYetReplaced,
 }
 
-/// Decides whether a history of registers that began with `initial` is consistent under a model.
+/// Decides whether a history is consistent under a model. `initial` is the initial value of every register.
 pub fn check<K: Ord, V: Ord>(
     history: &History<K, V>,
     initial: &V,
@@ -157,7 +158,7 @@ pub fn check<K: Ord, V: Ord>(
     Verdict::Contradicted(Contradiction { operations, is_minimal, cause })
 }
 
-/// An answer that was found within the limits.
+/// The result of a search. The outer error is a limit that was reached; the inner error is a contradiction.
 type Decided<T> = Result<Result<T, Cause>, Exhausted>;
 
 fn decide(problem: &Problem, model: Model, budget: &mut SearchBudget) -> Decided<Vec<Explanation>> {
@@ -173,8 +174,8 @@ fn decide(problem: &Problem, model: Model, budget: &mut SearchBudget) -> Decided
     }
 }
 
-/// Finds an order that explains the reads of one process, or of all. `sources` are the writes that reads are known to
-/// return.
+/// Finds an order that explains the reads of one process, or of all processes if `process` is `None`. `sources` holds,
+/// for each step, the write that it is known to have read from.
 fn explain(
     problem: &Problem,
     sources: &[Option<Source>],

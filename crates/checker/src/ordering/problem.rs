@@ -13,23 +13,23 @@ pub(super) struct Step {
     pub(super) id: OperationId,
     pub(super) process: u64,
     pub(super) key: usize,
-    /// The value that it finds and the value that it leaves. Each pair of a key and a value has a number of its own, and
-    /// a key's initial value has the number of the key.
+    /// The value that the step reads, and below it the value that the step writes. Each pair of a key and a value has
+    /// its own number, and a key's initial value has the number of the key.
     pub(super) reads: Option<usize>,
     pub(super) writes: Option<usize>,
     pub(super) invoked: u32,
-    /// The place of its end, or `u32::MAX` if its outcome is unknown.
+    /// The position of the step's end, or `u32::MAX` if its outcome is unknown.
     pub(super) returned: u32,
 }
 
 impl Step {
-    /// Whether it is known to have taken effect.
+    /// Whether the step is known to have taken effect.
     pub(super) const fn is_certain(&self) -> bool {
         self.returned != u32::MAX
     }
 }
 
-/// Where a read has its value from.
+/// The source of the value that a read returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Source {
     Initial,
@@ -41,7 +41,7 @@ pub(super) enum Source {
 #[derive(Debug)]
 pub(super) struct Problem {
     pub(super) steps: Vec<Step>,
-    /// For each step, those of its process that come right before it.
+    /// For each step, the steps of the same process that directly precede it.
     pub(super) before: Vec<Vec<usize>>,
     /// The steps that write each value.
     writers: BTreeMap<usize, Vec<usize>>,
@@ -107,7 +107,7 @@ impl Problem {
         Self { steps, before, writers }
     }
 
-    /// Lists where a step can have its value from. The list is empty for a plain write.
+    /// Lists the possible sources of the value that a step read. The list is empty for a plain write.
     pub(super) fn possible_sources(&self, index: usize) -> impl Iterator<Item = Source> {
         let step = self.steps[index];
         let writers = step.reads.and_then(|value| self.writers.get(&value)).into_iter().flatten();
@@ -129,7 +129,7 @@ impl Problem {
         Some(read.id)
     }
 
-    /// Returns the source of each read that took effect and can have only one.
+    /// For each step, returns its source if it is a successful read with only one possible source.
     pub(super) fn sure_sources(&self) -> Vec<Option<Source>> {
         let only = |index: usize| {
             let mut sources = self.possible_sources(index);
@@ -140,7 +140,8 @@ impl Problem {
     }
 }
 
-/// Removes some steps, and all steps that read what a removed one wrote. If the rest contradicts itself, so does the whole.
+/// Removes a range of steps, and all steps that read a value written by a removed step. If the remaining steps
+/// contradict each other, so does the whole history.
 pub(super) fn without(steps: &[Step], range: Range<usize>) -> Vec<Step> {
     let mut kept = steps.to_vec();
     let mut gone = SortedSet::of_many(kept.drain(range).filter_map(|step| step.writes));

@@ -6,32 +6,36 @@ use super::constraints::Constraints;
 use crate::register::Exhausted;
 use crate::register::limits::SearchBudget;
 
-/// The beginning of an order, with what follows from it.
+/// A partial order under construction, and the search state that follows from it.
 struct Prefix<'search> {
     constraints: &'search Constraints<'search>,
-    /// The steps, each with the value that its key had before it.
+    /// The steps placed so far, each with the previous value of its key.
     order: Vec<(usize, usize)>,
-    /// A bit for each step in the order, and then the value of each key.
+    /// A bit set of the placed steps, followed by the current value of each key.
     state: Vec<u64>,
+    /// The index in `state` at which the values of the keys begin.
     first_value: usize,
-    /// For each step, the number of steps that it still waits for.
+    /// For each step, the number of its predecessors that are not placed yet.
     waiting: Vec<u32>,
-    /// The steps that wait for none, each after the place at which its history suggests it.
+    /// The unplaced steps whose predecessors are all placed, sorted by the position at which they returned.
     ready: BTreeSet<(u32, usize)>,
-    /// For each value, the numbers of the needed reads and of the writes that are not in the order yet.
+    /// For each value, the number of required reads of it that are not placed yet.
     readers: Vec<u32>,
+    /// For each value, the number of writes of it that are not placed yet.
     writers: Vec<u32>,
+    /// The number of required steps that are not placed yet.
     needed: usize,
 }
 
-/// A point of the search with several writes that can come next.
+/// A point to which the search can backtrack, to try another write next.
 struct Fork {
+    /// The number of steps that were placed at this point.
     length: usize,
-    /// The writes that are still to be tried, the next one last.
+    /// The writes that remain to be tried, as a stack.
     untried: Vec<usize>,
 }
 
-/// Returns an order of steps by their indices, or `None` if there is none.
+/// Returns a valid order as a list of step indices, or `None` if no valid order exists.
 pub(super) fn find_order(
     constraints: &Constraints<'_>,
     budget: &mut SearchBudget,
@@ -40,7 +44,7 @@ pub(super) fn find_order(
     let mut dead_ends: BTreeSet<Vec<u64>> = BTreeSet::new();
     let mut forks: Vec<Fork> = Vec::new();
     loop {
-        // A read that finds its value changes nothing, so it never has to wait.
+        // A read of the current value changes nothing, so it can always be placed at once.
         while let Some(read) = prefix.next_read() {
             budget.spend(prefix.ready.len())?;
             prefix.push(read);
@@ -108,7 +112,7 @@ impl<'search> Prefix<'search> {
         self.next_steps(false).next()
     }
 
-    /// Lists the writes that can come next, or the other steps that can.
+    /// Lists the steps that can be placed next: either the writes, or the steps that only read.
     fn next_steps(&self, are_writes: bool) -> impl DoubleEndedIterator<Item = usize> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];
@@ -117,13 +121,13 @@ impl<'search> Prefix<'search> {
             if step.writes.is_some() != are_writes || (is_checked && step.reads != Some(value)) {
                 return false;
             }
-            // A write must not replace a value for good while a read still needs it.
+            // A write must not overwrite a value that a read still needs, unless another write can restore the value.
             let own = u32::from(is_checked && self.constraints.is_needed[index]);
             !are_writes || self.readers[value] == own || self.writers[value] > 0
         })
     }
 
-    /// Counts a step among those that are not in the order, or with -1 no longer.
+    /// Updates the counts of unplaced steps. `change` is -1 when the step is placed, and 1 when it becomes unplaced.
     fn count(&mut self, index: usize, change: i32) {
         let step = &self.constraints.problem.steps[index];
         if let Some(value) = step.writes {

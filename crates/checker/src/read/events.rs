@@ -1,4 +1,4 @@
-//! Matches the invocations and results in a file into the operations of a history.
+//! Builds a history by pairing each invocation in a file with its result.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,19 +10,20 @@ use crate::{Call, Datum, History, OperationId, Phase};
 /// An invocation that has no result yet.
 struct OpenCall {
     operation: OperationId,
+    /// The operation's ID in the file, if it has one.
     id: Option<Datum>,
     key: Datum,
     line: u32,
     time: Option<Time>,
-    /// The latest invocation among the operations that had ended before this line, with its line.
+    /// The time and line of the latest invocation among the operations that had ended before this line.
     after: Option<(Time, u32)>,
 }
 
-/// The events of a file, of which some are those of clients.
+/// The events that have been read from a file.
 #[derive(Default)]
 pub(super) struct Events {
     clients: Vec<Fields>,
-    /// The line and the process of the first event that is not a client's.
+    /// The line and the process of the first event that does not belong to a client, such as a nemesis event.
     other: Option<(u32, Datum)>,
     others: u32,
     /// The names of the fields that were ignored in events without a key.
@@ -30,7 +31,7 @@ pub(super) struct Events {
 }
 
 impl Events {
-    /// Adds the event of a line.
+    /// Adds the event on a line of the file.
     pub(super) fn add(&mut self, line: u32, datum: Datum) -> Result<(), ReadError> {
         match Fields::new(line, datum).map_err(|problem| ReadError { line, problem })? {
             Ok(mut fields) => {
@@ -45,7 +46,7 @@ impl Events {
         Ok(())
     }
 
-    /// Matches the events into a history. Operations without a result have an unknown outcome.
+    /// Pairs the events into the operations of a history. Operations without a result have an unknown outcome.
     pub(super) fn into_history(mut self, order: EventOrder) -> Result<RecordedHistory, ReadError> {
         if self.clients.is_empty() {
             return Err(self.no_operations());
@@ -57,14 +58,14 @@ impl Events {
         }
         let keys_in_values = keys_in_values(&self.clients)?;
         let mut builder = Builder {
-            // Few files need the identities of operations that have ended.
+            // Few files have read-modify-writes, and only those files need the IDs of ended operations.
             has_modifications: self.clients.iter().any(|fields| fields.modifies.is_some()),
             ..Builder::default()
         };
         for mut fields in self.clients {
             let line = fields.line;
             let (key, value) = if keys_in_values {
-                // The value of a failed operation may be anything: often it is the reason.
+                // A failed operation's value need not be a pair. Often it is the reason for the failure.
                 fields.split_value().map_or((None, None), |(key, value)| (Some(key), Some(value)))
             } else {
                 (fields.key.take(), fields.value.take())
@@ -87,7 +88,7 @@ impl Events {
                 problem: "this event has no time to sort it by".to_owned(),
             });
         }
-        // Every time is a finite number or a text, so any two can be compared.
+        // Every time is a finite number or a string, so any two times can be compared.
         self.clients
             .sort_by(|one, other| one.time.partial_cmp(&other.time).unwrap_or(Ordering::Equal));
         Ok(())
@@ -112,8 +113,8 @@ impl Events {
     }
 }
 
-/// Whether the keys are in the values, as `[key value]`: then every invocation has such a value, also that of
-/// a read, whose value is not known yet.
+/// Whether the file puts each key inside the value, as `[key value]`. In such a file every invocation has a pair, even
+/// a read whose result is not known yet.
 fn keys_in_values(events: &[Fields]) -> Result<bool, ReadError> {
     let invocations = events.iter().filter(|event| event.phase == Phase::Invoke);
     let places: Vec<(KeyPlace, u32)> =
@@ -137,21 +138,25 @@ fn keys_in_values(events: &[Fields]) -> Result<bool, ReadError> {
 #[derive(Default)]
 struct Builder {
     history: History<Datum, Datum>,
+    /// The line of each operation's invocation.
     lines: Vec<u32>,
+    /// The operations of each process that have no result yet.
     open: BTreeMap<u64, Vec<OpenCall>>,
-    /// The lines of the last operation of each process that has a result: its invocation and its result.
+    /// For each process, the invocation line and the result line of its last ended operation.
     ended: BTreeMap<u64, (u32, u32)>,
-    /// The numbers of the processes that have names.
+    /// The numbers assigned to the processes that the file identifies by name.
     names: BTreeMap<Datum, u64>,
+    /// Whether any write in the file is part of a read-modify-write.
     has_modifications: bool,
-    /// The latest operation of each identity, if there are writes that refer to these.
+    /// The latest operation with each ID. It is filled only if the file has read-modify-writes.
     by_id: BTreeMap<Datum, OperationId>,
-    /// The latest invocation among the operations that have ended, with its line.
+    /// The time and line of the latest invocation among the operations that have ended.
     latest: Option<(Time, u32)>,
 }
 
 impl Builder {
-    /// Returns the number of a process. Those that have none in the file are numbered from the greatest down.
+    /// Returns the number of a process. Named processes get numbers from `i64::MAX` downwards, to avoid the numbers
+    /// that the file uses.
     fn number(&mut self, process: Datum) -> u64 {
         if let Datum::Int(number @ 0..) = process {
             return number as u64;
@@ -193,7 +198,7 @@ impl Builder {
         Ok(())
     }
 
-    /// Records that a write modifies the result of the read with this identity.
+    /// Records that a write modifies the result of the read with the given ID.
     fn modify(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
         if let Some(read) = self.by_id.get(read) {
             self.history.modifies(write, *read);
@@ -273,8 +278,8 @@ impl Builder {
         Ok(())
     }
 
-    /// Refuses an operation that stands after another one, but had ended by its time before that one began. Less disorder
-    /// is usual, because a program takes the time of an event a moment before it writes the line.
+    /// Rejects an operation that is listed after another operation but, by the timestamps, ended before that operation
+    /// began. Smaller disagreements are normal, because a program reads the clock shortly before it writes the line.
     fn check_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {
         if let (Some((began, other)), Some(end)) = (&call.after, end)
             && end < began
@@ -292,7 +297,7 @@ impl Builder {
         Ok(())
     }
 
-    /// Returns the place of the open operation that a result belongs to.
+    /// Returns the index, among a process's open operations, of the operation that a result belongs to.
     fn find(
         &mut self,
         process: u64,
@@ -313,7 +318,7 @@ impl Builder {
             (Some(_), Some(_), _) => {
                 Err(format!("this result matches several open operations of process {}", name()))
             }
-            // What looks like a key may be the reason of a failure.
+            // In a failed result, the apparent key may really be the reason for the failure.
             (None, _, [_]) if id.is_none() && phase != Phase::Ok => Ok(0),
             (None, _, [it]) if id.is_none() => Err(format!(
                 "this is a result for key {}, but process {} invoked an operation on key {} on line {}",

@@ -4,18 +4,18 @@ use std::collections::BTreeMap;
 
 use crate::{Call, Datum, Phase};
 
-/// A function of a register.
+/// The kind of operation that an event's `f` field names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Function {
     Read,
     Write,
-    /// A write of nothing.
+    /// A write of `nil`.
     Delete,
     Cas,
 }
 
 impl Function {
-    /// Returns the function with a name in lower case, or `None` if no register has it.
+    /// Looks up a function by its lower-case name. Returns `None` if it is not an operation on a register.
     fn named(name: &str) -> Option<Self> {
         Some(match name {
             "read" | "get" | "r" => Self::Read,
@@ -43,24 +43,24 @@ impl Function {
     }
 }
 
-/// The place of an operation's key.
+/// The location of the key within an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum KeyPlace {
-    /// A field of its own.
+    /// The key has its own field.
     Field,
-    /// The value, if that is a key and a value: `[key value]`, or `[key [from to]]` and `[key from to]` for a
-    /// cas.
+    /// The key is inside the value: `[key value]`, or for a cas `[key [from to]]` or `[key from to]`.
     Value,
-    /// None: the value is no pair.
+    /// The event has no key field, and its value is not a pair.
     Nowhere,
-    /// None: a read or a delete has no value, so that it would have to name its key.
+    /// The event is a read or a delete with neither a key field nor a value. This rules out that the file has its keys
+    /// inside the values.
     Unnamed,
 }
 
-/// Fields that Jepsen and other tools write, and that are no keys.
+/// Fields that Jepsen and other tools write, and that are known not to hold the key.
 const NO_KEYS: [&str; 7] = ["index", "error", "exception", "node", "latency", "duration", "final?"];
 
-/// The time of an event: a number in any unit, or a date in a form that sorts as a text.
+/// The time of an event: a number in any unit, or a date whose text sorts chronologically.
 #[derive(Clone, Debug, PartialEq, PartialOrd)]
 pub(super) enum Time {
     Number(f64),
@@ -89,25 +89,26 @@ pub(super) struct Fields {
     pub(super) function: Function,
     pub(super) key: Option<Datum>,
     pub(super) value: Option<Datum>,
-    /// The identity of the operation, if the file has it.
+    /// The ID of the operation, if the file has IDs.
     pub(super) id: Option<Datum>,
-    /// The identity of the read whose result a write modifies.
+    /// The ID of the read whose result this write modifies.
     pub(super) modifies: Option<Datum>,
-    /// Whether a read has found a delete beside the value.
+    /// Whether this read found a tombstone as a sibling of its value.
     pub(super) is_partial: bool,
-    /// Whether the store does not take the operation to come after all that its process had seen.
+    /// Whether the store does not order this operation after everything that its process had seen.
     pub(super) is_unordered: bool,
     pub(super) time: Option<Time>,
-    /// The names of its other fields, if it is an invocation without a key.
+    /// The names of the unrecognised fields, if this is an invocation without a key. One of them may be the key.
     pub(super) ignored: Vec<String>,
 }
 
 impl Fields {
-    /// Reads the fields of an event.
+    /// Parses the fields of an event. Returns `Ok(Err(process))` for an event that does not belong to a client, such as
+    /// a nemesis event.
     ///
     /// # Errors
     ///
-    /// `Ok(Err(process))` is an event of a process that is no client, such as a nemesis.
+    /// Returns a message for the user if the event is malformed, or is not an operation on a register.
     pub(super) fn new(line: u32, mut datum: Datum) -> Result<Result<Self, Datum>, String> {
         while let Datum::Tagged(_, inner) = datum {
             datum = *inner;
@@ -144,7 +145,7 @@ impl Fields {
         let f = name(f, "f");
         let function = f.as_ref().ok().and_then(|f| Function::named(f));
         if phase == Phase::Info && function.is_none() {
-            // A remark of a tool, as of a fault that it injected.
+            // This is a tool's log entry, for example about a fault that it injected.
             return Ok(Err(process));
         }
         if value.as_ref().is_some_and(is_transaction) {
@@ -178,7 +179,7 @@ impl Fields {
         }))
     }
 
-    /// Returns where this invocation has its key, as far as it shows.
+    /// Returns where this invocation appears to have its key.
     pub(super) fn key_place(&self) -> KeyPlace {
         let length = |datum: &Datum| if let Datum::List(list) = datum { list.len() } else { 0 };
         let is_tuple = match (&self.value, self.function) {
@@ -207,7 +208,8 @@ impl Fields {
     }
 }
 
-/// The fields of a map by their names: keywords or strings, with a namespace if all have one.
+/// An event's map, with access to its fields by name. The names are strings or keywords. Keywords may share a
+/// namespace, which is taken from the `process` field.
 struct Named {
     map: BTreeMap<Datum, Datum>,
     namespace: String,
@@ -223,7 +225,7 @@ impl Named {
         Self { map, namespace }
     }
 
-    /// Lists the names of the fields that were not taken and could be keys.
+    /// Lists the names of the remaining fields that could hold the key.
     fn rest(&self) -> Vec<String> {
         let names = self.map.keys().filter_map(|key| match key {
             Datum::Text(name) | Datum::Word(name) => Some(name.trim_start_matches(':')),
@@ -238,7 +240,7 @@ impl Named {
     }
 }
 
-/// Reads a field that must be a name, in lower case and without the colon of a keyword.
+/// Returns the text of a field that must be a name, in lower case and without a keyword's colon.
 fn name(field: Option<Datum>, name: &str) -> Result<String, String> {
     match field {
         Some(Datum::Text(word) | Datum::Word(word)) => {
@@ -254,7 +256,7 @@ fn is_nemesis(process: &Datum) -> bool {
     name.trim_start_matches(':').to_lowercase().starts_with("nemesis")
 }
 
-/// Whether a value is a list of operations, as `[[:r 1 nil] [:append 2 5]]`.
+/// Whether a value is a list of operations, such as `[[:r 1 nil] [:append 2 5]]`.
 fn is_transaction(value: &Datum) -> bool {
     let is_operation = |datum: &Datum| match datum {
         Datum::List(list) => match &list[..] {
@@ -268,7 +270,7 @@ fn is_transaction(value: &Datum) -> bool {
     matches!(value, Datum::List(list) if !list.is_empty() && list.iter().all(is_operation))
 }
 
-/// Whether a value is a map of numbers by number, as the accounts of a bank.
+/// Whether a value looks like the balances in a bank test: a map from account numbers to integers.
 fn is_balances(value: &Datum) -> bool {
     let is_number = |datum: &Datum| match datum {
         Datum::Int(_) => true,
@@ -279,7 +281,8 @@ fn is_balances(value: &Datum) -> bool {
         && map.iter().all(|(account, balance)| is_number(account) && matches!(balance, Datum::Int(_))))
 }
 
-/// Describes a function that no register has, by the object that has it.
+/// Returns the error message for a function that is not an operation on a register. If the function is well known, the
+/// message names its data type.
 fn refuse(f: &str) -> String {
     let object = match f {
         "txn" | "transaction" | "begin" | "commit" => return refusal("a transaction"),

@@ -86,8 +86,8 @@ pub struct ReadError {
 ///
 /// # Errors
 ///
-/// Names the first line that cannot be understood, or that contradicts an earlier one. A file without any
-/// client's operation is an error too, because there is nothing to judge.
+/// Names the first line that cannot be understood, or that contradicts an earlier line. A file without client
+/// operations is an error too, because there is nothing to check.
 pub fn read(bytes: &[u8]) -> Result<RecordedHistory, ReadError> {
     read_in_order(bytes, EventOrder::default())
 }

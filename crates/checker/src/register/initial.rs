@@ -23,7 +23,7 @@ pub fn presumed_initial<'history, K: Ord, V: Ord>(
     history: &'history History<K, V>,
     initial: &V,
 ) -> Option<&'history V> {
-    // The first place at which each value may have been written.
+    // The first position at which each value may have been written.
     let mut written: BTreeMap<(&K, &V), u32> = BTreeMap::new();
     for operation in history.operations().iter().filter(|it| it.may_count()) {
         if let Some(value) = operation.call.written() {

@@ -57,7 +57,7 @@ impl SearchBudget {
         Ok(())
     }
 
-    /// Counts a remembered state of `words` words, with the overhead of a tree.
+    /// Charges for storing a state of the given number of 64-bit words, plus the overhead of a tree entry.
     pub(crate) const fn remember(&mut self, words: usize) -> Result<(), Exhausted> {
         let Some(left) = self.bytes.checked_sub(8 * words as u64 + 40) else {
             return Err(Exhausted::Memory { limit_bytes: self.limits.memory_bytes });

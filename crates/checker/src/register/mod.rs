@@ -29,50 +29,49 @@ use problem::{RegisterOp, UpdateIndex, closure, problem};
 use search::SearchOutcome;
 pub use witness::{Contradiction, RegisterWitness};
 
-/// The method by which a key was judged.
+/// The algorithm that decided the verdict on a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Method {
-    /// The zone check: all written values differ and there is no cas, or the values written once contradict
-    /// each other already.
+    /// The zone check. It decides if all written values differ and there is no cas, or if the values that were written
+    /// only once already contradict each other.
     Zones,
-    /// The search for an order.
+    /// The general search for a valid order.
     Search,
 }
 
-/// The verdict on a key.
+/// The result of checking one key for linearizability.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// Some order of the operations explains every result.
     Linearizable,
-    /// No order does, and these few operations show it.
+    /// No order explains the results. The witness is a small set of operations that shows this.
     Violated(RegisterWitness),
-    /// The search reached a limit.
+    /// The search reached a limit before it could decide.
     Unknown(Exhausted),
 }
 
-/// The verdict on a key, and the method.
+/// The result of checking one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyReport<K> {
     /// The key.
     pub key: K,
-    /// The number of its operations, failed ones included.
+    /// The number of operations on the key, including failed operations.
     pub operations: u32,
-    /// The method by which it was judged.
+    /// The algorithm that decided the verdict.
     pub method: Method,
-    /// The verdict.
+    /// Whether the key was linearizable.
     pub verdict: Verdict,
 }
 
 /// The verdicts on all keys of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegisterReport<K> {
-    /// The keys, in order.
+    /// One report for each key, sorted by key.
     pub keys: Vec<KeyReport<K>>,
 }
 
 impl<K> RegisterReport<K> {
-    /// Whether the whole history is linearizable, or `None` if that is unknown for some key and no other
-    /// key is violated.
+    /// Whether the whole history is linearizable. Returns `None` if no key is violated but some key is undecided.
     pub fn is_linearizable(&self) -> Option<bool> {
         match (self.witness(), self.exhausted()) {
             (Some(_), _) => Some(false),
@@ -81,7 +80,7 @@ impl<K> RegisterReport<K> {
         }
     }
 
-    /// Returns the smallest witness against any key, with the key.
+    /// Returns the smallest witness of a violation on any key, with that key.
     pub fn witness(&self) -> Option<(&K, &RegisterWitness)> {
         let witnesses = self.keys.iter().filter_map(|report| match &report.verdict {
             Verdict::Violated(witness) => Some((&report.key, witness)),
@@ -99,7 +98,7 @@ impl<K> RegisterReport<K> {
     }
 }
 
-/// Judges every key of a history, with `initial` as the first value of all registers.
+/// Checks every key of a history for linearizability. `initial` is the initial value of every register.
 pub fn check<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -110,7 +109,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
     RegisterReport { keys: reports.collect() }
 }
 
-/// Judges every key by the search, even if the zone check could, to compare the two.
+/// Like [`check`], but always uses the search, even where the zone check applies. Use it to compare the two algorithms.
 pub fn check_by_search<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -170,7 +169,7 @@ fn decide(ops: &[RegisterOp], method: Method, meter: &mut SearchBudget) -> Decis
     }
 }
 
-/// Removes operations from broken ones as long as the rest is broken. Returns whether the result is
+/// Shrinks a set of operations that is not linearizable, for as long as it stays so. Also returns whether the result is
 /// minimal.
 fn smallest(
     whole: &UpdateIndex,
@@ -194,11 +193,11 @@ fn smallest(
     (ops, is_minimal)
 }
 
-/// Returns the shortest prefix of broken operations that is broken too, with the updates of all values that
-/// it observes.
+/// Returns the shortest prefix of a non-linearizable list of operations that is itself not linearizable. The result
+/// also includes the updates of every value that the prefix observes.
 ///
-/// Linearizability is closed under prefixes, so operations that begin after the first return that no order
-/// can pass do not matter, unless their values are needed to keep the part sound.
+/// Linearizability is closed under prefixes. So operations that begin after the first unexplainable return do not
+/// matter, unless they wrote a value that the prefix observes.
 fn shortest_prefix(
     ops: &[RegisterOp],
     mut is_broken: impl FnMut(&[RegisterOp]) -> bool,

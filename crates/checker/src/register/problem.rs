@@ -1,4 +1,4 @@
-//! The input of both checkers: the operations on one key, with numbers for values.
+//! The input of the zone check and of the search: the operations on one key, with each value replaced by a number.
 
 use ringside_sorted::SortedSet;
 use ringside_sorted::sort_by;
@@ -7,10 +7,10 @@ use std::ops::Range;
 
 use crate::{Call, History, OperationId};
 
-/// A value of the register, by number.
+/// The number that stands for a value of the register.
 pub(super) type ValueId = u32;
 
-/// The number of the register's first value.
+/// The number of the register's initial value.
 pub(super) const INITIAL: ValueId = 0;
 
 /// The effect of an operation that took effect or may have.
@@ -22,7 +22,7 @@ pub(super) enum Effect {
 }
 
 impl Effect {
-    /// Returns the value that it leaves, if it changes the register.
+    /// Returns the value that the operation writes, or `None` for a read.
     pub(super) const fn written(self) -> Option<ValueId> {
         match self {
             Self::Read(_) => None,
@@ -30,7 +30,7 @@ impl Effect {
         }
     }
 
-    /// Returns the value that it must find, if it observes the register.
+    /// Returns the value that the operation must find in the register, or `None` for a plain write.
     pub(super) const fn observed(self) -> Option<ValueId> {
         match self {
             Self::Read(value) | Self::Cas(value, _) => Some(value),
@@ -44,20 +44,20 @@ impl Effect {
 pub(super) struct RegisterOp {
     pub(super) id: OperationId,
     pub(super) effect: Effect,
-    /// The place of its invocation, from one.
+    /// The position of the invocation in the history, starting at one.
     pub(super) invoked: u32,
-    /// The place of its return, or [`u32::MAX`] if the outcome is unknown.
+    /// The position of the return, or [`u32::MAX`] if the outcome is unknown.
     pub(super) returned: u32,
 }
 
 impl RegisterOp {
-    /// Whether it certainly took effect.
+    /// Whether the operation certainly took effect.
     pub(super) const fn is_certain(&self) -> bool {
         self.returned != u32::MAX
     }
 }
 
-/// Lists the operations of one key in the order of their invocations, with numbers for values. Failed
+/// Lists the operations on one key in the order of their invocations, with each value replaced by a number. Failed
 /// operations and reads that never returned are left out.
 pub(super) fn problem<K, V: Ord>(
     history: &History<K, V>,
@@ -72,7 +72,7 @@ pub(super) fn problem<K, V: Ord>(
     }
     sort_by(&mut values, Ord::cmp);
     values.dedup();
-    // The initial value has the number zero, and the others keep their order after it.
+    // The initial value gets the number zero. The other values are numbered from one, in sorted order.
     let first = values.binary_search(&initial);
     let number = |value: &V| match (values.binary_search(&value), first) {
         (Ok(place), Ok(first)) if place == first => INITIAL,
@@ -94,15 +94,17 @@ pub(super) fn problem<K, V: Ord>(
     ops
 }
 
-/// The updates of a whole history, which decide whether a part of it is sound evidence against it.
+/// An index of all updates (writes and cas operations) of a key. It decides whether a subset of the operations is sound
+/// evidence against the whole history.
 ///
-/// A part of a linearizable history is linearizable too if, for each value that it observes, it holds
-/// every update that may have left that value: in the order of the whole without the other operations,
-/// all reads still find the same values. An update cannot have left the value that an operation found if
-/// it began only after that operation, or if another update in the part came entirely between the two. So
-/// if such a part is broken, the whole is.
+/// Call a subset sound if, for each value that it observes, it contains every update that may have written that value.
+/// A sound subset of a linearizable history is linearizable too: remove the other operations from a valid order, and
+/// all reads still find the same values. So if a sound subset is not linearizable, neither is the whole history.
+///
+/// An update cannot be the source of an operation's value if it began after the operation returned, or if another
+/// update in the subset came entirely between the two.
 pub(super) struct UpdateIndex {
-    /// All updates, by value and invocation.
+    /// The updates that wrote each value, in the order of their invocations.
     updates: BTreeMap<ValueId, Vec<RegisterOp>>,
 }
 
@@ -123,14 +125,15 @@ impl UpdateIndex {
         usize::from(value == INITIAL) + self.updates.get(&value).map_or(0, Vec::len)
     }
 
-    /// Removes some operations from a part, and then every one whose value the rest no longer supports.
+    /// Removes a range of operations from a subset. To keep the subset sound, it then removes every operation whose
+    /// value may have come from an update that is no longer in the subset.
     pub(super) fn without(&self, part: &[RegisterOp], range: Range<usize>) -> Vec<RegisterOp> {
         let mut part = part.to_vec();
         part.drain(range);
         loop {
             let is_in_part =
                 |op: &RegisterOp| part.binary_search_by_key(&op.id, |it| it.id).is_ok();
-            // Only values that the part observes matter, so a small part takes little time.
+            // Only the values that the subset observes matter, so a small subset takes little time.
             let observed = SortedSet::of_many(part.iter().filter_map(|op| op.effect.observed()));
             let updates = observed.iter().filter_map(|value| self.updates.get(value)).flatten();
             let omitted = OmittedUpdates::new(updates.filter(|op| !is_in_part(op)), &part);
@@ -146,8 +149,8 @@ impl UpdateIndex {
         }
     }
 
-    /// Returns the update that a part must hold to show where the value that an operation found came from:
-    /// the last one that began before the operation returned, or else the first one after that.
+    /// Returns the update that a subset must contain to show where an operation's value came from. This is the last
+    /// update of that value that began before the operation returned, or else the first later update.
     fn origin(&self, op: &RegisterOp) -> Option<&RegisterOp> {
         let updates = self.updates.get(&op.effect.observed()?)?;
         let before = updates.partition_point(|update| update.invoked < op.returned);
@@ -156,13 +159,13 @@ impl UpdateIndex {
     }
 }
 
-/// The updates that are not in a part: for each value, their beginnings in order, each with the place until
-/// which it or an earlier one may still have been the last update.
+/// The updates that a subset omits, by value. Each entry holds the position at which an update began, and the last
+/// position at which that update, or an earlier omitted update of the value, may still have been current.
 struct OmittedUpdates(BTreeMap<ValueId, Vec<(u32, u32)>>);
 
 impl OmittedUpdates {
     fn new<'ops>(gone: impl Iterator<Item = &'ops RegisterOp>, part: &[RegisterOp]) -> Self {
-        // The first end of any certain update that begins at an index or later.
+        // For each index in the subset, the earliest return of a successful update at that index or later.
         let mut first_ends = vec![u32::MAX; part.len() + 1];
         for (index, op) in part.iter().enumerate().rev() {
             let end = if op.effect.written().is_some() { op.returned } else { u32::MAX };
@@ -179,7 +182,7 @@ impl OmittedUpdates {
         Self(omitted)
     }
 
-    /// Whether one of them may have left the value that an operation found.
+    /// Whether an omitted update may have written the value that an operation found.
     fn may_explain(&self, op: &RegisterOp) -> bool {
         let updates = op.effect.observed().and_then(|value| self.0.get(&value));
         updates.is_some_and(|updates| {
@@ -189,13 +192,13 @@ impl OmittedUpdates {
     }
 }
 
-/// Returns the number of values, the initial one included.
+/// Returns the number of values, including the initial value.
 pub(super) fn count_values(ops: &[RegisterOp]) -> usize {
     let values = ops.iter().flat_map(|op| [op.effect.written(), op.effect.observed()]).flatten();
     values.max().unwrap_or(INITIAL) as usize + 1
 }
 
-/// Returns the chosen operations with every update of a value that one of them observes, transitively.
+/// Returns the chosen operations and, transitively, every update that wrote a value that they observe.
 pub(super) fn closure(
     ops: &[RegisterOp],
     is_chosen: impl Fn(&RegisterOp) -> bool,

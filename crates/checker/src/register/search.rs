@@ -2,26 +2,26 @@
 //! Gong, "Testing and Verifying Concurrent Objects", 1993), which remembers visited states (Lowe,
 //! "Testing for Linearizability", 2017, section 4).
 //!
-//! The remaining events are a list. An operation whose invocation is before the first return may come
-//! next; taking it removes it from the list, and a dead end puts it back. Some facts about registers
-//! prune the tree, and none of them loses a linearization:
+//! The remaining events form a doubly linked list. An operation may come next if its invocation is before the first
+//! return in the list. Taking an operation removes it from the list, and backtracking puts it back. Four rules prune
+//! the search without losing any linearization:
 //!
-//! - A read that may come next and fits comes next: it changes nothing, and no operation waits for it.
-//! - An update of unknown outcome is only taken if an operation finds its value next; otherwise it may as
+//! - A read of the current value is taken as soon as it may come next, because it changes nothing.
+//! - An update of unknown outcome is taken only if the next operation observes its value. Otherwise the update might as
 //!   well never take effect.
-//! - Of several equal updates that may come next, the one that returns first comes first: in an order that has
-//!   them the other way round they can be exchanged. So writes of few values that all overlap have no more states
-//!   than there are counts of each value, and not one for each set of writes.
-//! - Two paths to the same set of taken operations and the same value are equivalent: only the first is
+//! - If several equal updates may come next, only the update that returns first is tried, because equal updates can be
+//!   swapped. So for overlapping writes of a few values, the search visits one state for each count of each value, not
+//!   one for each set of writes.
+//! - Two paths that reach the same set of taken operations and the same value are equivalent, so only the first path is
 //!   followed.
 //!
-//! Three more look ahead, at the remaining operations that find a value and those that write it:
+//! Three more rules look ahead, at the remaining operations that observe or write each value:
 //!
-//! - A value is not overwritten if a remaining operation finds it and returns before any other update writes it
-//!   again. If all values are written once, that leaves almost no choice; if there are few values, it shows a
-//!   stale read before the search has tried every order of what overlaps it.
-//! - A write of a value that no remaining operation finds comes next as soon as none finds the current one.
-//! - All values that no remaining operation finds are equivalent.
+//! - A value is not overwritten if a remaining operation observes it and returns before any other update can write it
+//!   again. If every value is written once, this leaves almost no choice. If there are few values, it reveals a stale
+//!   read before the search has tried every order of the overlapping operations.
+//! - If no remaining operation observes the current value, a write of another unobserved value is taken at once.
+//! - All values that no remaining operation observes are equivalent.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,22 +35,22 @@ use super::remaining::Remaining;
 pub(super) enum SearchOutcome {
     /// There is an order that explains all results.
     Explained,
-    /// There is none.
+    /// No order explains all results.
     DeadEnd(DeadEnd),
     /// The search reached a limit.
     Exhausted(Exhausted),
 }
 
-/// The furthest point of a search.
+/// The furthest point that a failed search reached.
 #[derive(Debug, Default)]
 pub(super) struct DeadEnd {
-    /// The place of the return that no order could pass.
+    /// The position of the return that no order could get past.
     pub(super) place: u32,
-    /// The furthest order, recorded only for histories short enough to be read by people.
+    /// The order that got furthest. It is recorded only for histories short enough for a person to read.
     pub(super) order: Vec<RegisterOp>,
 }
 
-/// The longest history whose furthest order is recorded.
+/// The maximum number of operations for which the furthest order is recorded.
 const FEW: usize = 64;
 
 /// Searches for an order that explains all results.
@@ -58,8 +58,8 @@ pub(super) fn search(ops: &[RegisterOp], meter: &mut SearchBudget) -> SearchOutc
     search_with(ops, true, meter)
 }
 
-/// Searches for the same, and for the furthest order: it does not look ahead, or it would stop before the
-/// operation that cannot come next. For few operations.
+/// Searches without looking ahead, to find the order that gets furthest. Looking ahead would abandon that order before
+/// it reaches the operation that fails. Use this only for a few operations.
 pub(super) fn furthest(ops: &[RegisterOp], meter: &mut SearchBudget) -> SearchOutcome {
     search_with(ops, false, meter)
 }
@@ -74,8 +74,8 @@ fn search_with(ops: &[RegisterOp], looks_ahead: bool, meter: &mut SearchBudget) 
     Search::new(&ops, looks_ahead).run(meter)
 }
 
-/// The head of the list. The invocation of operation `i` is entry `2 * i + 1`, and its return the one
-/// after that.
+/// The head of the linked list. The invocation of operation `i` is entry `2 * i + 1`, and its return is entry
+/// `2 * i + 2`.
 const HEAD: usize = 0;
 
 const fn call_entry(op: usize) -> usize {
@@ -89,18 +89,18 @@ const fn return_entry(op: usize) -> usize {
 /// A choice of the next update, with the state to restore when it is undone.
 struct Choice {
     op: usize,
-    /// The previous value.
+    /// The register's value before the update.
     value: ValueId,
-    /// Whether the previous value still had to be found.
+    /// Whether an operation still had to observe that value.
     owed: bool,
-    /// The number of operations taken before it.
+    /// The number of operations that were taken before the update.
     taken: usize,
 }
 
-/// The update that comes first of all equal ones.
+/// Among equal updates that may come next, the update that returns first.
 #[derive(Clone, Copy, Default)]
 struct FirstOfKind {
-    /// The round in which it was determined: in a later one there is no such update.
+    /// The round in which this entry was set. An entry from an earlier round is out of date.
     round: u64,
     op: usize,
 }
@@ -108,31 +108,34 @@ struct FirstOfKind {
 struct Search<'ops> {
     ops: &'ops [RegisterOp],
     looks_ahead: bool,
+    /// The operations that are not taken yet.
     left: Remaining<'ops>,
+    /// For each entry of the linked list, the next entry.
     next: Vec<usize>,
     previous: Vec<usize>,
-    /// The number of each operation's effect: equal updates have the same.
+    /// For each operation, a number that identifies its effect. Equal updates have the same kind.
     kind: Vec<usize>,
-    /// The update of each kind that returns first, of those that may come next.
+    /// For each kind, the update that returns first among the updates that may come next.
     first: Vec<FirstOfKind>,
-    /// The number of times that the first ones were determined.
+    /// The number of times that the first update of each kind has been determined.
     round: u64,
-    /// The bit of each operation in `done`, or in `unsure` for those of unknown outcome.
+    /// For each operation, its index in one of the two bit sets below.
     bit: Vec<usize>,
-    /// The taken operations that are certain, as bits.
+    /// A bit set of the taken operations that certainly took effect.
     done: Vec<u64>,
-    /// All words of `done` before this one are full.
+    /// The number of leading words of that bit set in which every bit is set.
     full: usize,
-    /// The taken operations of unknown outcome, as bits.
+    /// A bit set of the taken operations whose outcome is unknown.
     unsure: Vec<u64>,
     /// The taken operations, in order.
     taken: Vec<usize>,
     /// The number of operations that certainly took effect.
     certain: usize,
-    /// The number of them that are not taken yet.
+    /// The number of those operations that are not taken yet.
     certain_left: usize,
+    /// The register's current value.
     value: ValueId,
-    /// Whether the value was written by an update of unknown outcome and no operation has found it yet.
+    /// Whether an update of unknown outcome wrote the current value, and no operation has observed the value yet.
     owed: bool,
     seen: BTreeSet<Box<[u64]>>,
     furthest: DeadEnd,
@@ -226,14 +229,15 @@ impl<'ops> Search<'ops> {
         SearchOutcome::Explained
     }
 
-    /// Determines the first update of each kind among those that may come next, and returns the first entry.
+    /// Determines the first update of each kind among the updates that may come next. Returns the first entry of the
+    /// list.
     fn begin_choice(&mut self) -> usize {
         self.round += 1;
         let mut entry = self.next[HEAD];
         while entry != HEAD && entry % 2 == 1 {
             let op = entry / 2;
             let first = &mut self.first[self.kind[op]];
-            // Of those of unknown outcome, the one that began first counts.
+            // Updates of unknown outcome tie, so the update that began first stays.
             if first.round < self.round || self.ops[op].returned < self.ops[first.op].returned {
                 *first = FirstOfKind { round: self.round, op };
             }
@@ -252,14 +256,14 @@ impl<'ops> Search<'ops> {
         fits && self.first[self.kind[op]].op == op && (!self.looks_ahead || self.is_promising(op))
     }
 
-    /// Whether the remaining operations may still find their values after an update.
+    /// Whether the remaining operations can still observe their values if this update is taken.
     fn is_promising(&self, op: usize) -> bool {
         let Some(written) = self.ops[op].effect.written() else { return true };
         (written == self.value || self.left.may_overwrite(self.value, op))
             && (self.ops[op].is_certain() || self.left.is_found(written))
     }
 
-    /// Whether a write replaces a value that no remaining operation finds with another such value.
+    /// Whether an operation is a successful write that replaces one unobserved value with another unobserved value.
     fn is_idle(&self, op: RegisterOp) -> bool {
         let is_over = |value: ValueId| !self.left.is_found(value);
         match op.effect {
@@ -268,7 +272,7 @@ impl<'ops> Search<'ops> {
         }
     }
 
-    /// Takes an update and the reads that fit afterwards, and returns whether the state is new.
+    /// Takes an update, and then all operations that need no choice. Also returns whether the resulting state is new.
     fn choose(&mut self, op: usize, meter: &mut SearchBudget) -> Result<(Choice, bool), Exhausted> {
         let choice = Choice { op, value: self.value, owed: self.owed, taken: self.taken.len() };
         self.lift(op);
@@ -284,12 +288,12 @@ impl<'ops> Search<'ops> {
         Ok((choice, is_new))
     }
 
-    /// Takes every read that may come next and fits, and every write that may come next without loss.
+    /// Takes the operations that need no choice: reads of the current value, and writes that no operation observes.
     fn take_what_is_free(&mut self, meter: &mut SearchBudget) -> Result<(), Exhausted> {
         loop {
             let before = self.taken.len();
             self.pass(meter)?;
-            // A read may have been the last one to find the current value.
+            // Repeat, because a read that was just taken may have been the last observer of the current value.
             if !self.looks_ahead || self.taken.len() == before {
                 return Ok(());
             }
@@ -308,7 +312,7 @@ impl<'ops> Search<'ops> {
                 self.lift(entry / 2);
                 self.value = op.effect.written().unwrap_or(self.value);
             }
-            // A removed entry still links to the one after it, unless that was its own return.
+            // A removed entry still links to its successor, but that may be its own return, which is removed too.
             entry = self.next[entry];
             while entry != HEAD && self.left.is_taken((entry - 1) / 2) {
                 entry = self.next[entry];
@@ -334,8 +338,7 @@ impl<'ops> Search<'ops> {
         }
     }
 
-    /// Undoes a choice: puts back all operations taken with it, the last first, so that the list is as
-    /// before.
+    /// Undoes a choice. The operations are put back in reverse order, which restores the links of the list.
     fn take_back(&mut self, choice: &Choice) {
         while self.taken.len() > choice.taken {
             let Some(op) = self.taken.pop() else { break };
@@ -366,9 +369,9 @@ impl<'ops> Search<'ops> {
         self.previous[next] = entry;
     }
 
-    /// Packs the state that the rest of the search depends on: the value, if a remaining operation finds
-    /// it, and the taken operations. Leading full words and trailing empty words are left out, so that a
-    /// long history costs no more than a short one.
+    /// Packs the state that the rest of the search depends on: the taken operations, and the current value if a
+    /// remaining operation observes it. Leading full words and trailing empty words of the bit set are left out, so
+    /// that a state of a long history is no larger than a state of a short history.
     fn state(&self) -> Box<[u64]> {
         let total = self.certain - self.certain_left;
         let mut counted = self.full * 64;
@@ -385,7 +388,7 @@ impl<'ops> Search<'ops> {
         head.into_iter().chain(self.unsure.iter().copied()).chain(words).collect()
     }
 
-    /// Records how far this order came: up to the return of an operation that could not be placed.
+    /// Records the current order if it got further than any earlier order. `entry` is the return that blocks it.
     fn note_return(&mut self, entry: usize) {
         let Some(op) = entry.checked_sub(1).map(|it| self.ops[it / 2]) else { return };
         if op.returned > self.furthest.place {

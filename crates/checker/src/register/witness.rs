@@ -10,61 +10,63 @@ use crate::{Call, History, Operation, OperationId};
 
 /// Operations of one key that no order explains, whatever the other operations are.
 ///
-/// They are a history of their own that is not linearizable, and sound evidence against the whole: each
-/// value that one of them found comes with its last write, and every other write of it is included too
-/// unless it began too late or was certainly overwritten. If the witness is minimal, removing any one of
-/// them, with the operations whose values are then unsupported, leaves a linearizable history.
+/// The operations form a smaller history that is not linearizable, and they are sound evidence against the whole
+/// history. For each value that they observe, the witness includes the last write of that value. It also includes every
+/// other write of the value, unless that write began too late or was certainly overwritten.
+///
+/// If the witness is minimal, it becomes linearizable when any one operation is removed, together with the operations
+/// that depend on that operation's value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegisterWitness {
     /// The operations, in the order of their invocations.
     pub operations: Vec<OperationId>,
-    /// The contradiction between them.
+    /// The way in which the operations contradict each other.
     pub contradiction: Contradiction,
     /// The contradiction as a sentence, without its full stop.
     pub why: String,
-    /// Whether the limits were enough to try to remove each operation.
+    /// Whether the search limits allowed trying to remove each operation.
     pub is_minimal: bool,
 }
 
 /// The contradiction in a witness.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Contradiction {
-    /// A read of a value that was never written.
+    /// A read returned a value that was never written.
     NeverWritten {
         /// The read.
         read: OperationId,
-        /// A failed write of the value, which must never be seen.
+        /// A failed write of that value, if there is one. A failed write must never be visible.
         failed: Option<OperationId>,
     },
-    /// A read that ended before the only write of its value began.
+    /// A read ended before the only write of its value began.
     BeforeItsWrite {
         /// The read.
         read: OperationId,
         /// The write.
         write: OperationId,
     },
-    /// Two values that each precede the other, which no other write of them explains.
+    /// Two values, A and B, must each have come before the other, and no other write of A or B explains this.
     TwoOrders {
-        /// An operation of the one value, or `None` if the register began with it.
+        /// An operation on value A, or `None` if A is the initial value.
         first: Option<OperationId>,
-        /// An operation of the other value, which began after `first` had ended.
+        /// An operation on value B that began after `first` had ended.
         then: OperationId,
-        /// An operation of the other value, which ended before `again` began.
+        /// An operation on value B that ended before `again` began.
         second: OperationId,
-        /// Another operation of the one value.
+        /// An operation on value A that began after `second` had ended.
         again: OperationId,
     },
-    /// No order explains all results, and no two values alone are the reason.
+    /// No order explains all results, and the contradiction cannot be reduced to two values.
     NoOrder {
-        /// The furthest order that explains its own results.
+        /// The valid partial order that gets furthest.
         order: Vec<OperationId>,
-        /// The operation that must come next and cannot.
+        /// The operation that must come next but cannot.
         stuck: Option<OperationId>,
     },
 }
 
 impl RegisterWitness {
-    /// Explains broken operations.
+    /// Builds the witness for operations that are not linearizable.
     pub(super) fn new<K: PartialEq, V: Ord + Display>(
         history: &History<K, V>,
         initial: &V,
@@ -88,7 +90,7 @@ impl RegisterWitness {
     }
 }
 
-/// The explanation of a witness, and what it is made of.
+/// The data needed to explain a witness in English.
 struct WitnessText<'history, K, V> {
     history: &'history History<K, V>,
     initial: &'history V,
@@ -116,7 +118,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
         let operation = &self.history.operations()[read.id.0 as usize];
         let wrote =
             |call: &Call<V>| call.written().is_some_and(|it| Some(it) == operation.call.observed());
-        // A write that began after the read cannot be its origin, failed or not.
+        // A write that began after the read ended cannot be the source of its value, whether it failed or not.
         let is_origin = |it: &Operation<K, V>| {
             it.key == operation.key
                 && !it.may_count()

@@ -1,11 +1,11 @@
 //! The zone check of Gibbons and Korach ("Testing Shared Memories", 1997, section 4.1). It decides in O(n log n) time
 //! whether a register is linearizable, if all its written values differ.
 //!
-//! A write and the reads that returned its value are a cluster; in a linearization they are consecutive.
-//! By the first end of one of them, the value had certainly been written; at the last beginning of one of
-//! them it had certainly not yet been overwritten. If the first is before the second, the register has
-//! the value all the time between (a forward zone); otherwise it has the value at some time between the
-//! second and the first (a backward zone):
+//! A write and the reads that returned its value form a cluster. In a linearization, the operations of a cluster are
+//! consecutive. The value had certainly been written by the cluster's first end, and had certainly not been overwritten
+//! at the cluster's last beginning. If the first end is before the last beginning, the register holds the value for the
+//! whole interval between them (a forward zone). Otherwise it holds the value at some time in that interval (a backward
+//! zone):
 //!
 //! ```text
 //!   |--write 1--|                        |--read 1--|
@@ -16,9 +16,9 @@
 //!                 [---------]                          a backward zone of 3: it lies within, a violation
 //! ```
 //!
-//! The paper has completed operations only. A write whose outcome is unknown fits in: it never ends, so if
-//! its value was never read, its zone has no end and lies in no other; and if it was, the first end is a
-//! read's, before which the write must have taken effect anyway.
+//! The paper covers only completed operations. Here a write of unknown outcome is treated as a write that never ends.
+//! If its value was never read, its zone has no end and so lies within no other zone. If its value was read, the
+//! cluster's first end is the end of a read, and the write must have taken effect before then anyway.
 
 use ringside_sorted::{sort_by_key, sort_few_by_key};
 
@@ -31,31 +31,31 @@ pub(super) enum ZoneConflict {
     NeverWritten { read: RegisterOp },
     /// A read that ended before the write of its value began.
     BeforeItsWrite { read: RegisterOp, write: RegisterOp },
-    /// Two values that each precede the other.
+    /// Two values that must each have come before the other.
     TwoOrders(ZonePair),
 }
 
-/// Two clusters, and the operations that put each before the other.
+/// The operations that put each of two clusters, A and B, before the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ZonePair {
-    /// The first of the one cluster to end, or `None` for the initial value, which was there from the start.
+    /// The first operation of A to end, or `None` if A belongs to the initial value.
     pub(super) first: Option<RegisterOp>,
-    /// One of the other cluster that began after that.
+    /// An operation of B that began after `first` ended.
     pub(super) then: RegisterOp,
-    /// The first of the other cluster to end.
+    /// The first operation of B to end.
     pub(super) second: RegisterOp,
-    /// One of the one cluster that began after that.
+    /// An operation of A that began after `second` ended.
     pub(super) again: RegisterOp,
 }
 
-/// Whether the zone check can judge these operations: there is no cas, and no two writes, the initial
-/// value counted as one, wrote the same value.
+/// Whether the zone check can decide these operations: there is no cas, and no value was written twice. The initial
+/// value counts as written once.
 pub(super) fn applies(ops: &[RegisterOp]) -> bool {
     apart(ops).into_iter().all(|is_apart| is_apart)
 }
 
-/// Returns for each value whether it was written at most once, the initial value counted as written, and
-/// by no cas.
+/// Returns, for each value, whether it was written at most once and never by a cas. The initial value counts as written
+/// once.
 fn apart(ops: &[RegisterOp]) -> Vec<bool> {
     let mut is_apart = vec![true; count_values(ops)];
     let mut is_written = vec![false; is_apart.len()];
@@ -92,12 +92,12 @@ impl Cluster {
         }
     }
 
-    /// Returns the place by which the value had been written.
+    /// Returns the position by which the value had certainly been written.
     fn end(&self) -> u32 {
         if self.is_initial { 0 } else { self.first_to_end.map_or(u32::MAX, |op| op.returned) }
     }
 
-    /// Returns the place until which it had not been overwritten.
+    /// Returns the position until which the value had certainly not been overwritten.
     fn begin(&self) -> u32 {
         self.last_to_begin.map_or(0, |op| op.invoked)
     }
@@ -113,8 +113,8 @@ impl Cluster {
     }
 }
 
-/// Judges operations that it [`applies`] to. Returns the operations of the smallest contradiction that it
-/// finds.
+/// Checks operations to which the zone check [`applies`]. Returns the operations of the smallest contradiction found,
+/// or `None` if they are linearizable.
 pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let clusters = match clusters(ops) {
         Ok(clusters) => clusters,
@@ -126,8 +126,8 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let mut clashes: Vec<Vec<RegisterOp>> =
         overlapping.map(|pair| union(pair[0], pair[1])).collect();
     if clashes.is_empty() {
-        // The forward zones are disjoint, so only the last one to begin before a backward zone can
-        // contain it.
+        // The forward zones are disjoint, so a backward zone can lie only within the last forward zone that begins
+        // before it.
         for inner in clusters.iter().filter(|it| !it.is_forward()) {
             let after = forward.partition_point(|outer| outer.end() < inner.begin());
             let outer = after.checked_sub(1).map(|index| forward[index]);
@@ -139,7 +139,8 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     clashes.into_iter().min_by_key(Vec::len)
 }
 
-/// Groups operations into clusters, by value. A read without a write before it is a contradiction.
+/// Groups operations into clusters, by value. If a read has no write, or ended before its write began, returns the
+/// operations of that contradiction as the error.
 fn clusters(ops: &[RegisterOp]) -> Result<Vec<Cluster>, Vec<RegisterOp>> {
     let mut clusters = vec![Cluster::default(); count_values(ops)];
     clusters[INITIAL as usize].is_initial = true;
@@ -169,12 +170,12 @@ fn union(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
     ops
 }
 
-/// Searches for a contradiction among the values that were written at most once and by no cas, in
-/// operations that the check need not apply to as a whole.
+/// Runs the zone check on only those values that were written at most once and never by a cas. This works even if the
+/// zone check does not apply to the operations as a whole.
 ///
-/// The operations on those values must be linearizable by themselves: remove everything else from an order
-/// that explains all results, and each read still follows its write. So a contradiction is a violation of
-/// the whole; without one, nothing is known yet.
+/// The operations on those values must be linearizable by themselves: if all other operations are removed from a valid
+/// order, each read still follows its write. So a contradiction among them is a violation of the whole history. Finding
+/// no contradiction proves nothing.
 pub(super) fn refute(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let is_apart = apart(ops);
     let concerns = |op: &&RegisterOp| {
@@ -184,8 +185,8 @@ pub(super) fn refute(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     check(&ops.iter().filter(concerns).copied().collect::<Vec<_>>())
 }
 
-/// Returns the contradiction in a few operations that [`check`] found broken. The two values of a pair are
-/// in the order in which their clusters began.
+/// Classifies the contradiction in the few operations that [`check`] returned. In a pair, cluster A is the cluster
+/// whose value had certainly been written first.
 pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
     let clusters = match clusters(ops) {
         Ok(clusters) => clusters,

@@ -24,7 +24,7 @@ use crate::{Completion, History, OperationId};
 #[derive(Clone, Copy)]
 struct Earlier {
     returned: u32,
-    /// The place where the write of the version began.
+    /// The position at which the write of the version began.
     began: u32,
     id: OperationId,
     /// The write of the version.

@@ -1,9 +1,9 @@
 //! The four session guarantees (Terry, Demers, Petersen, Spreitzer, Theimer and Welch, "Session
 //! Guarantees for Weakly Consistent Replicated Data", 1994), for registers.
 //!
-//! A session is a process. Within one, an operation *precedes* another on the same key if it ended, and
-//! took effect, before the other began. A version is a value that was written, or the one that the
-//! register began with. Writing `x <= y` for "y is x or comes after it", the guarantees are:
+//! A session is a process. Within a session, an operation *precedes* another operation on the same key if it took
+//! effect and ended before the other began. A version is a written value or the register's initial value. Writing
+//! `x <= y` for "y is x or comes after it", the guarantees are:
 //!
 //! | guarantee | when in one session | there must be |
 //! |---|---|---|
@@ -37,7 +37,7 @@
 //! key. Monotonic writes and writes follow reads also order writes on different keys, which [`check`] checks as well: a
 //! session that has seen a write must see the earlier writes on the other keys.
 //!
-//! # Values that do not name one write
+//! # Values that were written more than once
 //!
 //! A delete writes "no value", and there may be many deletes. If a read's value could come from several writes,
 //! [`check`] reports a broken guarantee only if it is broken for all of them. Otherwise the guarantee holds if it holds
@@ -67,18 +67,18 @@ pub use with_version_order::check_with_version_order;
 /// One of the four guarantees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Guarantee {
-    /// A session's reads show its own earlier writes, or newer ones.
+    /// A session's reads return its own earlier writes, or newer versions.
     ReadYourWrites,
-    /// A session's reads do not go back.
+    /// A session never reads a version older than a version that it has already read.
     MonotonicReads,
-    /// A session's writes take effect in its own order.
+    /// A session's writes take effect in the order in which it made them.
     MonotonicWrites,
-    /// A session's writes come after what it has read.
+    /// A session's writes are ordered after the versions that it has read.
     WritesFollowReads,
 }
 
 impl Guarantee {
-    /// All of them, in the order of the paper.
+    /// All four guarantees, in the order of the paper.
     pub const ALL: [Self; 4] = [
         Self::ReadYourWrites,
         Self::MonotonicReads,
@@ -86,7 +86,7 @@ impl Guarantee {
         Self::MonotonicWrites,
     ];
 
-    /// Returns its name in English: "read your writes".
+    /// Returns the English name of the guarantee, such as "read your writes".
     pub const fn name(self) -> &'static str {
         match self {
             Self::ReadYourWrites => "read your writes",
@@ -96,7 +96,7 @@ impl Guarantee {
         }
     }
 
-    /// Returns whether the earlier operation of a pair counts as a write, and whether the later one does.
+    /// The guarantee relates an earlier and a later operation. Returns whether each of the two is a write.
     const fn is_about_writes(self) -> (bool, bool) {
         match self {
             Self::ReadYourWrites => (true, false),
@@ -106,33 +106,33 @@ impl Guarantee {
         }
     }
 
-    /// Whether it constrains the order of the versions, instead of the reads that must observe it.
+    /// Whether the guarantee constrains the order of writes. The other two guarantees constrain what reads return.
     const fn orders_versions(self) -> bool {
         self.is_about_writes().1
     }
 }
 
-/// The judgement of a guarantee.
+/// The result of checking one session guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judgement<K> {
-    /// Nothing contradicts it.
+    /// Nothing in the history contradicts the guarantee.
     Holds,
-    /// It is broken.
+    /// The guarantee is broken.
     Broken(SessionWitness<K>),
-    /// It is broken, or monotonic reads are: the history does not show which.
+    /// Either this guarantee or monotonic reads is broken, but the history does not show which.
     Contested(SessionWitness<K>),
-    /// Nothing shows that it is broken, nor that it holds.
+    /// The history does not show whether the guarantee holds.
     Undecided {
-        /// The key.
+        /// The key on which the guarantee is undecided.
         key: K,
-        /// The operation in doubt.
+        /// The operation that prevents a decision.
         read: OperationId,
         /// The reason as a sentence, without its full stop.
         why: String,
     },
 }
 
-/// The few operations that break a guarantee.
+/// A minimal set of operations that breaks a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionWitness<K> {
     /// The key of the operations.
@@ -143,22 +143,24 @@ pub struct SessionWitness<K> {
     pub why: String,
 }
 
-/// The judgements of the four guarantees.
+/// The verdicts on the four guarantees.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionReport<K> {
-    /// One judgement per guarantee, in the order of [`Guarantee::ALL`].
+    /// One verdict per guarantee, in the order of [`Guarantee::ALL`].
     pub judgements: [(Guarantee, Judgement<K>); 4],
 }
 
 impl<K> SessionReport<K> {
-    /// Returns the judgement of a guarantee.
+    /// Returns the verdict on a guarantee.
     pub fn of(&self, guarantee: Guarantee) -> &Judgement<K> {
         let [first, rest @ ..] = &self.judgements;
         rest.iter().find(|(it, _)| *it == guarantee).map_or(&first.1, |(_, judgement)| judgement)
     }
 
-    /// Whether a guarantee is kept, or `None` if that is not known. One of reads is not known to be kept while the order of the
-    /// writes is in doubt: a run that seems to break one may have broken the other.
+    /// Whether a guarantee is kept, or `None` if that is unknown.
+    ///
+    /// A read guarantee counts as kept only if both write guarantees hold too, because an apparent violation of a write
+    /// guarantee may really be a violation of the read guarantee.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let is_ordered = || {
             let of_writes = self.judgements.iter().filter(|(it, _)| it.orders_versions());
@@ -171,8 +173,8 @@ impl<K> SessionReport<K> {
         }
     }
 
-    /// Whether all four hold, or `None` if some cannot be judged and no other one is broken or contested. A
-    /// contested guarantee is one of two that do not both hold.
+    /// Whether all four guarantees hold. A contested guarantee gives `Some(false)`, because either it or monotonic
+    /// reads is broken. Returns `None` if some guarantee is undecided and none is broken or contested.
     pub fn all_hold(&self) -> Option<bool> {
         let is_bad =
             |it: &Judgement<K>| matches!(it, Judgement::Broken(_) | Judgement::Contested(_));
@@ -183,8 +185,8 @@ impl<K> SessionReport<K> {
     }
 }
 
-/// Judges the four guarantees by the history alone, with `initial` as the first value of all registers. The
-/// module's documentation describes the method.
+/// Checks the four guarantees using only the history. `initial` is the initial value of every register. The module's
+/// documentation describes the method.
 pub fn check<K: Ord + Clone + Display, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -192,8 +194,8 @@ pub fn check<K: Ord + Clone + Display, V: Ord + Display>(
     check_with_siblings(history, initial, |_| &[])
 }
 
-/// Judges the four guarantees like [`check`], in a history whose reads may have found several values at once:
-/// `siblings` returns them, or nothing for a single value.
+/// Like [`check`], for a history whose reads may have returned siblings. `siblings` splits a read's result into its
+/// siblings, and returns an empty slice for a single value.
 pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -205,7 +207,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     let keys: Vec<(&K, KeyOps)> =
         by_key.iter().map(|(key, ids)| (*key, versions(ids, Origin::Open))).collect();
     let register = OnceCell::new();
-    // Some order of the writes explains a linearizable key, and it keeps all guarantees.
+    // A linearizable key keeps all four guarantees.
     let is_linearizable = |index: usize| {
         let judge = || register::check(history, initial, SearchLimits::default());
         register.get_or_init(judge).keys[index].verdict == Verdict::Linearizable
@@ -227,7 +229,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
             keys.find_map(|(index, ((key, ids), (_, ops)))| {
                 let unordered = || {
                     let operation = ops.unordered(history, guarantee.orders_versions())?;
-                    // The store knows when a write of unknown outcome took effect, and the history does not.
+                    // Only the store knows when a write of unknown outcome took effect. The history does not record it.
                     let is_known = |id: &OperationId| {
                         history.get(*id).is_some_and(|it| !matches!(it.end, Completion::Info(_)))
                     };
@@ -250,8 +252,11 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     SessionReport { judgements }
 }
 
-/// Returns the judgement of a contradiction. If it takes the reads of two processes, and the store orders one of them otherwise,
-/// no single session shows a fault: the run that wrote the history judges those one by one, and knows more.
+/// Returns the verdict for a witness against a read guarantee, which is normally that the guarantee is broken.
+///
+/// The verdict is undecided if the witness has reads by two processes, and one of those reads is marked as unordered.
+/// Then no single session shows a violation. The run that wrote the history checks each session separately, with more
+/// information.
 fn broken_unless_between_processes<K: Clone, V: Display>(
     history: &History<K, V>,
     witness: SessionWitness<K>,
@@ -265,7 +270,7 @@ fn broken_unless_between_processes<K: Clone, V: Display>(
     }
 }
 
-/// Minimises and describes a contradiction.
+/// Shrinks a contradiction to a minimal witness, and describes it.
 fn smallest<K: Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -287,7 +292,7 @@ fn smallest<K: Clone, V: Ord + Display>(
     SessionWitness { key: key.clone(), operations, why }
 }
 
-/// Returns the judgement on a guarantee for a key whose store has another order than its clients.
+/// Returns an undecided verdict for an operation that the store does not order after everything its process had seen.
 fn unordered<K: Clone, V: Display>(
     history: &History<K, V>,
     key: &K,

@@ -6,10 +6,10 @@ use crate::{History, OperationId};
 
 pub(super) type VersionId = u32;
 
-/// The version that a register begins with.
+/// The register's initial version.
 pub(super) const INITIAL: VersionId = 0;
 
-/// The places between which a version was written.
+/// The range of positions in the history within which a version was written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Span {
     pub(super) begin: u32,
@@ -25,40 +25,40 @@ pub(super) struct SessionOp {
     pub(super) read: Option<VersionId>,
     pub(super) written: Option<VersionId>,
     pub(super) invoked: u32,
-    /// The place of its return, or [`u32::MAX`] if the outcome is unknown.
+    /// The position of the return, or [`u32::MAX`] if the outcome is unknown.
     pub(super) returned: u32,
-    /// When the version that it read was written, if several writes may have left it.
+    /// If the value that the operation read could come from several writes, the span that covers all those writes.
     pub(super) origin: Option<Span>,
 }
 
 impl SessionOp {
-    /// Returns the version that it wrote, or the one that it read.
+    /// Returns the version that the operation wrote if `is_write` is set, or else the version that it read.
     pub(super) const fn version(&self, is_write: bool) -> Option<VersionId> {
         if is_write { self.written } else { self.read }
     }
 }
 
-/// The reason why the versions of a key are not all known.
+/// The reason why the version that a read returned cannot be identified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Doubt {
-    /// A read found a value that several writes may have left.
+    /// The read returned a value that could come from several writes.
     Repeated(OperationId),
-    /// A read found several values at once.
+    /// The read returned siblings.
     Siblings(OperationId),
-    /// A read found a value that was never written.
+    /// The read returned a value that was never written.
     NeverWritten(OperationId),
-    /// A read found a delete beside the value.
+    /// The read found a tombstone as a sibling of its value.
     BesideDelete(OperationId),
 }
 
-/// The write that is taken for the origin of a value which several writes may have left.
+/// The write that a read is assumed to have returned, when its value could come from several writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
-    /// None: the read has a version of its own, written at some time between the first and the last of them.
+    /// No assumption. The read gets a placeholder version, written at some time within the span of those writes.
     Open,
-    /// The last one that began before the read returned.
+    /// The last write that began before the read returned.
     Newest,
-    /// The last one that ended before the read began, or else the first one.
+    /// The last write that ended before the read began, or else the first write.
     Settled,
 }
 
@@ -67,9 +67,9 @@ pub(super) enum Origin {
 pub(super) struct KeyOps {
     pub(super) ops: Vec<SessionOp>,
     pub(super) doubt: Option<Doubt>,
-    /// The values of each version, by number: several for one that several writes may have left.
+    /// For each version, the numbers of its values. A version that stands for a read of siblings has several values.
     values: Vec<Vec<u32>>,
-    /// The time of each version's write, if it is known.
+    /// For each version, the span of its write, or `None` if the write is not known.
     pub(super) written: Vec<Option<Span>>,
 }
 
@@ -81,9 +81,9 @@ struct Write {
 }
 
 impl KeyOps {
-    /// Numbers the versions of a key. Operations that do not matter are left out.
+    /// Numbers the versions of a key. Failed operations and reads without a result are left out.
     ///
-    /// `siblings` splits the result of a read that found several values at once.
+    /// `siblings` splits a read's result into its siblings.
     pub(super) fn new<K, V: Ord>(
         history: &History<K, V>,
         ids: &[OperationId],
@@ -113,7 +113,7 @@ impl KeyOps {
                 parts.push(initial);
             }
             let is_written = |value: &&V| writes.contains_key(value);
-            // What was written only after it was found was not written for this read.
+            // A value that was written several times, but only after the read returned, counts as never written.
             let may_be_found = |(_, writes): &&(u32, Vec<Write>)| {
                 writes.len() == 1 || in_time(writes, &op).next().is_some()
             };
@@ -144,7 +144,7 @@ impl KeyOps {
         key
     }
 
-    /// Adds the operations with the versions that they wrote. Returns the writes of each value, with its number.
+    /// Adds the operations, with the versions that they wrote. Returns the number and the writes of each value.
     fn add_writes<'history, K, V: Ord>(
         &mut self,
         history: &'history History<K, V>,
@@ -180,8 +180,8 @@ impl KeyOps {
         writes
     }
 
-    /// Returns the first read, or the first write that took effect, which does not come after all that its process had
-    /// seen, or may not.
+    /// Returns the first operation that took effect and is marked as unordered. Looks at writes if `is_write` is set,
+    /// and otherwise at reads.
     pub(super) fn unordered<K, V>(
         &self,
         history: &History<K, V>,
@@ -196,7 +196,8 @@ impl KeyOps {
         suspects.find(|op| op.returned != u32::MAX || is_found(op)).map(|op| op.id)
     }
 
-    /// Keeps the first doubt, but one that an assumption cannot settle rather than one that it can.
+    /// Records the first ambiguity of the key. A repeated value is replaced by any other kind of ambiguity, because an
+    /// assumption about the source can resolve only repeated values.
     fn add_doubt(&mut self, doubt: Doubt) {
         let is_settled = matches!(self.doubt, None | Some(Doubt::Repeated(_)));
         if self.doubt.is_none() || is_settled && !matches!(doubt, Doubt::Repeated(_)) {
@@ -210,8 +211,8 @@ impl KeyOps {
         self.values.len() as u32 - 1
     }
 
-    /// Returns the version of a value that an operation read, and when it was written if several writes may have
-    /// left it.
+    /// Returns the version that an operation read. If that is a placeholder for several possible writes, also returns
+    /// the span of those writes.
     fn read(
         &mut self,
         value: u32,
@@ -253,7 +254,7 @@ impl KeyOps {
     }
 }
 
-/// Returns the writes that an operation may have read.
+/// Returns the writes that an operation may have read: the other writes that began before it returned.
 fn in_time<'writes>(
     writes: &'writes [Write],
     op: &SessionOp,
@@ -262,7 +263,7 @@ fn in_time<'writes>(
     writes.iter().filter(move |it| it.span.begin < returned && Some(it.version) != own)
 }
 
-/// Returns the shortest span that includes all others, or `None` if there are none.
+/// Returns the shortest span that covers all the given spans, or `None` if there are no spans.
 fn hull(spans: impl Iterator<Item = Span>) -> Option<Span> {
     spans.reduce(|one, other| Span {
         begin: one.begin.min(other.begin),
@@ -270,8 +271,8 @@ fn hull(spans: impl Iterator<Item = Span>) -> Option<Span> {
     })
 }
 
-/// Returns the operations that took effect: those that succeeded, and those that wrote a version that one of
-/// these found.
+/// Returns the operations that took effect: the successful operations and, transitively, the updates of unknown outcome
+/// whose versions they read.
 pub(super) fn effective(ops: &[SessionOp]) -> Vec<SessionOp> {
     let unsure = ops.iter().enumerate().filter(|(_, op)| op.returned == u32::MAX);
     let writers: BTreeMap<VersionId, usize> =

@@ -7,7 +7,7 @@ use std::fmt::Display;
 use super::{Guarantee, Judgement, SessionReport, SessionWitness};
 use crate::{Completion, History, Operation, OperationId};
 
-/// Judges the four guarantees when the order of the versions is known: values are versions, or sets of them.
+/// Checks the four guarantees when the order of the versions is known: values are versions, or sets of versions.
 ///
 /// `includes(a, b)` is whether `a` is `b` or causally after it. It must be reflexive and transitive, and
 /// every version must include the one that a register begins with.
@@ -62,8 +62,8 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
         if if is_later { later } else { earlier } { call.written() } else { call.observed() }
     }
 
-    /// Finds a pair in which the later version does not include the earlier one: of all such pairs the one that is
-    /// certain first, so that the answer stays the same while the history grows.
+    /// Finds a pair of operations in which the later version does not include the earlier version. Returns the pair
+    /// that became certain first, so that the answer stays the same while the history grows.
     fn broken(&self, ids: &[OperationId]) -> Option<(OperationId, OperationId)> {
         let mut boundaries: Vec<(u32, OperationId)> = Vec::with_capacity(2 * ids.len());
         for &id in ids {
@@ -100,8 +100,8 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
         first.map(|(_, pair)| pair)
     }
 
-    /// Returns the place in the history from which it is certain that an operation took effect, or `None` if it is
-    /// not: it succeeded, or an operation found its version.
+    /// Returns the position from which an operation has certainly taken effect, because it succeeded or another
+    /// operation observed its version. Returns `None` if neither happened.
     fn certain_at(&self, id: OperationId, ids: &[OperationId]) -> Option<u32> {
         if let Completion::Ok(place) = self.get(id).end {
             return Some(place);

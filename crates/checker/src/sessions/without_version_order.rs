@@ -1,10 +1,10 @@
 //! Checks a guarantee when the order of the versions is unknown. It looks for cycles of ordering constraints between
 //! versions, without trying every order.
 //!
-//! The constraints are edges of a graph of versions. A row of the guarantees' table, and the order of
-//! writes in time, both order all pairs of operations of which one ended before the other began. Instead of
-//! one edge per pair there is a chain of moments, with an edge from a version at the end of its operation,
-//! and an edge to a version at the beginning of its operation:
+//! The constraints are the edges of a graph of versions. Each guarantee, and also the real-time order of writes,
+//! constrains every pair of operations in which one ended before the other began. One edge per pair would be too many,
+//! so the graph has a chain of extra vertices, called moments. When an operation ends, an edge leads from its version
+//! into the chain. When an operation begins, an edge leads from the chain to its version:
 //!
 //! ```text
 //!    write of 1 ends      write of 2 ends
@@ -32,13 +32,13 @@ use super::versions::{INITIAL, KeyOps, SessionOp, VersionId, effective};
 /// A rule that orders the versions of pairs of operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OrderingRule {
-    /// A row of the table, within each session.
+    /// A session guarantee, applied within each session.
     Session(Guarantee),
-    /// Versions are in the order of their writes in time.
+    /// Of two writes that did not overlap, the later write has the newer version.
     Time,
 }
 
-/// Returns the rules that a guarantee is judged by: its own, and the evidence.
+/// Returns the two rules used to check a guarantee: the guarantee itself, and the rule that it is checked against.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
     let evidence = if guarantee.orders_versions() {
         OrderingRule::Session(Guarantee::MonotonicReads)
@@ -49,7 +49,7 @@ pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
 }
 
 impl OrderingRule {
-    /// Returns the older and the newer version (or equal ones) if the rule orders those of two operations.
+    /// If the rule orders two operations, returns their versions, the older first. The two versions may be equal.
     pub(super) fn pair(
         self,
         earlier: &SessionOp,
@@ -62,7 +62,8 @@ impl OrderingRule {
         Some((earlier.version(from)?, later.version(to)?))
     }
 
-    /// Returns what two operations must have in common to be a pair: nothing, or their session.
+    /// Returns the session of an operation, or `None` if the rule applies across sessions. The rule relates only
+    /// operations with the same scope.
     const fn scope(self, op: &SessionOp) -> Option<u64> {
         match self {
             Self::Session(_) => Some(op.process),
@@ -85,10 +86,10 @@ struct Boundary {
     is_end: bool,
 }
 
-/// Returns the operations on the versions of a cycle that one of the guarantee's own constraints is part
-/// of, or `None` if there is no such cycle. Of several cycles, the one with the fewest operations counts.
+/// Looks for a cycle that includes a constraint of the guarantee itself, and returns the operations on its versions. If
+/// there are several cycles, it picks the cycle with the fewest operations.
 ///
-/// `ops` are some of the operations on the key.
+/// `ops` may be a subset of the operations on the key.
 pub(super) fn cycle(
     key: &KeyOps,
     ops: &[SessionOp],
@@ -96,7 +97,7 @@ pub(super) fn cycle(
 ) -> Option<Vec<SessionOp>> {
     let ops = &effective(ops)[..];
     let mut edges: Vec<Vec<u32>> = vec![Vec::new(); key.versions() as usize];
-    // The register's first version is older than all others.
+    // The register's initial version is older than all other versions.
     edges[INITIAL as usize] = (INITIAL + 1..key.versions()).collect();
     for op in ops {
         if let (Some(read), Some(written)) = (op.read, op.written) {
@@ -120,15 +121,15 @@ pub(super) fn cycle(
     guilty.iter().map(|component| suspects(ops, &components, *component)).min_by_key(Vec::len)
 }
 
-/// Returns the write of the version that an operation read, as far as it is known, if several writes may have left
-/// it.
+/// If an operation read a placeholder version, returns an imaginary write of that version that spans all the possible
+/// real writes.
 pub(super) fn origin(op: &SessionOp) -> Option<SessionOp> {
     let span = op.origin?;
     let (invoked, returned) = (span.begin, span.end);
     Some(SessionOp { read: None, written: op.read, invoked, returned, origin: None, ..*op })
 }
 
-/// Lists the beginnings and ends of operations in their order.
+/// Lists the beginnings and ends of operations, in the order of the history.
 fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
     let mut boundaries: Vec<(u32, Boundary)> = Vec::with_capacity(2 * ops.len());
     for &op in ops {
@@ -141,7 +142,8 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
     boundaries.into_iter().map(|(_, boundary)| boundary).collect()
 }
 
-/// Lists the operations on the versions of a component, and those that prove their effects.
+/// Lists the operations on the versions of a component. For each update of unknown outcome among them, it also lists
+/// the reads that prove that the update took effect.
 fn suspects(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
     let is_inside = |version: VersionId| components[version as usize] == component;
     let mut proven: BTreeSet<VersionId> = BTreeSet::new();
@@ -161,7 +163,7 @@ fn suspects(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<Sessio
     }
 }
 
-/// Adds the constraints of a rule, by a chain of moments for each session, or one chain for all.
+/// Adds the constraints of a rule as chains of moments: one chain per session, or a single chain for the time rule.
 fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: OrderingRule) {
     let (from, to) = rule.is_about_writes();
     let mut chains: BTreeMap<Option<u64>, u32> = BTreeMap::new();
@@ -181,10 +183,10 @@ fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: Ordering
     }
 }
 
-/// The greatest number of a session's versions in one component that are compared with the next one.
+/// The maximum number of earlier versions, per session and component, that a new version is compared with.
 const COMPARED_MAX: usize = 8;
 
-/// Lists the components in which a constraint of the guarantee leads from one version to another one.
+/// Lists the components in which a constraint of the guarantee connects two different versions.
 fn guilty(
     key: &KeyOps,
     boundaries: &[Boundary],
@@ -192,8 +194,8 @@ fn guilty(
     guarantee: Guarantee,
 ) -> Vec<u32> {
     let (from, to) = guarantee.is_about_writes();
-    // Some versions of each component that a session has had so far. Two that differ are enough if all versions are
-    // known, for one of them differs from the next version.
+    // A sample of the versions that each session has read or written so far in each component. If all versions are
+    // known, two different versions are enough, because at least one of them differs from the next version.
     let mut had: BTreeMap<(u64, u32), Vec<VersionId>> = BTreeMap::new();
     let mut guilty = Vec::new();
     for Boundary { op, is_end } in boundaries {
@@ -225,8 +227,8 @@ fn components(edges: &[Vec<u32>]) -> Vec<u32> {
         if index[root] != NONE {
             continue;
         }
-        // Recursion would overflow the call stack on a long history: this stack has vertices and their
-        // next edges.
+        // Recursion would overflow the call stack on a long history, so an explicit stack holds each vertex and the
+        // index of its next edge.
         let mut calls = vec![(root, 0)];
         while let Some((vertex, edge)) = calls.pop() {
             if edge == 0 {

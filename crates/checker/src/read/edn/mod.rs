@@ -1,4 +1,4 @@
-//! A reader of EDN, with what Clojure's printer adds to it: metadata, namespaced maps and symbolic numbers.
+//! A parser for EDN, including the extensions that Clojure prints: metadata, namespaced maps and symbolic numbers.
 
 mod scalar;
 
@@ -7,10 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::ReadError;
 use crate::Datum;
 
-/// The greatest depth of nested data: the reader recurses, and the call stack is limited.
+/// The maximum nesting depth. The parser is recursive, so deeper data could overflow the call stack.
 const DEPTH_MAX: u32 = 100;
 
-/// Passes on the events of a text with their lines: data one after the other, or in vectors or lists.
+/// Parses a text and calls a function for each event, with its line number. The events may stand at the top level, or
+/// inside vectors or lists.
 pub(super) fn read(
     text: &str,
     mut event: impl FnMut(u32, Datum) -> Result<(), ReadError>,
@@ -33,7 +34,7 @@ pub(super) fn read(
                 }
                 reader.take();
             }
-            // A tag may also be that of a whole vector of events.
+            // Skip a top-level tag, which may apply to one event or to a whole vector of events.
             Some('#') if !reader.rest()[1..].starts_with(['{', ':', '#']) => {
                 reader.tag()?;
             }
@@ -52,12 +53,12 @@ pub(super) fn read(
     }
 }
 
-/// Reads the first datum of a text, or returns `None` if there is none.
+/// Parses the first datum of a text. Returns `None` if the text does not begin with a valid datum.
 pub(super) fn first(text: &str) -> Option<Datum> {
     Reader { text, at: 0, line: 1 }.datum(0).ok()
 }
 
-/// Reads a text that is one datum, or returns `None` if it is not.
+/// Parses a text that consists of exactly one datum. Returns `None` for any other text.
 pub(crate) fn datum(text: &str) -> Option<Datum> {
     let mut reader = Reader { text, at: 0, line: 1 };
     let datum = reader.datum(0).ok()?;
@@ -73,13 +74,14 @@ const fn closing(bracket: char) -> char {
     }
 }
 
-/// Whether a letter ends a word. A comma is whitespace in EDN.
+/// Whether a character ends a token. A comma is whitespace in EDN.
 fn ends_word(letter: char) -> bool {
     letter.is_whitespace() || matches!(letter, ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}')
 }
 
 struct Reader<'text> {
     text: &'text str,
+    /// The byte offset of the next character.
     at: usize,
     line: u32,
 }
@@ -106,7 +108,7 @@ impl<'text> Reader<'text> {
         Some(letter)
     }
 
-    /// Skips whitespace, comments and discarded data.
+    /// Skips whitespace, comments, and data that `#_` discards.
     fn skip(&mut self, depth: u32) -> Result<(), ReadError> {
         loop {
             match self.peek() {
@@ -128,7 +130,7 @@ impl<'text> Reader<'text> {
         &rest[..end]
     }
 
-    /// Reads a tag, from its `#` on, and returns its name.
+    /// Reads a tag, starting at its `#`, and returns its name.
     fn tag(&mut self) -> Result<&'text str, ReadError> {
         self.take();
         let name = self.take_word();
@@ -138,7 +140,7 @@ impl<'text> Reader<'text> {
         Err(self.error(format!("#{name} is not a tag: in EDN, comments begin with ;")))
     }
 
-    /// Reads the next datum, which must exist.
+    /// Reads the next datum. The end of the text is an error.
     fn datum(&mut self, depth: u32) -> Result<Datum, ReadError> {
         if depth > DEPTH_MAX {
             return Err(self.error("this value is nested too deeply"));
@@ -169,7 +171,7 @@ impl<'text> Reader<'text> {
         }
     }
 
-    /// Reads what begins with a `#`: a set, a symbolic number, a namespaced map or a tagged datum.
+    /// Reads a form that begins with `#`: a set, a symbolic number, a namespaced map or a tagged datum.
     fn dispatch(&mut self, depth: u32) -> Result<Datum, ReadError> {
         let rest = self.rest();
         if rest.starts_with("#{") {
@@ -205,7 +207,7 @@ impl<'text> Reader<'text> {
         Ok(Datum::Tagged(name, Box::new(self.datum(depth + 1)?)))
     }
 
-    /// Reads a map. Its keywords get the namespace, unless they have one.
+    /// Reads a map. If a namespace is given, it is added to the keys that have no namespace of their own.
     fn map(&mut self, namespace: Option<&str>, depth: u32) -> Result<Datum, ReadError> {
         let line = self.line;
         let problem = |problem| Err(ReadError { line, problem });
@@ -229,7 +231,7 @@ impl<'text> Reader<'text> {
         Ok(Datum::Map(map))
     }
 
-    /// Reads the data between a bracket and its counterpart.
+    /// Reads the elements between an opening bracket and its closing bracket.
     fn list(&mut self, bracket: char, depth: u32) -> Result<Vec<Datum>, ReadError> {
         let line = self.line;
         self.take();

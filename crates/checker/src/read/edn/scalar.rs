@@ -1,13 +1,13 @@
 //! The scalars of EDN: strings, characters, numbers, keywords and symbols.
 //!
-//! Values that are equal in Clojure become equal data: `7`, `+7`, `7N` and `0x7`, or `1/2` and `2/4`, but
-//! neither `7` and `7.0` nor `7.0` and `7.0M`.
+//! Values that are equal in Clojure become equal data. So `7`, `+7`, `7N` and `0x7` are equal, and so are `1/2` and
+//! `2/4`. But `7`, `7.0` and `7.0M` are three different values.
 
 use super::Reader;
 use crate::Datum;
 use crate::read::ReadError;
 
-/// The characters that have a name.
+/// The characters that EDN writes by name.
 const NAMED: [(&str, char); 6] = [
     ("newline", '\n'),
     ("return", '\r'),
@@ -50,7 +50,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Reads up to three octal digits, the first of which is taken.
+    /// Reads an octal escape of up to three digits. The caller has already consumed the first digit.
     fn octal(&mut self, first: char) -> char {
         let mut code = first.to_digit(8).unwrap_or_default();
         for _ in 0..2 {
@@ -61,8 +61,8 @@ impl Reader<'_> {
         char::from_u32(code).unwrap_or_default()
     }
 
-    /// Reads the four digits of an escaped unit of UTF-16, and those of the second half of a surrogate pair.
-    /// A half by itself is no character: it stays as it is written.
+    /// Reads the four hexadecimal digits of a `\u` escape, and the following escape if the two form a surrogate pair.
+    /// An unpaired surrogate is not a character, so its escape is kept as literal text.
     fn utf_16(&mut self, text: &mut String) -> Result<(), ReadError> {
         let first = self.unit()?;
         let written = self.text.get(self.at - "\\ud800".len()..self.at).unwrap_or_default();
@@ -94,7 +94,7 @@ impl Reader<'_> {
         Ok(unit)
     }
 
-    /// Reads a character, as `\a`, `\newline`, `\u0061`, `\o141` or `\(`.
+    /// Reads a character literal, such as `\a`, `\newline`, `\u0061`, `\o141` or `\(`.
     pub(super) fn character(&mut self) -> Result<Datum, ReadError> {
         self.take();
         let mut name: String = self.take().into_iter().collect();
@@ -117,7 +117,7 @@ impl Reader<'_> {
     }
 }
 
-/// Converts a word to a datum.
+/// Parses a token: `nil`, a boolean, a number, a keyword or a symbol.
 pub(super) fn word(word: &str) -> Datum {
     match word {
         "nil" => Datum::Nil,
@@ -127,7 +127,8 @@ pub(super) fn word(word: &str) -> Datum {
     }
 }
 
-/// Returns a keyword or symbol in a namespace, or `None` if it has one: `:_/a` has none and is `:a`.
+/// Adds a namespace to a keyword or symbol, or returns `None` if it already has a namespace. The namespace `_` opts
+/// out, so `:_/a` becomes `:a`.
 pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
     let (colon, name) = word.strip_prefix(':').map_or(("", word), |name| (":", name));
     match name.split_once('/') {
@@ -137,7 +138,7 @@ pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
     }
 }
 
-/// Converts a number to a datum, or returns `None` if the word is not a number.
+/// Parses a number, or returns `None` if the token is not a number.
 fn number(word: &str) -> Option<Datum> {
     let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
     if !digits.starts_with(|it: char| it.is_ascii_digit()) {
@@ -162,12 +163,12 @@ fn number(word: &str) -> Option<Datum> {
         let exact = if is_plain { exact.trim_end_matches('0') } else { exact };
         return Some(Datum::Word(format!("{sign}{}M", exact.trim_end_matches('.'))));
     }
-    // The shortest text that stands for the number, so that 1e3 is 1000.0.
+    // Normalise a float by printing it again, so that 1e3 equals 1000.0.
     let float: f64 = format!("{sign}{digits}").parse().ok()?;
     Some(Datum::Word(format!("{float:?}")))
 }
 
-/// Splits an integer that is not decimal into its radix and digits: `0x1f`, `017`, `2r101`.
+/// Splits a non-decimal integer, such as `0x1f`, `017` or `2r101`, into its radix and its digits.
 fn radix(word: &str) -> Option<(u32, &str)> {
     if let Some(digits) = word.strip_prefix("0x").or_else(|| word.strip_prefix("0X")) {
         return Some((16, digits));
@@ -180,7 +181,7 @@ fn radix(word: &str) -> Option<(u32, &str)> {
     digits.chars().all(|it| it.is_digit(8)).then_some((8, digits))
 }
 
-/// Returns a ratio in lowest terms, or `None` without a denominator.
+/// Reduces a ratio to lowest terms. Returns `None` if the denominator is not positive.
 fn reduced(over: i64, under: i64) -> Option<Datum> {
     let (mut divisor, mut rest) = (over.unsigned_abs(), under.unsigned_abs());
     while rest != 0 {
