@@ -10,25 +10,25 @@ use crate::lenses::frame::{Frame, KeyFrame};
 use crate::scenario::Command;
 use crate::words::Person;
 
-/// One act of the user: a button to press.
+/// One user action, which the checklist offers as a button.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Act {
-    /// The act in words, as an order: `Cut off C`.
+    /// The button's label, in the imperative: `Cut off C`.
     pub words: String,
-    /// Its commands, all given at once.
+    /// The commands that the action issues, all at once.
     pub commands: Vec<Command>,
 }
 
-/// The values that acts put, apart from those that the replicas hold.
+/// The values that the actions can write. Values that a replica already holds are skipped.
 const VALUES: [&str; 8] = ["blue", "red", "green", "yellow", "orange", "violet", "pink", "teal"];
 
-/// Returns the acts, at most four, that complete a task in a run that is in the state of a frame. The frame's key is
-/// the one that they use. The user writes knowing what she has read elsewhere, as far as
-/// [`Lab::can_be_informed`](crate::Lab::can_be_informed) says so.
+/// Returns up to four actions that complete a task, starting from the state in `frame` and using the frame's key. The
+/// actions assume that the user's writes include what the user has read through other clients, where
+/// [`Lab::can_be_informed`](crate::Lab::can_be_informed) allows that.
 ///
 /// # Errors
 ///
-/// Returns the reason, as a sentence, why the task can't be completed with the settings of the run.
+/// Returns a sentence that explains why the task can't be completed with the run's settings.
 pub fn acts(task: Task, frame: &Frame) -> Result<Vec<Act>, &'static str> {
     let Some(key) = frame.key.as_ref().filter(|key| !key.replicas.is_empty()) else {
         return Err(text!("Type a key first."));
@@ -43,7 +43,7 @@ pub fn acts(task: Task, frame: &Frame) -> Result<Vec<Act>, &'static str> {
     }
 }
 
-/// The state of a run, and the key that the acts use.
+/// Plans the actions of a task from the state of a run and the selected key.
 struct State<'a> {
     frame: &'a Frame,
     key: &'a KeyFrame,
@@ -131,12 +131,13 @@ impl State<'_> {
         Ok(acts)
     }
 
-    /// Returns the act that reconnects the network, or `None` if no link is cut.
+    /// Returns the action that heals the network, or `None` if no link is cut.
     fn whole(&self) -> Option<Act> {
         (!self.frame.cuts.is_empty()).then(heal)
     }
 
-    /// Returns two replicas that are up, the second of which is cut off if any is, or `None` if there are no two.
+    /// Returns two running replicas, preferably two that are cut off from each other. Returns `None` if fewer than two
+    /// replicas are running.
     fn two_replicas(&self) -> Option<[NodeId; 2]> {
         let up: Vec<NodeId> =
             self.key.replicas.iter().map(|it| it.node).filter(|it| self.is_up(*it)).collect();
@@ -145,7 +146,7 @@ impl State<'_> {
         cut.or_else(|| Some([*up.first()?, *up.last()?]).filter(|[here, there]| here != there))
     }
 
-    /// Returns a node that is up, by its position among them.
+    /// Returns the running node at an index among the running nodes, or the first running node if there are too few.
     fn coordinator(&self, index: usize) -> NodeId {
         let up = || self.frame.nodes.iter().map(|node| node.id).filter(|it| self.is_up(*it));
         up().nth(index).or_else(|| up().next()).unwrap_or(NodeId(0))
@@ -160,7 +161,7 @@ impl State<'_> {
         cuts.contains(&(here, there)) && cuts.contains(&(there, here))
     }
 
-    /// Returns a value that no replica holds.
+    /// Returns a value that no replica holds. Different indices give different values.
     fn value(&self, index: usize) -> &'static str {
         let versions = || self.key.replicas.iter().flat_map(|replica| &replica.versions);
         let is_held =
@@ -184,7 +185,7 @@ impl State<'_> {
         Act { words, commands: vec![self.ask(Person::FIRST, None, through)] }
     }
 
-    /// Returns the command that puts a value, or gets the key if there is none.
+    /// Returns the command that writes `value`, or that reads the key if `value` is `None`.
     fn ask(&self, person: Person, value: Option<&str>, through: Option<NodeId>) -> Command {
         let operation = if value.is_some() { Operation::Put } else { Operation::Get };
         let (key, value) = (self.key.key.clone(), value.map(str::to_owned));

@@ -1,4 +1,4 @@
-//! The caption of the ring, and the rule that chooses its subject.
+//! The caption of the Ring view, and the rule that chooses its subject.
 
 use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
@@ -12,59 +12,59 @@ use crate::lab::Lab;
 use crate::lenses::frame::{Frame, OperationFrame};
 use crate::words::{client_text, first_few, list, shortened};
 
-/// The most nodes or values that a caption names.
+/// The maximum number of nodes or values that a caption lists by name.
 const NAMED: usize = 3;
-/// The most letters of a value or a key in a caption.
+/// The maximum number of characters of a value or a key in a caption.
 const LETTERS_MAX: usize = 24;
 
 /// A caption of two lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sentence {
-    /// What happens.
+    /// The first line, which says what happens.
     pub point: String,
-    /// Its reason or its consequence.
+    /// The second line, which gives the reason or the consequence.
     pub detail: String,
 }
 
 impl Sentence {
-    /// Creates a sentence from its two lines.
+    /// Creates a caption from its two lines.
     pub fn new(point: impl Into<String>, detail: impl Into<String>) -> Self {
         Self { point: point.into(), detail: detail.into() }
     }
 }
 
-/// What a caption may be about.
+/// The kinds of events that captions may describe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Narration {
-    /// Requests, changes of the cluster, and repairs.
+    /// Requests, changes to the cluster, and repairs.
     Everything,
-    /// Requests and changes only, for a pace at which repairs pass too quickly to be read.
+    /// Requests and changes only, for playback speeds at which a repair's caption would pass too quickly to read.
     WithoutRepairs,
 }
 
-/// What a caption is about.
+/// The topic of a caption.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Topic {
-    /// The replicas at rest, or a change of the cluster that has no topic of its own.
+    /// The idle replicas, or a change to the cluster that has no more specific topic.
     #[default]
     Cluster,
     /// The selected operation.
     Request,
     /// A crash or a partition that the nodes have not noticed yet.
     UnnoticedFault,
-    /// A repair of the key in the background.
+    /// A background repair of the key.
     Repair(Repair),
-    /// A node that joins.
+    /// A node that joins the cluster.
     Join(Join),
 }
 
-/// The subject of a caption.
+/// The subject of a caption, with the data needed to describe it.
 pub(super) enum Subject<'run> {
-    /// The selected operation, with the repair that it has caused if there is one.
+    /// The selected operation, with the repair that it caused, if any.
     Request(&'run OperationFrame, Option<Repair>),
     Repair(Repair),
     Join(Join),
-    /// The journal entry of a change of the cluster.
+    /// A change to the cluster, with its journal entry.
     Change(&'run Entry, &'run Intervention),
     Rest,
 }
@@ -94,11 +94,12 @@ impl Subject<'_> {
 }
 
 impl Lab {
-    /// Ranks what the caption can be about.
+    /// Chooses the subject of the caption.
     ///
-    /// The selected operation comes first for as long as its client waits. After that the latest of these leads: the
-    /// operation's outcome, a change of the cluster, and a repair of the key. A repair that the operation has caused
-    /// is told with its outcome, and one that another client has caused does not displace it.
+    /// The selected operation is the subject for as long as its client waits. After that, the subject is the most
+    /// recent of the operation's outcome, a change to the cluster, and a repair of the key. A repair that the operation
+    /// caused is described together with the operation's outcome. A repair that another client caused does not replace
+    /// the outcome.
     pub(super) fn subject<'run>(
         &'run self,
         holdings: &Holdings,
@@ -146,7 +147,7 @@ impl Lab {
         }
     }
 
-    /// Returns the latest change of the cluster that has a caption, if it came at `since` or later.
+    /// Returns the latest change to the cluster that has a caption, if it happened at `since` or later.
     fn last_change(&self, since: Instant) -> Option<(&Entry, &Intervention)> {
         let mut entries = self.interventions().rev().take_while(|entry| entry.at >= since);
         entries.find_map(|entry| match &entry.kind {
@@ -157,7 +158,7 @@ impl Lab {
         })
     }
 
-    /// Returns the caption of any subject but a request.
+    /// Returns the caption for any subject other than a request.
     pub(super) fn cluster_sentence(
         &self,
         frame: &Frame,
@@ -173,12 +174,12 @@ impl Lab {
     }
 }
 
-/// Names a few nodes: `A, B and C`.
+/// Lists nodes by name, such as `A, B and C`. A long list is shortened.
 pub(super) fn names(nodes: &[NodeId]) -> String {
     if nodes.len() > NAMED { first_few(nodes, NAMED) } else { list(nodes) }
 }
 
-/// Names a few values, or counts many.
+/// Lists values, or gives only their number if there are many.
 pub(super) fn values<'value>(values: impl Iterator<Item = &'value str>) -> String {
     let values: Vec<String> = values.map(short).collect();
     match values.len() {
@@ -188,7 +189,7 @@ pub(super) fn values<'value>(values: impl Iterator<Item = &'value str>) -> Strin
     }
 }
 
-/// Names the values of some versions. If all versions are tombstones, it names the delete.
+/// Lists the values of some versions. Returns "the delete" if all the versions are tombstones.
 pub(super) fn values_of(siblings: &Siblings) -> String {
     if siblings.is_live() || siblings.is_empty() {
         values(siblings.values().map(ringside_store::Value::as_str))

@@ -1,4 +1,4 @@
-//! Captions for changes of the cluster: quorums, faults and switches.
+//! Captions for changes to the cluster: new quorums, faults, and settings that are switched on or off.
 
 use ringside_language::{count, text};
 use ringside_sim::{Entry, EntryKind, Intervention};
@@ -66,6 +66,7 @@ impl Lab {
         }
     }
 
+    /// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
     pub(super) fn rest_sentence(&self, holdings: &Holdings) -> Sentence {
         let nodes = self.members().len();
         let key = short(holdings.key.name());
@@ -77,7 +78,7 @@ impl Lab {
         Sentence::new(point, holdings.words())
     }
 
-    /// Says whether the other nodes suspect a crashed node, or returns `None` if there is no failure detector.
+    /// Describes whether the other nodes suspect a crashed node. Returns `None` if there is no failure detector.
     fn suspicion(&self, node: NodeId) -> Option<String> {
         if !self.cluster().settings().gossip.on {
             return None;
@@ -99,7 +100,7 @@ impl Lab {
             holdings.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
         };
         let all = holdings.replicas.len();
-        // People with nodes of their own can be on any side.
+        // If the scenario names its own people, they can be on either side, so the caption does not name Ann and Ben.
         let point = if self.scenario().names.people.is_empty() {
             text!(
                 "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
@@ -133,7 +134,8 @@ impl Lab {
         Sentence::new(point, detail)
     }
 
-    /// Explains the switch that a change of the settings has moved, or returns `None` if it has moved none of the four.
+    /// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
+    /// repair on or off. Returns `None` for any other settings change.
     fn switch_sentence(&self, entry: &Entry, settings: &Settings) -> Option<Sentence> {
         let mut earlier =
             self.interventions().rev().skip_while(|other| other.number >= entry.number);
@@ -181,7 +183,7 @@ impl Lab {
     }
 }
 
-/// Warns that too few replicas are up for a strict quorum, or returns `None` if there are enough.
+/// Returns a warning if too few replicas are up for a strict quorum.
 fn shortage(frame: &Frame, holdings: &Holdings) -> Option<String> {
     if frame.promise.is_sloppy || frame.promise.is_moving {
         return None;

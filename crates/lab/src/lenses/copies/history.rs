@@ -13,22 +13,22 @@ use crate::lenses::frame::OperationFrame;
 /// The number of earlier operations on the key that are examined.
 const EXAMINED: usize = 12;
 
-/// What earlier operations on its key say about an operation, as far as the journal reaches back.
+/// The facts from earlier operations on a key that explain an operation, as far back as the journal reaches.
 #[derive(Default)]
 pub(super) struct History {
     /// The last write that was acknowledged before the operation began, and the time of its request.
     pub(super) last_write: Option<(RequestId, Instant)>,
-    /// Of a read: the versions that were acknowledged before it began, and that its answer neither has nor replaces.
+    /// For a read: the versions that were acknowledged before it began, and that its answer neither has nor replaces.
     pub(super) missed: Siblings,
-    /// Of a read: whether the missed versions are concurrent with the returned ones, and replace none of them.
+    /// For a read: whether the missed versions are concurrent with the returned versions, and replace none of them.
     pub(super) misses_sibling: bool,
-    /// Of a read: the returned versions whose writes had failed.
+    /// For a read: the returned versions whose writes had failed.
     pub(super) failed: Siblings,
-    /// Of a read with siblings: the latest acknowledged version that all of them replace.
+    /// For a read with siblings: the latest acknowledged version that all the siblings replace.
     pub(super) parent: Option<Arc<Version>>,
     /// The versions that the client's previous operation on the key has read.
     pub(super) last_read: Siblings,
-    /// Of an acknowledged write: its version.
+    /// For an acknowledged write: its version.
     pub(super) written: Option<Arc<Version>>,
 }
 

@@ -13,7 +13,7 @@ pub(super) struct Holdings {
     pub(super) key: Key,
     /// The replicas by number, each with its versions.
     pub(super) replicas: Vec<(NodeId, Siblings)>,
-    /// The versions that are left when those of all replicas are merged.
+    /// The result of merging the versions of all replicas.
     pub(super) newest: Siblings,
     order: Order,
 }
@@ -35,7 +35,7 @@ impl Lab {
 }
 
 impl Holdings {
-    /// Returns the versions at a node, or `None` if it is no replica.
+    /// Returns the versions at a node, or `None` if the node is not a replica.
     pub(super) fn at(&self, node: NodeId) -> Option<&Siblings> {
         self.replicas.iter().find(|(replica, _)| *replica == node).map(|(_, held)| held)
     }
@@ -51,7 +51,7 @@ impl Holdings {
         stale.map(|(node, _)| *node).collect()
     }
 
-    /// Says whether the replicas agree.
+    /// Describes whether the replicas agree, in a sentence.
     pub(super) fn words(&self) -> String {
         let stale = self.stale();
         let value = values_of(&self.newest);

@@ -1,4 +1,4 @@
-//! The replicas of one key: which have the write, which answered the read, and the caption that explains them.
+//! Data for the Ring view: which replicas of a key have the write, which answered the read, and the caption.
 
 mod answer;
 mod caption;
@@ -28,49 +28,49 @@ use history::History;
 use holdings::Holdings;
 use requests::Request;
 
-/// The replicas of the selected key, with the selected operation.
+/// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct CopiesFrame {
-    /// The replicas by number, and then their fallbacks.
+    /// The replicas in node order, followed by the fallbacks.
     pub copies: Vec<CopyFrame>,
-    /// Whether the replicas are marked with the worst that can happen, and not with what did.
+    /// Whether the marks on the replicas show the worst case for a future write and read, not a real operation.
     pub is_forecast: bool,
     /// The operation as its client sees it, or `None` if the caption is about something else.
     pub answer: Option<Answer>,
     /// The replicas that lack a version which another replica holds.
     pub stale: Vec<NodeId>,
-    /// Whether the replicas together hold several versions, none of which replaces the others.
+    /// Whether the replicas together hold several concurrent versions.
     pub has_conflict: bool,
-    /// What the caption is about.
+    /// The topic of the caption.
     pub topic: Topic,
-    /// The caption.
+    /// The two lines of text that explain what the view shows.
     pub sentence: Sentence,
 }
 
-/// A node that holds the key.
+/// A node that holds the key: a replica, or a fallback with a hint.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CopyFrame {
     /// The node.
     pub node: NodeId,
-    /// The versions that it holds now.
+    /// The versions that the node holds now.
     pub versions: Vec<VersionFrame>,
-    /// The replica for which it keeps a hint, or `None` if it is a replica itself.
+    /// The replica for which this node keeps a hint, or `None` if this node is itself a replica.
     pub stands_in_for: Option<NodeId>,
-    /// Whether it has the write; for a read, whether it had the last write then.
+    /// Whether the node has the selected write. For a read, whether the node had the latest write at that time.
     pub is_written: bool,
-    /// Whether its answer counted for the read.
+    /// Whether the node's answer counted towards the read's quorum.
     pub is_read: bool,
 }
 
 impl CopyFrame {
-    /// Whether it is a replica that has the write and answered the read.
+    /// Whether the node is a replica that both has the write and answered the read.
     pub const fn is_shared(&self) -> bool {
         self.is_written && self.is_read && self.stands_in_for.is_none()
     }
 }
 
 impl Lab {
-    /// Returns the replicas of the key that a frame of the present moment has selected.
+    /// Returns the data for the Ring view of the key that `frame` has selected. The frame must be the current frame.
     pub fn copies(&self, frame: &Frame, narration: Narration) -> CopiesFrame {
         let Some(key) = &frame.key else {
             let sentence = Sentence::new(text!("No key is selected."), "");
@@ -107,7 +107,7 @@ impl Lab {
         }
     }
 
-    /// Lists the replicas of a key, and the other nodes that keep a hint of it.
+    /// Lists the replicas of a key, followed by the other nodes that keep a hint for it.
     fn holders(&self, key: &KeyFrame) -> Vec<CopyFrame> {
         let name = self.key(&key.key);
         let (mut replicas, mut stand_ins) = (Vec::new(), Vec::new());
@@ -129,9 +129,10 @@ impl Lab {
         replicas
     }
 
-    /// Marks W and R of the copies that are up, which share as few as they can.
+    /// Marks the worst case among the running replicas: W written replicas and R read replicas that overlap as little
+    /// as possible.
     fn forecast(frame: &Frame, holdings: &Holdings, copies: &mut [CopyFrame]) {
-        // Levels count by data centre, which two numbers don't tell.
+        // Consistency levels count answers per data centre, which R and W alone cannot express.
         if frame.promise.has_levels && frame.placement.is_some() {
             return;
         }
@@ -142,7 +143,7 @@ impl Lab {
         ranked.retain(is_up);
         let mut written = usize::from(frame.quorum.w());
         if frame.promise.strength() == Strength::Broken {
-            // A higher W does not move a write that is over.
+            // Raising W does not bring a finished write to more replicas.
             written = written.min(ranked.len());
         }
         ranked.extend(behind.into_iter().filter(is_up));
@@ -153,7 +154,7 @@ impl Lab {
         }
     }
 
-    /// Marks the replicas that have stored a write, or those that took part in a read.
+    /// Marks the replicas that have stored a write, or that took part in a read.
     fn mark_operation(
         &self,
         operation: &OperationFrame,
@@ -169,7 +170,8 @@ impl Lab {
         }
     }
 
-    /// Marks the replicas of a read. The oracle has decided whether it is stale: then none that counted had the write.
+    /// Marks the replicas that took part in a read. If the oracle found the read stale, no replica whose answer counted
+    /// is marked as having the write.
     fn mark_read(&self, read: &OperationFrame, history: &History, copies: &mut [CopyFrame]) {
         let stored = match history.last_write {
             Some((write, invoked)) => self.stored(write, invoked, read.invoked),
@@ -187,7 +189,7 @@ impl Lab {
         }
     }
 
-    /// Lists the nodes that stored a write, or a hint of it, between two moments.
+    /// Lists the nodes that stored a write, or a hint for it, between two times.
     fn stored(&self, write: RequestId, from: Instant, until: Instant) -> Vec<NodeId> {
         let entries = self.journal(0..u64::MAX).rev().take_while(|entry| entry.at >= from);
         let own = entries.filter(|entry| entry.at <= until && entry.kind.request() == Some(write));

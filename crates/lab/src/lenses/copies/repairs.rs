@@ -1,4 +1,4 @@
-//! Repairs of a key: read repair, hinted handoff and anti-entropy, while they are under way and once they are done.
+//! Repairs of a key by read repair, hinted handoff and anti-entropy, both in progress and completed.
 
 use ringside_language::text;
 use ringside_sim::{Contents, Endpoint, Entry, EntryKind, InFlight, MessageKind};
@@ -11,10 +11,10 @@ use super::holdings::Holdings;
 use crate::lab::Lab;
 use crate::lenses::frame::OperationFrame;
 
-/// A step by which a mechanism brings a key to a replica that lacks it.
+/// One step in delivering a key to a replica that lacks it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Repair {
-    /// The mechanism and its step.
+    /// The repair mechanism and its step.
     pub kind: RepairKind,
     /// The client's request or the background task that the step belongs to.
     pub task: RequestId,
@@ -24,22 +24,22 @@ pub struct Repair {
     pub to: NodeId,
 }
 
-/// A mechanism and its step.
+/// A repair mechanism and one of its steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RepairKind {
     /// Read repair: a newer version is on its way.
     ReadRepairSent,
-    /// Read repair: the receiver has stored a newer version. The sender is not known, and `from` is the receiver too.
+    /// Read repair: the receiver has stored a newer version. The sender is unknown, so `from` is set to the receiver.
     ReadRepaired,
-    /// Hinted handoff: a write is on its way to the node that will keep it.
+    /// Hinted handoff: a write is on its way to the node that will keep it as a hint.
     HintSent,
     /// Hinted handoff: the sender keeps a hint for the receiver.
     HintKept,
     /// Hinted handoff: a hint is on its way to its replica.
     HandoffSent,
-    /// Hinted handoff: the replica has the hint.
+    /// Hinted handoff: the replica has received the hint.
     HandedOff,
-    /// Anti-entropy: two replicas that differ in the key compare their trees.
+    /// Anti-entropy: two replicas that disagree about the key compare their Merkle trees.
     TreesCompared,
     /// Anti-entropy: the versions of the key are on their way.
     VersionsSent,
@@ -48,20 +48,20 @@ pub enum RepairKind {
 }
 
 impl RepairKind {
-    /// Whether it is a step of anti-entropy.
+    /// Whether this is a step of anti-entropy.
     pub const fn is_anti_entropy(self) -> bool {
         matches!(self, Self::TreesCompared | Self::VersionsSent | Self::Reconciled)
     }
 }
 
 impl Lab {
-    /// Returns the task of a repair whose message about a key is on its way, or `None` if there is none.
+    /// Returns the task of a repair of a key that has a message in flight, or `None` if there is no such repair.
     pub fn repair_task(&self, key: &str) -> Option<RequestId> {
         let repairs = self.repairs_under_way(&self.key_holdings(&self.key(key)), None);
         Some(repairs.first()?.task)
     }
 
-    /// Whether a running node will repair a stale replica of a key by itself, with a hint or by anti-entropy.
+    /// Whether a running node will repair a stale replica of a key in the background, with a hint or by anti-entropy.
     pub fn is_repair_expected(&self, key: &str) -> bool {
         let cluster = self.cluster();
         let holdings = self.key_holdings(&self.key(key));
@@ -85,7 +85,7 @@ impl Lab {
             || (settings.anti_entropy.on && can_reconcile())
     }
 
-    /// Whether a message would arrive: its link is whole, and its receiver runs.
+    /// Whether a message would arrive: its link is not cut, and its receiver is running.
     pub(crate) fn can_arrive(&self, from: NodeId, to: NodeId) -> bool {
         let cluster = self.cluster();
         let receiver = cluster.node(to);
@@ -93,8 +93,8 @@ impl Lab {
             && !cluster.cuts().contains(&(from, to))
     }
 
-    /// Lists the repairs of a key whose messages are on their way, by task. A coordinator that was stale in `read` is
-    /// repaired by the late answers to it.
+    /// Lists the repairs of a key that have messages in flight, sorted by task. A late answer to `read` also counts as
+    /// a repair if it will update a stale coordinator.
     pub(super) fn repairs_under_way(
         &self,
         holdings: &Holdings,
@@ -126,7 +126,7 @@ impl Lab {
                     RepairKind::ReadRepairSent
                 }
                 MessageKind::Hint if has_key => RepairKind::HintSent,
-                // A key that has a new owner is handed off by the same message.
+                // The same kind of message also moves a key to a new owner, which is not a repair.
                 MessageKind::HandOff if has_key && self.keeps_hint(from, to, &holdings.key) => {
                     RepairKind::HandoffSent
                 }
@@ -153,7 +153,8 @@ impl Lab {
         holder.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
     }
 
-    /// Returns the latest completed step of a repair that `is_told` accepts, among the entries that `is_later` accepts.
+    /// Returns the latest completed repair step that `is_told` accepts. Searches the journal backwards for as long as
+    /// `is_later` accepts the entries.
     pub(super) fn last_repair(
         &self,
         key: &Key,
@@ -242,6 +243,7 @@ impl Repair {
         }
     }
 
+    /// Returns the caption for the step: what happens, and why.
     pub(super) fn sentence(self, lab: &Lab, key: &Key) -> Sentence {
         let Self { from, to, .. } = self;
         let detail = match self.kind {

@@ -1,4 +1,4 @@
-//! Captions for a write or a read: while its votes are counted, and with its outcome.
+//! Captions for a write or a read, both while it waits for votes and after it has ended.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use crate::lenses::frame::{Ask, OperationFrame, OutcomeFrame, Vote};
 use crate::observers::{Anomaly, joined_words};
 use crate::words::{Person, capital, update_clause};
 
-/// An operation with all that explains it.
+/// An operation, with the context needed to write its caption.
 pub(super) struct Request<'run> {
     pub(super) operation: &'run OperationFrame,
     pub(super) history: &'run History,
@@ -24,29 +24,29 @@ pub(super) struct Request<'run> {
 }
 
 impl Request<'_> {
-    /// Whether the oracle has found the read stale.
+    /// Whether the oracle found the read to be stale.
     pub(super) fn is_stale(&self) -> bool {
         self.operation.anomalies.iter().any(Anomaly::is_stale)
     }
 
-    /// Returns an acknowledged write that the read has missed: a newer version, or a sibling of what it returned.
+    /// Returns an acknowledged write that the read missed: a newer version, or a sibling of the returned versions.
     pub(super) fn missed(&self) -> Option<&Arc<Version>> {
         let returned = &self.operation.outcome.as_ref()?.versions;
         let missed = &self.history.missed;
         if missed.state().is_some() {
-            // No client has written this value: it is the merge of many updates.
+            // A counter's or a set's state merges many updates, so there is no single missed write to name.
             None
         } else if self.is_stale() {
             missed.iter().last()
         } else if returned.iter().any(|version| version.value.is_some()) {
             missed.iter().filter(|version| version.value.is_some()).last()
         } else {
-            // The value may have expired.
+            // The read found no value, which may be correct if the value has expired.
             None
         }
     }
 
-    /// Returns the caption. A `repair` that the operation has caused takes its second line.
+    /// Returns the caption. If the operation caused a `repair`, the second line describes that repair.
     pub(super) fn sentence(&self, lab: &Lab, repair: Option<&Repair>) -> Sentence {
         let mut sentence = match &self.operation.outcome {
             None => self.under_way(lab),
@@ -54,7 +54,7 @@ impl Request<'_> {
             Some(outcome) if self.operation.operation == Operation::Get => self.read(lab, outcome),
             Some(_) => self.write(),
         };
-        // A fallback's vote says more than its hint.
+        // If a fallback's vote counted, describing that vote is more useful than describing its hint.
         if let Some(repair) = repair
             && self.counted(|ask| ask == Ask::Hint).is_empty()
         {
@@ -67,7 +67,7 @@ impl Request<'_> {
         Person::of(self.operation.client).map_or_else(|| text!("A client").to_owned(), Person::name)
     }
 
-    /// Lists the nodes whose votes counted, and whose request `accepts` accepts.
+    /// Lists the nodes whose votes counted, keeping only those whose kind of request passes the filter.
     fn counted(&self, accepts: impl Fn(Ask) -> bool) -> Vec<NodeId> {
         let operation = self.operation;
         let counted = operation.lamps.iter().map(|lamp| lamp.node).filter(|node| {
@@ -183,7 +183,7 @@ impl Request<'_> {
         Sentence { point, detail }
     }
 
-    /// Lists the values that a replica keeps beside the version of the write.
+    /// Lists the values that a replica keeps as siblings of the write's version.
     fn siblings_of_write(&self) -> Vec<&str> {
         let Some(written) = &self.history.written else { return Vec::new() };
         let dot = written.dot.to_string();
@@ -194,7 +194,7 @@ impl Request<'_> {
         others.filter_map(|version| version.value.as_deref()).collect()
     }
 
-    /// Names the replicas that made the quorum of a write, and says what became of the others.
+    /// Describes which replicas formed the quorum of a write, and what happened to the other replicas.
     fn votes_of_write(&self) -> String {
         let voters = names(&self.counted(|_| true));
         let with_vote = |accepts: fn(Vote) -> bool| {
@@ -268,6 +268,7 @@ impl Request<'_> {
         Sentence { point: text!("The read gets {value}."), detail }
     }
 
+    /// Returns the caption for a read of a counter or a set.
     fn read_of_state(&self, value: &str, voters: &[NodeId]) -> Sentence {
         let point = if self.is_stale() {
             text!("The read gets {value}, and misses a write.")

@@ -10,7 +10,7 @@ use super::{name, writes};
 use crate::lenses::frame::OperationFrame;
 use crate::words::moment;
 
-/// The text of a sentence, and the entries that are its evidence.
+/// A sentence of an explanation, and the journal entries that support it.
 pub(super) type Cause<'lab> = (String, Vec<&'lab Entry>);
 
 /// The messages that bring a write to a replica.
@@ -18,14 +18,15 @@ const WRITES: [MessageKind; 1] = [MessageKind::Write];
 /// The messages that ask a replica for its versions.
 const READS: [MessageKind; 2] = [MessageKind::Read, MessageKind::Digest];
 
-/// Returns the number of the entry that counts a replica's answer, or `u64::MAX` if there is none.
+/// Returns the number of the journal entry in which the coordinator received a replica's answer, or `u64::MAX` if there
+/// is no such entry.
 pub(super) fn answer_of(evidence: &Evidence<'_>, node: NodeId) -> u64 {
     evidence
         .event(evidence.request_of(evidence.invoked()), |_, event| is_answer_of(event, node))
         .map_or(u64::MAX, |entry| entry.number)
 }
 
-/// Explains why the writer of the later one of two siblings, through a node, had not read the earlier one.
+/// Explains why the writer of the `later` sibling, whose coordinator was `node`, had not read the `earlier` sibling.
 pub(super) fn why_unseen<'lab>(
     evidence: &Evidence<'lab>,
     node: NodeId,
@@ -46,7 +47,7 @@ pub(super) fn why_unseen<'lab>(
     (text, vec![stored, begun])
 }
 
-/// Returns the entry by which a node stored a write.
+/// Returns the journal entry in which a node stored a write.
 pub(super) fn stored<'lab>(
     evidence: &Evidence<'lab>,
     node: NodeId,
@@ -57,7 +58,7 @@ pub(super) fn stored<'lab>(
     })
 }
 
-/// Explains why a node did not have a write before the entry of this number.
+/// Explains why a node did not have a write before the journal entry with the number `before`.
 pub(super) fn why_without<'lab>(
     evidence: &Evidence<'lab>,
     node: NodeId,
@@ -91,7 +92,7 @@ fn is_answer_of(event: &Event, node: NodeId) -> bool {
     }
 }
 
-/// Explains the absence of a write that the replica had stored.
+/// Explains why a replica's answer lacked a write that the replica had stored.
 fn stored_before<'lab>(
     evidence: &Evidence<'lab>,
     node: NodeId,
@@ -120,7 +121,7 @@ fn stored_before<'lab>(
     }
 }
 
-/// Explains the absence of a write by the fate of its message.
+/// Explains why a replica lacked a write that was sent to it: the message was lost, or arrived too late.
 fn undelivered<'lab>(
     evidence: &Evidence<'lab>,
     node: NodeId,
@@ -190,7 +191,7 @@ fn is_asked(coordinating: &Entry, node: NodeId) -> bool {
     }
 }
 
-/// Explains why a replica that was asked did not count.
+/// Explains why a replica that was asked did not count towards the quorum.
 pub(super) fn why_silent<'lab>(
     evidence: &Evidence<'lab>,
     node: NodeId,
@@ -215,7 +216,7 @@ pub(super) fn why_silent<'lab>(
     }
 }
 
-/// Explains why a request or an answer did not count.
+/// Explains what happened to a request to a replica or to the replica's answer.
 fn of_message<'lab>(
     evidence: &Evidence<'lab>,
     node: NodeId,
@@ -244,7 +245,8 @@ fn of_message<'lab>(
     (text, vec![entry])
 }
 
-/// Explains the loss of a message, with the intervention that caused it.
+/// Explains the loss of a message in a clause that begins with "because". The evidence is the intervention that caused
+/// the loss, if there is one.
 fn lost<'lab>(
     evidence: &Evidence<'lab>,
     message: &Envelope,

@@ -1,4 +1,4 @@
-//! The evidence of an explanation: journal entries of an operation and of its key.
+//! The evidence for an explanation: the journal entries of an operation and of its key.
 
 use ringside_sim::{
     ClientId, Endpoint, Entry, EntryKind, Envelope, Intervention, MessageKind, Outcome,
@@ -9,19 +9,19 @@ use ringside_store::{Event, NodeId, RequestId, Response};
 
 use crate::lab::Lab;
 
-/// The entries that can be evidence in an explanation.
+/// The journal entries from which an operation's explanation is built.
 pub(super) struct Evidence<'lab> {
     request: RequestId,
     /// The operation's own entries, oldest first.
     own: Vec<&'lab Entry>,
-    /// All entries that are kept, oldest first.
+    /// All entries that the journal still has, oldest first.
     all: Vec<&'lab Entry>,
     /// The interventions since the run began.
     interventions: Vec<&'lab Entry>,
 }
 
 impl<'lab> Evidence<'lab> {
-    /// Collects the evidence, or returns `None` if the operation's beginning is not kept.
+    /// Collects the evidence, or returns `None` if the journal no longer has the operation's invocation.
     pub(super) fn new(lab: &'lab Lab, request: RequestId) -> Option<Self> {
         let all: Vec<&Entry> = lab.journal(0..u64::MAX).collect();
         let of_request = || all.iter().copied().filter(|it| it.kind.request() == Some(request));
@@ -33,7 +33,7 @@ impl<'lab> Evidence<'lab> {
         begins.then_some(Self { request, own, all, interventions })
     }
 
-    /// The operation's own entries, oldest first.
+    /// Iterates over the operation's own entries, oldest first.
     pub(super) fn own(&self) -> impl Iterator<Item = &'lab Entry> {
         self.own.iter().copied()
     }
@@ -43,12 +43,12 @@ impl<'lab> Evidence<'lab> {
         self.own[0]
     }
 
-    /// Returns the request that an entry belongs to, or the operation's own if it belongs to none.
+    /// Returns the request that an entry belongs to. Defaults to the request of the operation being explained.
     pub(super) fn request_of(&self, entry: &Entry) -> RequestId {
         entry.kind.request().unwrap_or(self.request)
     }
 
-    /// Returns the last entry by which a coordinator accepted the operation.
+    /// Returns the last entry in which a coordinator accepted the operation.
     pub(super) fn coordinating(&self) -> Option<&'lab Entry> {
         let is_it = |entry: &&&Entry| {
             matches!(&entry.kind, EntryKind::Node { event: Event::Coordinating { .. }, .. })
@@ -56,7 +56,7 @@ impl<'lab> Evidence<'lab> {
         self.own.iter().rev().find(is_it).copied()
     }
 
-    /// Returns the operation's end and outcome.
+    /// Returns the entry that ended the operation, with the outcome.
     pub(super) fn returned(&self) -> Option<(&'lab Entry, &'lab Outcome)> {
         self.own.iter().rev().find_map(|entry| match &entry.kind {
             EntryKind::Returned { outcome, .. } => Some((*entry, outcome)),
@@ -64,8 +64,8 @@ impl<'lab> Evidence<'lab> {
         })
     }
 
-    /// Returns the newest write to the key that was acknowledged before the operation began, with the entry of
-    /// its acknowledgement to the client.
+    /// Returns the last write to the key that was acknowledged before the operation began, with the entry in which its
+    /// client received the acknowledgement.
     pub(super) fn newest_before(&self) -> Option<(&'lab Entry, &'lab Version)> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
         let before = self.invoked().number;
@@ -91,7 +91,7 @@ impl<'lab> Evidence<'lab> {
         newest
     }
 
-    /// Lists the versions of the key that the operation's client had read or written before, oldest first.
+    /// Lists the versions of the key that the operation's client had already read or written, oldest first.
     pub(super) fn known_before(&self) -> Vec<Known<'lab>> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return Vec::new() };
         let (before, client) = (self.invoked().number, ClientId::of(self.request));
@@ -126,7 +126,7 @@ impl<'lab> Evidence<'lab> {
         known
     }
 
-    /// Returns the entry by which a write to the operation's key got its dot, and the node.
+    /// Returns the entry in which a coordinator assigned a dot to a write of the operation's key, and that coordinator.
     pub(super) fn naming(&self, name: Dot) -> Option<(&'lab Entry, NodeId)> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
         self.all.iter().find_map(|entry| match &entry.kind {
@@ -138,7 +138,7 @@ impl<'lab> Evidence<'lab> {
         })
     }
 
-    /// Returns the entry by which the client of a write learned that it had failed, or `None` if it has not failed.
+    /// Returns the entry in which a client learned that its write had failed, or `None` if the write has not failed.
     pub(super) fn failure_of(&self, name: Dot) -> Option<&'lab Entry> {
         let write = self.request_of(self.naming(name)?.0);
         self.all.iter().copied().find(|entry| {
@@ -146,7 +146,7 @@ impl<'lab> Evidence<'lab> {
         })
     }
 
-    /// Returns the entries of a request's messages of these kinds to a node, oldest first.
+    /// Returns the entries for a request's messages of the given kinds to a node, oldest first.
     pub(super) fn messages(
         &self,
         of: RequestId,
@@ -156,7 +156,7 @@ impl<'lab> Evidence<'lab> {
         self.find(of, kinds, move |message| message.to == Endpoint::Node(to))
     }
 
-    /// Returns the entries of a request's messages of these kinds from a node, oldest first.
+    /// Returns the entries for a request's messages of the given kinds from a node, oldest first.
     pub(super) fn answers(
         &self,
         of: RequestId,
@@ -181,7 +181,7 @@ impl<'lab> Evidence<'lab> {
         entries.collect::<Vec<_>>().into_iter()
     }
 
-    /// Returns the first node event of a request that `fits`.
+    /// Returns the first node event of a request that matches a predicate.
     pub(super) fn event(
         &self,
         of: RequestId,
@@ -194,7 +194,7 @@ impl<'lab> Evidence<'lab> {
         })
     }
 
-    /// Returns the last intervention before an entry that `fits`.
+    /// Returns the last intervention that matches a predicate and precedes the entry with the number `before`.
     pub(super) fn intervention(
         &self,
         before: u64,
@@ -209,14 +209,14 @@ impl<'lab> Evidence<'lab> {
 
 /// A version that a client has read or written.
 pub(super) struct Known<'lab> {
-    /// The answer by which it knows the version.
+    /// The entry in which the client received the version.
     pub(super) entry: &'lab Entry,
     pub(super) version: &'lab Version,
-    /// Whether the client has written it.
+    /// Whether the client wrote the version itself.
     pub(super) own: bool,
 }
 
-/// Returns the message that an entry is about, or `None` if it is about none.
+/// Returns the message that an entry describes, or `None` for other kinds of entries.
 const fn message_of(entry: &Entry) -> Option<&Envelope> {
     match &entry.kind {
         EntryKind::Sent { message, .. }

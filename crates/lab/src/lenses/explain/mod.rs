@@ -1,7 +1,7 @@
 //! Explanations: the causes of an operation's outcome, in sentences with their evidence in the journal.
 //!
-//! No sentence describes what usually happens. Each one follows from entries of this run's journal, and names
-//! them.
+//! The sentences never describe what usually happens. Each sentence follows from entries in this run's journal, and
+//! cites those entries.
 
 mod anomalies;
 mod delivery;
@@ -24,7 +24,7 @@ use ringside_sorted::sort_by_key;
 /// The explanation of an operation's outcome.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Explanation {
-    /// The operation.
+    /// The operation that is explained.
     pub request: RequestId,
     /// The outcome in a few words: `this read was stale`.
     pub title: &'static str,
@@ -32,22 +32,22 @@ pub struct Explanation {
     pub sentences: Vec<Sentence>,
 }
 
-/// One cause.
+/// One cause of an outcome, with its evidence.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Sentence {
     /// The cause, as a sentence.
     pub text: String,
-    /// The numbers of the journal entries that are its evidence.
+    /// The numbers of the journal entries that support the sentence.
     pub entries: Vec<u64>,
     /// The times of these entries.
     pub times: Vec<Instant>,
-    /// The nodes that it concerns.
+    /// The nodes that the sentence is about.
     pub nodes: Vec<NodeId>,
 }
 
 impl Lab {
-    /// Explains the outcome of an operation, or why it has none yet. Returns `None` if the journal does not
-    /// reach back to its beginning.
+    /// Explains the outcome of an operation, or why it has no outcome yet. Returns `None` if the journal no longer has
+    /// the operation's invocation.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
         let evidence = Evidence::new(self, request)?;
         let frame = operation_frame(evidence.own())?;
@@ -78,7 +78,7 @@ impl Explanation {
         self.sentences.push(Sentence { text, entries, times, nodes: nodes.to_vec() });
     }
 
-    /// Adds the request, its coordinator and the replicas that were asked.
+    /// Adds the opening sentence: the request, its coordinator and the replicas that were asked.
     fn begin(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
         let who = capital(&client_name(frame.client));
         let operation = operation_name(frame.operation);
@@ -172,7 +172,7 @@ impl Explanation {
         }
     }
 
-    /// Adds that the journal has no acknowledged write before a read.
+    /// Adds the explanation for a read when the journal has no earlier acknowledged write of the key.
     fn nothing_before(&mut self, is_stale: bool) {
         let text = if is_stale {
             self.title = STALE.text();
@@ -186,7 +186,7 @@ impl Explanation {
         self.add(text.to_owned(), &[], &[]);
     }
 
-    /// Adds the origins of siblings, and why each writer had not read the previous version.
+    /// Adds who wrote each sibling, and why each writer had not read the previous sibling.
     fn siblings(&mut self, evidence: &Evidence<'_>, answer: &Siblings) {
         let text = text!(
             "The versions are siblings: no writer had read the other versions, so none replaces another."
@@ -263,7 +263,7 @@ impl Explanation {
         self.missing(evidence, frame);
     }
 
-    /// Adds every replica that was asked and did not count.
+    /// Adds a sentence for every replica that was asked but did not count towards the quorum.
     fn missing(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
         for replica in &frame.replicas {
             if !matches!(replica.vote, Vote::Counted(_)) {
@@ -274,7 +274,7 @@ impl Explanation {
     }
 }
 
-/// Explains why the answer of a replica that was asked did not count.
+/// Explains why a replica that was asked did not count towards the quorum.
 fn not_counted<'lab>(
     evidence: &Evidence<'lab>,
     frame: &OperationFrame,
@@ -301,7 +301,7 @@ fn contains(answer: &Siblings, write: &Version) -> bool {
     answer.iter().any(|held| held.dot == write.dot || held.past.contains(write.dot))
 }
 
-/// Returns the name of a write: its value and its dot.
+/// Names a write by its value and its dot.
 fn name(version: &Version) -> String {
     match &version.value {
         Some(value) => format!("{value} ({})", version.dot),
@@ -316,7 +316,7 @@ fn answers(needed: u16) -> String {
     }
 }
 
-/// Whether an operation is a write.
+/// Whether an operation changes the key.
 const fn writes(operation: Operation) -> bool {
     !matches!(operation, Operation::Get)
 }

@@ -1,4 +1,4 @@
-//! Construction of frames from a run.
+//! Builds frames from a run.
 
 use ringside_sorted::SortedSet;
 
@@ -17,15 +17,15 @@ use crate::run::Due;
 /// The number of positions on the ring.
 pub(crate) const FULL_TURN: f64 = 18_446_744_073_709_551_616.0;
 
-/// The number of plans that a frame lists.
+/// The maximum number of planned commands that a frame lists.
 const MAX_PLANS: usize = 20;
 
-/// The selection that a frame shows in detail.
+/// The key and the operation that a frame shows in detail.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Focus {
     /// The selected key.
     pub key: Option<String>,
-    /// The selected operation; `None` selects the last operation of the user.
+    /// The selected operation. `None` selects the user's last operation.
     pub operation: Option<RequestId>,
 }
 
@@ -71,7 +71,7 @@ impl Lab {
         }
     }
 
-    /// Returns the figures of the ring, for files and tables.
+    /// Returns the size and the balance of the ring, for reports and tables.
     pub fn ring_report(&self) -> RingReport {
         let ring = self.run.cluster.ring();
         RingReport {
@@ -92,12 +92,12 @@ impl Lab {
         self.run.schedule.iter().map(|due| due.number).filter(|number| *number < events).collect()
     }
 
-    /// Whether anything but the user acts on the run: a workload, a schedule or random faults.
+    /// Whether the run changes without the user: it has a workload, scheduled commands or random faults.
     pub fn acts_by_itself(&self) -> bool {
         self.run.load.on || self.run.schedule.next_at().is_some() || self.run.cluster.chaos() > 0.0
     }
 
-    /// Returns the numbers of the writes, reads and deletes that are still to come, by the scenario or by a plan.
+    /// Returns the numbers of the writes, reads and deletes that the scenario or the user has scheduled for later.
     pub fn requests_ahead(&self) -> Vec<u32> {
         let requests = self.run.schedule.iter().filter(|due| due.command.request().is_some());
         requests.map(|due| due.number).collect()
@@ -207,7 +207,8 @@ impl Lab {
         [before, after]
     }
 
-    /// Returns the stage that a hint has reached since it was kept.
+    /// Returns the current stage of a hint. The operation's own entries show only that the hint was kept, so this
+    /// checks whether it has since been delivered or dropped.
     fn stage_now(&self, key: &Key, hint: &HintCaused) -> HintStage {
         let HintStage::Kept(since) = hint.stage else { return hint.stage };
         let view = self.run.cluster.nodes().find(|view| view.id == hint.holder);

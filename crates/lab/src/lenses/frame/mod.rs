@@ -33,58 +33,57 @@ pub struct Frame {
     pub now: Instant,
     /// The journal's digest so far, as 32 hexadecimal digits.
     pub digest: String,
-    /// N, R and W in force. With consistency levels, R and W are the numbers of answers that these need.
+    /// The current N, R and W. With consistency levels, R and W are the numbers of answers that the levels need.
     pub quorum: Quorum,
-    /// The consistency levels in force.
+    /// The current consistency levels.
     pub levels: Levels,
-    /// The replicas of each data centre and the racks, or `None` if there are no data centres.
+    /// The placement of replicas in data centres and racks, or `None` if there are no data centres.
     pub placement: Option<Placement>,
-    /// The promise of the data centres to each other, or `None` if there are none.
+    /// The guarantees across data centres, or `None` if there are no data centres.
     pub centres_promise: Option<CentresPromise>,
-    /// The promise to reads under them.
+    /// The guarantee for reads under the current quorum and consistency levels.
     pub promise: Promise,
     /// The latency model between nodes.
     pub latency: LatencyModel,
-    /// The delays of the messages of writes and reads, where they differ from the others.
+    /// Separate delays for the messages of writes and reads, or `None` if these messages use the general latency model.
     pub legs: Option<Legs>,
-    /// The regions of the nodes, set by themselves or by the preset of the legs, or `None` if all nodes are in
-    /// one.
+    /// The regions of the nodes, set directly or by a preset of the legs, or `None` if there is only one region.
     pub regions: Option<Regions>,
     /// The share of messages between nodes that are lost, from 0 to 1.
     pub loss: f64,
     /// The share of messages between nodes that arrive twice, from 0 to 1.
     pub duplication: f64,
-    /// The share of messages between nodes that take a second delay, from 0 to 1.
+    /// The share of messages between nodes that are delayed a second time, from 0 to 1.
     pub reordering: f64,
-    /// The load.
+    /// The workload that simulated clients generate.
     pub load: Load,
     /// The service time of nodes and the capacity of their mailboxes.
     pub service: Service,
-    /// The clients' choice of a coordinator.
+    /// The rule by which clients choose a coordinator.
     pub coordinator: CoordinatorChoice,
     /// The rate of random faults, from 0 to 1.
     pub chaos: f64,
     /// The average time between two random faults, or `None` if there are none.
     pub chaos_gap: Option<Duration>,
-    /// The number of random faults in force.
+    /// The number of random faults that are active now.
     pub chaos_faults: usize,
     /// The settings of the store.
     pub settings: Settings,
-    /// The balance of the ring: the mean over the maximum of the shares that nodes own; 1 is perfect.
+    /// The balance of the ring: the nodes' mean share divided by their largest share. 1 is perfect.
     pub balance: f64,
     /// The nodes, by number.
     pub nodes: Vec<NodeFrame>,
-    /// The cut links, each in its direction.
+    /// The cut links, as pairs of sender and receiver.
     pub cuts: Vec<(NodeId, NodeId)>,
-    /// The clogged links, each in its direction.
+    /// The clogged links, as pairs of sender and receiver.
     pub clogs: Vec<(NodeId, NodeId)>,
-    /// The links that were made slow or lossy, each in its direction.
+    /// The links that were made slow or lossy, as pairs of sender and receiver.
     pub impairments: Vec<((NodeId, NodeId), LinkImpairment)>,
-    /// The links for which the scenario sets a share of lost messages, each in its direction.
+    /// The links for which the scenario sets a specific loss rate, as pairs of sender and receiver, with that rate.
     pub own_losses: Vec<((NodeId, NodeId), f64)>,
     /// The next 20 planned commands, the earliest first.
     pub plans: Vec<PlanFrame>,
-    /// The number of all planned commands.
+    /// The total number of planned commands.
     pub planned: usize,
     /// The selected key, or `None` if none is selected.
     pub key: Option<KeyFrame>,
@@ -99,61 +98,61 @@ pub struct Frame {
 /// A command that the scenario or the user has planned for later.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlanFrame {
-    /// The number by which it can be cancelled.
+    /// The number by which the command can be cancelled.
     pub number: u32,
-    /// The time at which it is due.
+    /// The time at which the command is due.
     pub at: Instant,
-    /// The command in words, as an order: `crash A`.
+    /// The description of the command, in the imperative: `crash A`.
     pub what: String,
 }
 
-/// A node in a frame.
+/// The state of one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeFrame {
     /// The node.
     pub id: NodeId,
-    /// The number of its data centre, from zero, which is also its region in the network.
+    /// The number of the node's data centre, from zero. This is also its region in the network.
     pub centre: u16,
-    /// The number of its rack within the data centre, or `None` if it is alone in its rack.
+    /// The number of the node's rack within the data centre, or `None` if the node is alone in its rack.
     pub rack: Option<u16>,
-    /// Whether it runs.
+    /// Whether the node is running.
     pub up: bool,
-    /// The number of keys with a live value; of a stopped node, on its disk.
+    /// The number of keys with a live value on the node's disk, even if the node is stopped.
     pub keys: u32,
-    /// The number of operations that it coordinates.
+    /// The number of operations that the node is coordinating.
     pub coordinating: u32,
-    /// The number of times that its disk was wiped.
+    /// The number of times that the node's disk was wiped.
     pub wipes: u16,
-    /// Whether it is paused.
+    /// Whether the node is paused.
     pub paused: bool,
-    /// The additional time that it takes for a message.
+    /// The extra time that the node takes for each message.
     pub slow_by: Duration,
-    /// The number of messages in its mailbox.
+    /// The number of messages in the node's mailbox.
     pub waiting: u32,
-    /// The lead of its wall clock in microseconds; negative if the clock is behind.
+    /// How far the node's wall clock is ahead, in microseconds. Negative if the clock is behind.
     pub skew_us: i64,
-    /// Its status in the ring by its own view; of a stopped node, by its disk.
+    /// The node's own view of its membership status, as stored on its disk.
     pub status: Status,
-    /// The members that it believes to be down.
+    /// The members that the node believes to be down.
     pub suspects: Vec<NodeId>,
-    /// The number of hints that it keeps for each target.
+    /// The number of hints that the node keeps for each target.
     pub hints: Vec<(NodeId, u32)>,
-    /// The size of its hints, in bytes.
+    /// The total size of the node's hints, in bytes.
     pub hint_bytes: u64,
-    /// The number of its keys of which only tombstones are left.
+    /// The number of keys for which the node holds only tombstones.
     pub tombstones: u32,
-    /// The number of ranges that it has still to fetch.
+    /// The number of ranges that the node still has to fetch.
     pub fetching: u32,
 }
 
-/// A key in a frame: its position, and the versions at each of its replicas.
+/// The state of one key: its position, and the versions at each of its replicas.
 #[derive(Clone, Debug, PartialEq)]
 pub struct KeyFrame {
     /// The key.
     pub key: String,
-    /// Its position on the ring, as a fraction of the full turn clockwise from the top: 0 to 1.
+    /// The key's position on the ring, as a fraction of a full turn clockwise from the top: 0 to 1.
     pub place: f64,
-    /// Its preference list in ring order, with the versions at each node.
+    /// The key's preference list in ring order, with the versions at each node.
     pub replicas: Vec<ReplicaFrame>,
     /// Whether all replicas hold the same versions.
     pub agreed: bool,
@@ -164,23 +163,23 @@ pub struct KeyFrame {
 pub struct ReplicaFrame {
     /// The replica.
     pub node: NodeId,
-    /// Its versions, sorted by dot. Several are siblings; an empty list means that the replica has never had the
-    /// key.
+    /// The replica's versions, sorted by dot. Several versions are siblings. An empty list means that the replica has
+    /// never had the key.
     pub versions: Vec<VersionFrame>,
 }
 
-/// A version in words.
+/// A version, formatted for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VersionFrame {
-    /// The dot of the write, as `A3`: the third write to the key that A coordinated.
+    /// The dot of the write. For example, `A3` is the third write to the key that A coordinated.
     pub dot: String,
-    /// The causal past of the write, as `{A:2, C:1}`.
+    /// The causal past of the write, such as `{A:2, C:1}`.
     pub past: String,
     /// The value, or `None` for a tombstone.
     pub value: Option<String>,
 }
 
-/// An operation, step by step.
+/// The progress of one operation, from the request to the outcome.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OperationFrame {
     /// The request.
@@ -191,44 +190,44 @@ pub struct OperationFrame {
     pub operation: Operation,
     /// The key.
     pub key: String,
-    /// The value of a put.
+    /// The value that a write stores.
     pub value: Option<String>,
     /// The time of the client's request.
     pub invoked: Instant,
     /// The coordinator, or `None` until a node has accepted the request.
     pub coordinator: Option<NodeId>,
-    /// The consistency level, or `None` if any replicas count.
+    /// The consistency level, or `None` if the answer of any replica counts.
     pub level: Option<Level>,
     /// The replicas that were asked, in ring order, each with its progress.
     pub replicas: Vec<ReplicaProgress>,
-    /// The number of distinct replicas that must answer, which is the number of lamps.
+    /// The number of distinct replicas that must answer.
     pub needed: u16,
-    /// The lamps that are lit, in the order of their times: at most `needed`.
+    /// The votes that counted towards the quorum, oldest first. There are at most `needed`.
     pub lamps: Vec<Lamp>,
-    /// The time at which the coordinator decided the outcome, or `None` while it is open.
+    /// The time at which the coordinator decided the outcome, or `None` if it has not decided yet.
     pub decided: Option<Instant>,
     /// The outcome, or `None` until the client has learned of it.
     pub outcome: Option<OutcomeFrame>,
-    /// The anomalies of the answer, known so far: empty if a single copy could have given it.
+    /// The anomalies found in the answer so far. Empty if a single server could have given the answer.
     pub anomalies: Vec<Anomaly>,
-    /// The hints that the write caused, in the order of their requests.
+    /// The hints that the write caused, in the order in which they were requested.
     pub hints: Vec<HintCaused>,
-    /// The repairs that the read caused, in the order of their sending.
+    /// The repairs that the read caused, in the order in which they were sent.
     pub repairs: Vec<RepairCaused>,
-    /// The previous and the next operation that can be shown; of an operation of the user, those of the user.
+    /// The previous and the next operation that can be shown. For a user's operation, these are the user's too.
     pub neighbours: [Option<RequestId>; 2],
     /// The next time limit of the operation, or `None` once it has ended.
     pub time_limit: Option<TimeLimit>,
 }
 
-/// The time after which a coordinator or a client gives up an operation.
+/// The deadline at which a coordinator or a client gives up on an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimeLimit {
-    /// The coordinator or the client that waits.
+    /// The coordinator or the client that is waiting.
     pub waits: Endpoint,
-    /// The time at which it gives up.
+    /// The time of the deadline.
     pub at: Instant,
-    /// The time that it waits in all.
+    /// The total length of the timeout.
     pub span: Duration,
 }
 
@@ -237,26 +236,26 @@ pub struct TimeLimit {
 pub struct HintCaused {
     /// The replica that the write is for.
     pub target: NodeId,
-    /// The node that was asked to keep it.
+    /// The node that was asked to keep the hint.
     pub holder: NodeId,
-    /// The reason, as a clause that can follow "because".
+    /// The reason for the hint, as a clause that can follow "because".
     pub why: &'static str,
-    /// Its stage.
+    /// How far the hint has progressed.
     pub stage: HintStage,
 }
 
 /// The stage of a hint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HintStage {
-    /// Its holder was asked at this time.
+    /// The holder was asked at this time to keep the hint.
     Asked(Instant),
-    /// It has been kept since this time.
+    /// The holder has kept the hint since this time.
     Kept(Instant),
-    /// It was handed off to its target at this time.
+    /// The hint was handed off to its target at this time.
     HandedOver(Instant),
-    /// It was kept and then dropped: it expired, or its holder lost its disk.
+    /// The hint was kept and then dropped, because it expired or its holder lost its disk.
     Gone,
-    /// It was refused, or its message was lost, for this reason: a clause that can follow "because".
+    /// The hint was refused, or its message was lost. Holds the reason, as a clause that can follow "because".
     Refused(&'static str),
 }
 
@@ -265,26 +264,26 @@ pub enum HintStage {
 pub struct RepairCaused {
     /// The replica.
     pub replica: NodeId,
-    /// The versions that it lacked.
+    /// The versions that the replica lacked.
     pub versions: Vec<VersionFrame>,
-    /// The time of its sending.
+    /// The time at which the repair was sent.
     pub sent: Instant,
-    /// Whether the read waited for it before its reply.
+    /// Whether the read waited for the repair before replying.
     pub before_reply: bool,
-    /// The time at which the replica applied it, or `None` if it has not.
+    /// The time at which the replica applied the repair, or `None` if it has not.
     pub took: Option<Instant>,
-    /// Whether it changed the replica.
+    /// Whether the repair changed the replica.
     pub changed: bool,
-    /// The reason of its loss, or `None` if it was not lost.
+    /// The reason why the repair was lost, or `None` if it was not lost.
     pub lost: Option<Loss>,
 }
 
-/// A lamp of the quorum: the vote of one replica that counted.
+/// A replica's vote that counted towards the quorum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lamp {
     /// The replica.
     pub node: NodeId,
-    /// The time at which the coordinator counted its answer.
+    /// The time at which the coordinator counted the vote.
     pub at: Instant,
 }
 
@@ -293,71 +292,71 @@ pub struct Lamp {
 pub struct ReplicaProgress {
     /// The replica.
     pub node: NodeId,
-    /// Whether it is the coordinator itself, which needs no message.
+    /// Whether the replica is the coordinator itself, which needs no message.
     pub local: bool,
-    /// Its vote.
+    /// The state of the replica's vote.
     pub vote: Vote,
-    /// The kind of its request.
+    /// The kind of request that the replica was sent.
     pub ask: Ask,
-    /// The time of its first request, or `None` if none was sent: the coordinator needs no request to itself.
+    /// The time of the first request to the replica, or `None` if none was sent, as for the coordinator itself.
     pub asked: Option<Instant>,
-    /// The time at which its digest was counted, or `None` if it sent none.
+    /// The time at which the replica's digest was counted, or `None` if it sent no digest.
     pub digest: Option<Instant>,
-    /// The versions in its answer to a get.
+    /// The versions in the replica's answer to a read.
     pub versions: Vec<VersionFrame>,
-    /// The time at which the read repaired it, or `None` if it has not.
+    /// The time at which the read repaired the replica, or `None` if it has not.
     pub repaired: Option<Instant>,
 }
 
-/// A request to a replica.
+/// The kind of request that a coordinator sends to a replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Ask {
     /// A write.
     Write,
-    /// All its versions: a full read.
+    /// A full read of all the replica's versions.
     #[default]
     Versions,
-    /// A digest of its versions.
+    /// A read of only a digest of the versions.
     Digest,
-    /// First a digest, and then all its versions, because the digests differed.
+    /// A digest read followed by a full read, because the digests differed.
     Both,
     /// A hint: a write to be kept for another replica.
     Hint,
 }
 
-/// The vote of one replica.
+/// The state of one replica's vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Vote {
-    /// It was asked and has not answered.
+    /// The replica was asked and has not answered yet.
     Waiting,
-    /// It was asked and has not answered, and no message in flight can bring an answer.
+    /// The replica was asked and has not answered, and no message in flight can bring an answer.
     Never,
-    /// The request to it or its answer was lost.
+    /// The request to the replica, or its answer, was lost.
     Lost {
         /// The time of the loss.
         at: Instant,
-        /// The reason of the loss.
+        /// The reason for the loss.
         why: Loss,
     },
-    /// Its answer counted.
+    /// The answer counted towards the quorum at this time.
     Counted(Instant),
-    /// It answered after the outcome was decided.
+    /// The answer arrived at this time, after the outcome was decided.
     Late(Instant),
-    /// It answered, but the consistency level needs no more answers from its data centre.
+    /// The answer arrived at this time, but the consistency level needed no more answers from that data centre.
     NotNeeded(Instant),
 }
 
 /// The outcome of an operation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OutcomeFrame {
-    /// Whether it met its quorum.
+    /// Whether the operation met its quorum.
     pub ok: bool,
-    /// The time at which the client learned of it.
+    /// The time at which the client learned the outcome.
     pub at: Instant,
     /// The time that the client waited.
     pub latency: Duration,
-    /// The outcome in words, as `ok: 2 of 3 replicas stored it, 2 were needed`.
+    /// The description of the outcome, such as `ok: 2 of 3 replicas acknowledged, 2 needed`.
     pub words: String,
-    /// The versions that a get returned, sorted by dot.
+    /// The versions that a read returned, sorted by dot.
     pub versions: Vec<VersionFrame>,
 }

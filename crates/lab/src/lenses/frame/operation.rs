@@ -29,8 +29,8 @@ const fn progress(coordinator: NodeId, node: NodeId, ask: Ask) -> ReplicaProgres
     }
 }
 
-/// Builds the frame of an operation from its entries, oldest first, or returns `None` if they do not begin with
-/// its invocation.
+/// Builds the frame of an operation from its journal entries, oldest first. Returns `None` if the first entry is not
+/// the operation's invocation.
 pub(crate) fn operation_frame<'a>(
     entries: impl IntoIterator<Item = &'a Entry>,
 ) -> Option<OperationFrame> {
@@ -59,7 +59,7 @@ pub(crate) fn operation_frame<'a>(
         neighbours: [None; 2],
         time_limit: None,
     };
-    // The messages in flight that can still bring a vote, each with the replica that votes.
+    // The messages in flight that can still lead to a vote, each with the replica that would vote.
     let mut open: SortedMap<MessageId, NodeId> = SortedMap::new();
     for entry in entries {
         match &entry.kind {
@@ -114,7 +114,7 @@ impl OperationFrame {
         }
     }
 
-    /// Notes the request to a replica, and the time of the first one.
+    /// Records the kind of request that a replica was sent, and the time of its first request.
     fn sent(&mut self, at: Instant, message: &Envelope) {
         let Endpoint::Node(to) = message.to else { return };
         let Some(replica) = self.replica(to) else { return };
@@ -161,7 +161,7 @@ impl OperationFrame {
         self.repairs.iter_mut().rev().find(|repair| repair.replica == replica)
     }
 
-    /// Observes an event of a hint or a repair.
+    /// Records an event that concerns a hint or a repair.
     fn observe_side_effect(&mut self, at: Instant, node: NodeId, event: &Event) {
         match event {
             Event::Hinting { target, holder, why, .. } => {
@@ -198,7 +198,7 @@ impl OperationFrame {
         }
     }
 
-    /// Sets the stage of the hint that a node keeps for another, or refuses.
+    /// Sets the stage of the hint that `holder` was asked to keep for `target`.
     fn hint(&mut self, holder: NodeId, target: NodeId, stage: HintStage) {
         let is_it = |hint: &&mut HintCaused| hint.holder == holder && hint.target == target;
         match self.hints.iter_mut().rev().find(is_it) {
@@ -212,7 +212,7 @@ impl OperationFrame {
             Event::Coordinating { asked, needed, dot, level, .. } => {
                 self.coordinator = Some(node);
                 (self.needed, self.level) = (*needed, *level);
-                // The writer of a register asks twice: to read, and then to write. The vote begins again.
+                // A write to a register has two rounds, a read and then a write. Each round has its own votes.
                 self.lamps.clear();
                 let ask = if dot.is_some() { Ask::Write } else { Ask::Versions };
                 let asked = asked.iter().map(|&replica| progress(node, replica, ask));
@@ -246,19 +246,19 @@ impl OperationFrame {
                     *vote = Vote::Late(at);
                 }
             }),
-            // The log describes all others.
+            // The remaining events matter only if they concern a hint or a repair.
             _ => self.observe_side_effect(at, node, event),
         }
     }
 
-    /// Adds a node that is asked in addition, unless it has been asked before.
+    /// Adds a node that the coordinator asks later on, unless the node is already listed.
     fn ask(&mut self, coordinator: NodeId, node: NodeId, ask: Ask) {
         if self.replica(node).is_none() {
             self.replicas.push(progress(coordinator, node, ask));
         }
     }
 
-    /// Counts a replica's answer: it lights a lamp while the outcome is open, and is late afterwards.
+    /// Records a replica's answer. The answer can count as a vote until the outcome is decided, and is late after that.
     fn count(&mut self, at: Instant, from: NodeId, counts: bool) {
         let open = self.decided.is_none();
         if open && counts && self.lamps.len() < usize::from(self.needed) {
@@ -292,7 +292,7 @@ impl OperationFrame {
         self.outcome = Some(OutcomeFrame { ok: outcome.is_ok(), at, latency, words, versions });
     }
 
-    /// Counts the nodes that keep the write for a replica, and whose answers counted.
+    /// Counts the fallbacks whose votes counted towards the quorum.
     fn stand_ins(&self) -> usize {
         let is_one = |lamp: &&Lamp| {
             let mut replicas = self.replicas.iter();
@@ -402,7 +402,7 @@ fn response_at_level(level: Level, response: &Response, is_write: bool) -> Strin
     }
 }
 
-/// Returns versions as text.
+/// Formats versions for display.
 pub(crate) fn versions(siblings: &Siblings) -> Vec<VersionFrame> {
     let version = |version: &std::sync::Arc<ringside_store::version::Version>| VersionFrame {
         dot: version.dot.to_string(),

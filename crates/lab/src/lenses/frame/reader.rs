@@ -6,7 +6,7 @@ use ringside_store::version::Siblings;
 use super::{VersionFrame, versions};
 use crate::lab::Lab;
 
-/// One of the user's clients, and the present versions of a key by whether it has read them.
+/// The current versions of a key, split by whether one of the user's clients has read them.
 ///
 /// A client has also read what the user has read elsewhere, as far as the clients could reach each other at that
 /// time: [`Command::Inform`](crate::Command::Inform) makes that known to its next write.
@@ -14,11 +14,11 @@ use crate::lab::Lab;
 pub struct Reader {
     /// The client.
     pub client: ClientId,
-    /// The versions that it has read. Its next write replaces them.
+    /// The versions that the client has read. Its next write replaces them.
     pub read: Vec<VersionFrame>,
-    /// The versions that it has not read. Its next write becomes a sibling of them.
+    /// The versions that the client has not read. Its next write becomes their sibling.
     pub unread: Vec<VersionFrame>,
-    /// Whether its last write is still under way. Its next one can't replace that.
+    /// Whether the client's last write is still in progress. Its next write can't replace that write.
     pub is_writing: bool,
 }
 

@@ -5,16 +5,16 @@ use ringside_store::{Detection, Duration, Instant, Member, Node, NodeId, Status}
 
 use crate::lab::Lab;
 
-/// The beliefs of all nodes about each other.
+/// Every node's view of every other node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Beliefs {
-    /// Whether nodes gossip. If they do not, every node takes every other for up.
+    /// Whether nodes gossip. If they do not, every node assumes that all other nodes are up.
     pub on: bool,
-    /// The rule by which nodes judge that a peer is down.
+    /// The rule by which nodes decide that a peer is down.
     pub detection: Detection,
     /// The true state of each node, by number.
     pub truths: Vec<Truth>,
-    /// The beliefs of each node about each node, in the same order, or `None` for a stopped node.
+    /// For each node, its view of each node in the same order, or `None` if the node is stopped.
     pub rows: Vec<Option<Vec<Belief>>>,
 }
 
@@ -33,12 +33,12 @@ pub struct Truth {
     pub life: Option<(u32, u32)>,
 }
 
-/// The belief of one node about another, or about itself.
+/// One node's view of another node, or of itself. The viewing node is the observer, and the other is the subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Belief {
     /// The subject's status in the ring, or `None` if the observer does not know the subject.
     pub standing: Option<Status>,
-    /// Whether the observer takes the subject for down.
+    /// Whether the observer suspects that the subject is down.
     pub suspected: bool,
     /// The subject's latest known incarnation and heartbeat, or `None` if the observer does not know the
     /// subject.
@@ -46,16 +46,16 @@ pub struct Belief {
     /// The time since the subject's latest new heartbeat, or `None` if the observer does not monitor the
     /// subject.
     pub age: Option<Duration>,
-    /// The error of the belief, or `None` if the belief is true.
+    /// The way in which this view is wrong, or `None` if it is correct.
     pub error: Option<BeliefError>,
 }
 
-/// The error of a belief.
+/// A way in which a node's view of a peer can be wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BeliefError {
-    /// The subject answers, but is taken for down.
+    /// The subject answers, but the observer believes that it is down.
     TakenForDown,
-    /// The subject is down or paused, but is taken for up.
+    /// The subject is down or paused, but the observer believes that it is up.
     TakenForUp,
     /// The status that the observer knows is not the subject's newest status in the ring.
     OldStanding,
@@ -71,7 +71,7 @@ impl Truth {
         if standing != self.standing {
             return Some(BeliefError::OldStanding);
         }
-        // A running node outside the cluster is not judged.
+        // Liveness is compared only for nodes that are in the cluster.
         match (standing.is_some_and(|it| !it.is_gone()), self.answers(), suspected) {
             (true, true, true) => Some(BeliefError::TakenForDown),
             (true, false, false) => Some(BeliefError::TakenForUp),
@@ -81,7 +81,7 @@ impl Truth {
 }
 
 impl Beliefs {
-    /// Returns the number of beliefs of nodes about others, and the number of those that are not true.
+    /// Returns the number of views that nodes have of other nodes, and how many of these views are wrong.
     pub fn counted(&self) -> (u32, u32) {
         let mut counted = (0, 0);
         for (observer, row) in self.rows.iter().enumerate() {
@@ -108,7 +108,7 @@ impl Lab {
         Some(share.min(1.0))
     }
 
-    /// Returns the belief of each node about each node, with the true states.
+    /// Returns each node's view of each node, with the true states.
     pub fn beliefs(&self) -> Beliefs {
         let now = self.now();
         let gossip = self.run.cluster.settings().gossip;

@@ -8,17 +8,16 @@ use crate::observers::gossip::PhiRecorder;
 /// One node's suspicion of another over time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PhiTrace {
-    /// The judging node.
+    /// The node whose failure detector is traced.
     pub observer: NodeId,
-    /// The judged node.
+    /// The monitored node.
     pub subject: NodeId,
     /// The detector and its threshold.
     pub detection: Detection,
     /// The present time of the run.
     pub now: Instant,
-    /// The times at which the observer learned of a new heartbeat, with the statistics from then on, or
-    /// `None` if the subject is not judged from then on. Oldest first; the first is the beginning of the
-    /// record.
+    /// The times at which the observer learned of a new heartbeat, each with the statistics from then on, or with
+    /// `None` if the subject is not monitored from then on. Oldest first; the first entry is the start of the trace.
     pub beats: Vec<(Instant, Option<HeartbeatStats>)>,
 }
 
@@ -26,8 +25,8 @@ impl PhiTrace {
     /// Returns the detector's value from `from` on, as the corners of a line: phi or, for a timeout, the
     /// silence in milliseconds.
     ///
-    /// The value rises linearly and falls to zero with each new heartbeat. It is `None` while the subject is
-    /// not judged.
+    /// The value rises linearly and falls to zero with each new heartbeat. It is `None` while the subject is not
+    /// monitored.
     pub fn corners(&self, from: Instant) -> Vec<(Instant, Option<f64>)> {
         let mut corners = Vec::new();
         let ends = self.beats.iter().skip(1).map(|(at, _)| *at).chain([self.now]);
@@ -50,7 +49,7 @@ impl PhiTrace {
         }
     }
 
-    /// Returns the detector's present value, or `None` if the subject is not judged.
+    /// Returns the detector's current value, or `None` if the subject is not monitored.
     pub fn latest(&self) -> Option<f64> {
         let (_, statistics) = self.beats.last()?;
         statistics.map(|statistics| self.value(&statistics, self.now))
@@ -67,8 +66,8 @@ impl PhiTrace {
 impl Lab {
     /// Starts to record one node's suspicion of another, or stops if `pair` is `None`.
     ///
-    /// The pair is the judging node and the judged one. A record of the same pair continues. The run itself
-    /// does not change.
+    /// The pair is the observer and the monitored node. If that pair is already being recorded, the recording
+    /// continues. The run itself does not change.
     pub fn watch_phi(&mut self, pair: Option<(NodeId, NodeId)>) {
         if self.watched_phi() == pair {
             return;
@@ -79,8 +78,7 @@ impl Lab {
             pair.map(|pair| PhiRecorder::new(pair, cluster.now(), cluster.heartbeat_stats(pair)));
     }
 
-    /// Returns the judging node and the judged one whose suspicion is recorded, or `None` if nothing is
-    /// recorded.
+    /// Returns the observer and the monitored node that are being recorded, or `None` if nothing is recorded.
     pub fn watched_phi(&self) -> Option<(NodeId, NodeId)> {
         self.observers.phi.as_ref().map(PhiRecorder::pair)
     }

@@ -22,7 +22,7 @@ use ringside_store::Instant;
 use crate::lab::Lab;
 
 impl Lab {
-    /// Returns everything that the instruments have measured so far.
+    /// Returns all measurements of the run so far.
     pub fn measured(&self) -> Measured {
         self.judge.instruments.monitor.measured(self.now().as_us())
     }
@@ -76,13 +76,13 @@ impl Lab {
         reads.ok + reads.failed
     }
 
-    /// Returns the time since which the latencies, the load and the settings of the store are the present ones:
-    /// the beginning of the measurements by N, R and W.
+    /// Returns the time since which the latencies, the workload and the store's settings have not changed. The
+    /// measurements by N, R and W begin at this time.
     pub fn by_quorum_since(&self) -> Instant {
         self.judge.instruments.quorums.began()
     }
 
-    /// Counts from now on what a store with these instruments would export.
+    /// Starts counting the metrics that an instrumented store would export.
     pub fn export_metrics(&mut self, metrics: Metrics) {
         self.judge.instruments.export(metrics);
     }
@@ -97,8 +97,8 @@ impl Lab {
         self.judge.instruments.pending()
     }
 
-    /// Returns the number of those that are not older than a limit at the end of a second. Of each only the second of
-    /// its acknowledgement is known: it counts by the least age that it can have, as for the objectives.
+    /// Returns the number of unconverged writes that are at most `limit_ms` old at `end`, which is the end of a second.
+    /// Only the second of each acknowledgement is known, so a write counts with its lowest possible age, as for SLOs.
     pub fn pending_within(&self, limit_ms: f64, end: Instant) -> u64 {
         self.judge.instruments.pending_within(limit_ms, end)
     }

@@ -1,4 +1,4 @@
-//! Parameters of a run for predictions by the PBS model.
+//! Derives the parameters of the PBS (probabilistically bounded staleness) model from a run.
 
 use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
@@ -12,13 +12,13 @@ use crate::lab::Lab;
 use crate::scenario::{Distribution, Load};
 use crate::words::{Reason, joined};
 
-/// The share of round trips past a timeout above which a caveat mentions it.
+/// A caveat mentions timeouts if more than this share of round trips exceed the timeout.
 const RARE: f64 = 0.001;
-/// The time between two writes of a key, in durations of a write, above which few writes overlap.
+/// Writes of a key rarely overlap if the time between them is at least this many times the duration of a write.
 const FAR_BETWEEN: f64 = 20.0;
-/// The least number of nodes around a key whose order a layout keeps.
+/// A layout keeps the ring order of at least this many nodes after a key.
 const PLACES: usize = 8;
-/// The most keys of a load that are considered one by one.
+/// The maximum number of workload keys that are considered individually.
 const MOST_RANKS: u32 = 1_000;
 
 /// The parameters of a run for the PBS model, with the caveats of a prediction.
@@ -26,20 +26,20 @@ const MOST_RANKS: u32 = 1_000;
 pub struct ModelParameters {
     /// The model: N, R, W, the replicas that reads ask, the coordinators, and the delays of the four legs.
     pub wars: Wars,
-    /// The properties of the run that the model lacks, each in a short sentence. They may make a prediction
-    /// wrong. Empty if the run is as WARS assumes.
+    /// The properties of the run that the model ignores, each in a short sentence. They may make a prediction wrong.
+    /// Empty if the run meets all assumptions of the WARS model.
     pub caveats: Vec<String>,
 }
 
 impl Lab {
     /// Returns the parameters of the PBS model for the run's present settings.
     ///
-    /// The time of a read after a write is measured between coordinators: from the moment when the write's
+    /// The delay between a write and a read is measured at the coordinators: from the moment when the write's
     /// coordinator has its quorum to the moment when the read's coordinator begins.
     ///
     /// # Errors
     ///
-    /// The reason why the model can't have the run's parameters, as text.
+    /// Returns a message if the model cannot represent the run's parameters.
     pub fn model_parameters(&self) -> Result<ModelParameters, String> {
         let wars = self.model(self.run.cluster.quorum())?;
         let mut caveats = network(self.run.cluster.channels());
@@ -49,14 +49,14 @@ impl Lab {
         Ok(ModelParameters { wars, caveats })
     }
 
-    /// Returns the PBS model of the run under any N, R and W, with the coordinators, the levels and the delays in force.
+    /// Returns the PBS model of the run for the given N, R and W, with the current coordinators, levels and delays.
     ///
     /// # Errors
     ///
-    /// As [`Lab::model_parameters`].
+    /// The same as for [`Lab::model_parameters`].
     pub fn model(&self, quorum: Quorum) -> Result<Wars, String> {
         let levels = self.run.cluster.levels();
-        // The predictor has levels of its own, with the same names.
+        // The predictor has its own type for consistency levels, with the same names.
         let level = |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
         let reads_to = match self.run.cluster.settings().quorum.ask {
             Ask::All => ReadsTo::All,
@@ -92,8 +92,8 @@ impl Lab {
         Legs { w: of(w), a: of(a), r: of(r), s: of(s), remote_ms, layouts }
     }
 
-    /// Lists the layouts of regions around keys. A layout keeps the order of the first nodes only: no key has
-    /// more replicas, whatever N a playbook tries.
+    /// Lists the sequences of regions that follow keys on the ring, each with its weight. Only the order of the first
+    /// nodes matters, because no key has more replicas. Sorting the remaining nodes merges equivalent layouts.
     fn layouts(&self, regions: Regions) -> Vec<Layout> {
         let distinct = usize::from(self.run.cluster.quorum().n()).max(PLACES);
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
@@ -108,8 +108,8 @@ impl Lab {
         weights.map(|(regions, weight)| Layout { weight, regions }).collect()
     }
 
-    /// Lists, with a weight, all nodes in the order of the ring from a key on: for each key of the load if
-    /// these are few, or else for each arc of the ring.
+    /// Lists preference lists that extend over all nodes, each with a weight. There is one list for each key of the
+    /// workload if it has few keys, and otherwise one for each arc of the ring.
     fn around_keys(&self) -> Vec<(f64, PreferenceList)> {
         let (ring, load) = (self.run.cluster.ring(), &self.run.load);
         let nodes = ring.nodes().len() as u16;
@@ -121,7 +121,7 @@ impl Lab {
         ring.arcs(nodes).into_iter().map(|(range, list)| (length(range), list)).collect()
     }
 
-    /// Describes the behaviour of clients that the model lacks.
+    /// Returns the caveats for client behaviour that the model ignores.
     fn clients(&self, wars: &Wars) -> Vec<String> {
         let of_coordinator = match self.run.cluster.coordinator() {
             CoordinatorChoice::Replica | CoordinatorChoice::Any | CoordinatorChoice::Apart => None,
@@ -159,7 +159,7 @@ impl Lab {
         caveats
     }
 
-    /// Describes the faults that are present now.
+    /// Returns a caveat for each kind of fault that is active now.
     fn present_faults(&self) -> Vec<String> {
         let cluster = &self.run.cluster;
         let mut caveats = Vec::new();
@@ -215,7 +215,7 @@ impl Lab {
     }
 }
 
-/// Describes the behaviour of channels that the model lacks.
+/// Returns the caveats for network behaviour that the model ignores.
 fn network(channels: &Channels) -> Vec<String> {
     let mut caveats = Vec::new();
     let mut add = |share: f64, words: fn(f64) -> String| {
@@ -240,7 +240,7 @@ fn network(channels: &Channels) -> Vec<String> {
     caveats
 }
 
-/// Describes the behaviour of the store that the model lacks.
+/// Returns the caveats for store features that the model ignores.
 fn store(settings: &Settings) -> Vec<String> {
     let quorum = &settings.quorum;
     let caveats = [
@@ -268,13 +268,13 @@ fn store(settings: &Settings) -> Vec<String> {
     caveats.into_iter().filter(|(is, _)| *is).map(|(_, words)| words.to_owned()).collect()
 }
 
-/// Returns the share of a load's operations on each of its most popular keys. If a skewed load has more than
-/// [`MOST_RANKS`] keys, the shares are upper bounds.
+/// Returns the share of a workload's operations that goes to each of its most popular keys. If a skewed workload has
+/// more than [`MOST_RANKS`] keys, the shares are upper bounds.
 fn shares(load: &Load) -> Vec<f64> {
     let keys = load.keys.clamp(1, MOST_RANKS);
     let popularity = match load.distribution {
         Distribution::Uniform => Popularity::uniform(load.keys.max(1)),
-        // Which key is the newest changes all the time; what the shares are does not.
+        // With `Latest`, the most popular key keeps changing, but the shares by rank stay the same.
         Distribution::Zipf { exponent } | Distribution::Latest { exponent } => {
             Popularity::zipf(keys, exponent)
         }
@@ -285,8 +285,8 @@ fn shares(load: &Load) -> Vec<f64> {
     popularity.map_or_else(|_| Vec::new(), |it| (0..keys).map(|key| it.share(key)).collect())
 }
 
-/// Returns the probability that one leg alone of a round trip takes longer than `time`: the greater one of
-/// writes and reads. For times far in the tail, it is close to the probability of the whole round trip.
+/// Estimates the probability that a round trip takes longer than `time`, for writes or for reads, whichever is higher.
+/// It adds up the probabilities that a single leg takes that long, which is accurate far out in the tail.
 fn chance_above(legs: &Legs, time: Duration) -> f64 {
     let left_ms = time.as_ms() - 2.0 * legs.remote_ms;
     let above = |delay: &Delay| delay.chance_above(left_ms);

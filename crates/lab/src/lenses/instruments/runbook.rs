@@ -1,4 +1,4 @@
-//! The live figures of the runbook's lines.
+//! The live figures that are shown beside each runbook entry.
 
 use ringside_language::{count, text};
 use ringside_staleness::Measured;
@@ -8,13 +8,13 @@ use ringside_store::{Duration, NodeId};
 use crate::lenses::frame::{Frame, NodeFrame};
 use crate::words::{bytes, duration, fixed, length, list, percent, rounded, span};
 
-/// The most nodes or links that a line lists by name.
+/// The maximum number of nodes or links that an entry lists by name.
 const NAMED: usize = 4;
 
-/// Returns the live figures of a line of the runbook as text, such as `C and D are down`.
+/// Returns the live figures for a runbook entry as text, such as `C and D are down`.
 ///
-/// The frame and the measurements must be of the same moment of the same run. The text has no full stop, so
-/// that it fits into a table.
+/// The frame and the measurements must come from the same moment of the same run. The text has no full stop, because it
+/// is shown in a table cell.
 pub fn figures(look: RunbookEntry, frame: &Frame, measured: &Measured) -> String {
     match look {
         RunbookEntry::LaggingReplicas => lagging_replicas(frame, measured),
@@ -211,7 +211,8 @@ fn is_cut_off(frame: &Frame, node: &NodeFrame) -> bool {
     cut > others
 }
 
-/// Returns the number of nodes and their names, such as `C and D`, or `None` if there are no nodes.
+/// Returns the number of nodes and their names, such as `C and D`. Many nodes are described by their number instead.
+/// Returns `None` if there are no nodes.
 fn named<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Option<(u64, String)> {
     let nodes: Vec<NodeId> = nodes.map(|node| node.id).collect();
     let number = nodes.len() as u64;

@@ -1,4 +1,4 @@
-//! Exchanges, and the present trees of two nodes, as plain data for display.
+//! Data for the Merkle view: anti-entropy exchanges, and the current Merkle trees of two nodes.
 
 mod present;
 mod trees;
@@ -29,18 +29,18 @@ pub struct ExchangeLine {
     pub ranges: u32,
     /// The number of keys that were found to differ.
     pub differing: u32,
-    /// Whether it has brought a node a version that the node lacked.
+    /// Whether the exchange has delivered a version that a node lacked.
     pub has_repaired: bool,
     /// The number of bytes that the exchange's messages have carried so far.
     pub bytes: u64,
 }
 
-/// An exchange, or the present trees of two nodes.
+/// The details of an exchange, or a comparison of the current trees of two nodes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExchangeFrame {
-    /// The exchange, or `None` for the present trees of two nodes.
+    /// The exchange, or `None` if this frame compares the current trees of two nodes.
     pub exchange: Option<ExchangeLine>,
-    /// Both nodes. The first one is the initiator of an exchange.
+    /// The two nodes. In an exchange, the first node is the initiator.
     pub ends: [NodeId; 2],
     /// The depth of the trees.
     pub depth: u8,
@@ -50,9 +50,9 @@ pub struct ExchangeFrame {
     pub trees: Option<TreesFrame>,
     /// The messages, in the order in which they were sent.
     pub messages: Vec<ExchangeMessage>,
-    /// The keys that differ, in the order in which they were found: the first 128.
+    /// The first 128 keys that differ, in the order in which they were found.
     pub keys: Vec<DifferingFrame>,
-    /// The bytes moved, and those that a full comparison would move.
+    /// The bytes that the exchange moved, and the bytes that a full comparison would move.
     pub bytes: BytesFrame,
     /// The number of keys that the throttle left for a later exchange.
     pub left: u32,
@@ -61,9 +61,9 @@ pub struct ExchangeFrame {
 /// A range that two nodes compare.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RangeLine {
-    /// The last position before the range and the last position in it, as fractions of the full turn.
+    /// The last position before the range and the last position in it, as fractions of a full turn.
     pub place: [f64; 2],
-    /// The number of keys in the range at each end.
+    /// The number of keys that each of the two nodes has in the range.
     pub keys: [u32; 2],
     /// Whether the roots differ, or `None` if they have not been compared.
     pub differs: Option<bool>,
@@ -84,16 +84,16 @@ pub struct ExchangeMessage {
     pub to: NodeId,
     /// The time at which the message was sent.
     pub sent: Instant,
-    /// The fate of the message.
+    /// Whether the message is in flight, has arrived or was lost.
     pub fate: Fate,
-    /// The size of its payload.
+    /// The size of the message's payload.
     pub payload: PayloadSize,
-    /// The numbers of hashes or keys that the receiver found equal and different. For a message with
-    /// versions, the numbers of keys that it did not change and that it changed. `None` before it arrives.
+    /// How many hashes or keys the receiver found equal, and how many different. For a message with versions, how many
+    /// keys were unchanged, and how many changed. `None` until the message arrives.
     pub found: Option<[u32; 2]>,
 }
 
-/// A key whose versions differ at the two ends.
+/// A key whose versions differ between the two nodes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DifferingFrame {
     /// The key.
@@ -102,45 +102,45 @@ pub struct DifferingFrame {
     pub range: usize,
     /// The index of the key's leaf in the trees of that range.
     pub leaf: u32,
-    /// The time at which it was found to differ.
+    /// The time at which the key was found to differ.
     pub at: Instant,
-    /// The versions that each end held at that time.
+    /// The versions that each node held at that time.
     pub held: [Vec<VersionFrame>; 2],
-    /// The versions that each end holds now.
+    /// The versions that each node holds now.
     pub held_now: [Vec<VersionFrame>; 2],
-    /// The nodes to which the exchange brought versions, with the time and whether they changed anything.
+    /// Each delivery of versions by the exchange: the receiver, the time, and whether the receiver's versions changed.
     pub brought: Vec<(NodeId, Instant, bool)>,
 }
 
-/// The bytes that an exchange moved, and those that a full comparison would move.
+/// The bytes that an exchange moved, and the bytes that a full comparison would move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BytesFrame {
     /// The sum of the sizes of the exchange's messages so far.
     pub moved: u64,
-    /// The size of all keys in the ranges with the digests of their versions, at the end where it is larger.
+    /// The size of all keys in the ranges with the digests of their versions, on the node where this is larger.
     pub listed: u64,
-    /// The size of all keys in the ranges with their versions, at the end where it is larger.
+    /// The size of all keys in the ranges with their versions, on the node where this is larger.
     pub full: u64,
-    /// The number of keys in the ranges, at the end where it is larger.
+    /// The number of keys in the ranges, on the node that has more.
     pub keys: u64,
-    /// The time at which the sizes were counted: the beginning of the exchange, or now.
+    /// The time at which the sizes were measured: the beginning of the exchange, or now.
     pub counted: Instant,
 }
 
-/// The contents of each range at both ends.
+/// The sizes of the buckets, by node and then by range.
 type Holdings = [Vec<Vec<BucketSize>>; 2];
 
 impl Lab {
-    /// Lists the latest anti-entropy exchanges, newest first: those that are running, the last 24 that found
-    /// a difference, and the last 24 that found none.
+    /// Lists the latest anti-entropy exchanges, newest first: the running exchanges, the last 24 that found a
+    /// difference, and the last 24 that found none.
     pub fn exchanges(&self) -> Vec<ExchangeLine> {
         self.observers.exchanges.newest_first().into_iter().map(line).collect()
     }
 
     /// Returns an exchange with the trees of one of its ranges, or `None` if the exchange is no longer kept.
     ///
-    /// `range` is the index of the range. If it is `None` or there is no such range, the first one that
-    /// differs is selected, or else the one with the most keys.
+    /// `range` is the index of the range. If it is `None` or out of bounds, the first range that differs is selected,
+    /// or else the range with the most keys.
     pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
         let begun = &record.begun;
@@ -196,7 +196,7 @@ fn line(record: &Record) -> ExchangeLine {
     }
 }
 
-/// Selects a range: the wanted one, or else the first that differs, or else the one with the most keys.
+/// Selects the requested range, or else the first range that differs, or else the range with the most keys.
 fn chosen(ranges: &[RangeLine], wanted: Option<usize>) -> Option<usize> {
     let first = || ranges.iter().position(|range| range.differs == Some(true));
     let fullest =
@@ -270,8 +270,8 @@ fn messages(record: &Record) -> Vec<ExchangeMessage> {
     messages.collect()
 }
 
-/// Returns the numbers of hashes or keys that the receiver of a message found equal and different or, for a
-/// message with versions, the numbers of keys that it did not change and that it changed.
+/// Counts the hashes or keys that the receiver of a message found equal and different. For a message with versions,
+/// counts the unchanged and the changed keys.
 fn found(record: &Record, message: &SentMessage, at: Instant) -> [u32; 2] {
     match message.kind {
         MessageKind::TreeHashes => {

@@ -13,7 +13,7 @@ use crate::lab::Lab;
 use crate::lenses::frame::{VersionFrame, versions};
 use crate::observers::merkle::Record;
 
-/// The most differing keys that are listed.
+/// The maximum number of differing keys that are listed.
 const MOST_KEYS: usize = 128;
 
 impl Lab {

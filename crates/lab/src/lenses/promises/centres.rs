@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use crate::lab::Lab;
 
-/// The promise of a cluster with data centres, by the answers that its reads and writes need. What repairs add later
-/// is no part of it, because nobody waits for them.
+/// The guarantees of a cluster with data centres, derived from the answers that its reads and writes need. Later
+/// repairs add no guarantee, because nobody waits for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct CentresPromise {
     /// The least number of replicas that a read shares with a write, both coordinated in one data centre. At zero or
@@ -50,12 +50,12 @@ impl CentresPromise {
 }
 
 impl Lab {
-    /// Returns the promise of the data centres to each other now, or `None` if there are none.
+    /// Returns the current guarantees across data centres, or `None` if there are no data centres.
     pub fn centres_promise(&self) -> Option<CentresPromise> {
         self.run.cluster.placement().map(|placement| self.promise_between(placement))
     }
 
-    /// Returns, for each data centre, the answers that an operation needs which is coordinated there.
+    /// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
     pub(super) fn needed_by_centre(
         &self,
         placement: &Placement,

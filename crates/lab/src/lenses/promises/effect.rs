@@ -6,8 +6,9 @@ use ringside_store::Quorum;
 use super::{Promise, Strength};
 
 impl Promise {
-    /// Describes what the choice does to staleness and latency, as a clause: `a read set always meets the last
-    /// write; reads wait for 2 of 3, writes wait for 2 of 3`. The promise must be that of the same choice.
+    /// Describes how a choice of N, R and W affects staleness and latency, as a clause:
+    /// `a read set always meets the last write; reads wait for 2 of 3, writes wait for 2 of 3`. This guarantee must
+    /// have been computed for `quorum`.
     pub fn effect(&self, quorum: Quorum) -> String {
         let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
         let staleness = match (self.strength(), quorum.overlap()) {

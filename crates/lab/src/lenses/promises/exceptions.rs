@@ -72,7 +72,7 @@ impl Lab {
         self.member_views().map(|view| view.id).filter(|id| is_suspected(*id)).collect()
     }
 
-    /// Counts the keys of which so many replicas lack an acknowledged write that a read can miss it.
+    /// Counts the keys for which so many replicas lack an acknowledged write that a read can miss the write.
     fn keys_with_few_copies(&self, quorum: Quorum, reads: &[Needed]) -> u64 {
         let (ring, n) = (self.run.cluster.ring(), self.run.cluster.quorum().n());
         // Replicas that N newly includes have no copy yet.

@@ -24,54 +24,54 @@ pub use quorum_facts::{QuorumFacts, p_stale_at_once};
 use crate::lab::Lab;
 use crate::words::{list, span};
 
-/// The most nodes that a sentence names one by one.
+/// The maximum number of nodes that a sentence lists by name.
 const NAMED: usize = 3;
 
-/// The promise to reads under one choice of N, R and W.
+/// The guarantee for reads under one choice of N, R and W.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Promise {
-    /// The least number of replicas that a read set and a write set share, by their sizes alone. At zero or
-    /// below, they may share none.
+    /// The minimum number of replicas that a read quorum and a write quorum share, based on their sizes alone. At zero
+    /// or below, they may not overlap.
     pub shared: i32,
-    /// The reasons why a read can miss the last write although the sets share replicas. Empty if there are
-    /// none, or if the sets may share none anyway.
+    /// The reasons why a read can miss the last write although the quorums overlap. Empty if there are no such reasons,
+    /// or if the quorums may not overlap anyway.
     pub exceptions: Vec<Exception>,
     /// Whether ranges are moving to other nodes.
     pub is_moving: bool,
-    /// Whether consistency levels are in force. The sets can share replicas then although R + W is not above N.
+    /// Whether consistency levels are in use. With levels, the quorums can overlap even if R + W is not above N.
     pub has_levels: bool,
     /// Whether fallbacks can vote in place of replicas.
     pub is_sloppy: bool,
 }
 
-/// The extent of a promise.
+/// Whether reads are guaranteed to see the last write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strength {
-    /// Every read that begins now meets every acknowledged write.
+    /// Every read that begins now sees every acknowledged write.
     Kept,
-    /// The sizes of the sets promise it, but something contradicts them.
+    /// The quorums are large enough to overlap, but an [`Exception`] applies.
     Broken,
-    /// The sizes of the sets do not promise it.
+    /// The quorums are too small to always overlap.
     Absent,
 }
 
 /// A reason why a read can miss the last write although R + W > N.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Exception {
-    /// The quorum is sloppy: stand-ins answer for nodes that are believed to be down, which are these.
+    /// The quorum is sloppy, so fallbacks answer for suspected nodes. Holds the nodes that are suspected now.
     StandIns(Vec<NodeId>),
-    /// The replicas of this many keys lack an acknowledged write in such numbers that a read can miss it. It
-    /// was written under other rules, is kept as a hint, or was lost with a disk.
+    /// This many keys have an acknowledged write on so few replicas that a read can miss it. The write was made under
+    /// other settings, is only kept as a hint, or was lost with a disk.
     FewCopies(u64),
-    /// A node was removed, and not all nodes know it: they have different rings.
+    /// A node was removed, but not all nodes know that yet, so their rings differ.
     TwoRings,
-    /// The last write wins by wall clocks, and those of these nodes are off.
+    /// Last write wins compares wall clocks, and the clocks of these nodes are wrong.
     Clocks(Vec<NodeId>),
-    /// Values expire by wall clocks, and those of these nodes are off.
+    /// Values expire by wall clock time, and the clocks of these nodes are wrong.
     Expiry(Vec<NodeId>),
-    /// Tombstones are dropped after this time: a replica that missed a delete brings the value back.
+    /// Tombstones are dropped after this time, so a replica that missed a delete can bring the value back.
     Tombstones(Duration),
-    /// Single requests have chosen quorums that are too small to overlap.
+    /// Individual requests have chosen quorums that are too small to overlap.
     OwnQuorums,
 }
 
@@ -129,7 +129,7 @@ fn clocks_are_off(nodes: &[NodeId]) -> String {
 }
 
 impl Promise {
-    /// Returns how far the promise goes.
+    /// Returns whether reads are guaranteed to see the last write.
     pub const fn strength(&self) -> Strength {
         match (self.shared, self.exceptions.is_empty()) {
             (..=0, _) => Strength::Absent,
@@ -138,7 +138,7 @@ impl Promise {
         }
     }
 
-    /// Returns how far the promise goes for writes from now on. Earlier writes on too few replicas do not count.
+    /// Like [`Self::strength`], but only for future writes: it ignores earlier writes that are on too few replicas.
     pub fn strength_for_new_writes(&self) -> Strength {
         let is_of_the_past = |exception| matches!(exception, &Exception::FewCopies(_));
         match self.strength() {
@@ -147,8 +147,8 @@ impl Promise {
         }
     }
 
-    /// Returns the main reason why the promise is broken, or why it is kept although ranges are moving, in a
-    /// sentence. `None` if there is nothing to explain.
+    /// Returns a sentence with the main reason why the guarantee is broken, or why it holds although ranges are moving.
+    /// Returns `None` if there is nothing to explain.
     pub fn reason(&self) -> Option<String> {
         let moves = || {
             let is_kept = self.is_moving && self.strength() == Strength::Kept;
@@ -159,7 +159,7 @@ impl Promise {
         self.exceptions.first().map(Exception::words).or_else(moves)
     }
 
-    /// Describes the promise without terms.
+    /// Describes the guarantee in a sentence without technical terms.
     pub fn plain_words(&self) -> &'static str {
         match self.strength() {
             _ if self.is_sloppy => text!("With fallbacks, any read can be stale."),
@@ -169,7 +169,7 @@ impl Promise {
         }
     }
 
-    /// Describes the promise in a sentence, without the exceptions.
+    /// Describes the guarantee in a sentence, without listing the exceptions.
     pub fn words(&self) -> String {
         match (self.strength(), self.shared) {
             (Strength::Absent, _) => {
@@ -193,11 +193,11 @@ impl Promise {
 }
 
 impl Lab {
-    /// Returns what reads are promised now under the N, R and W or the consistency levels in force.
+    /// Returns the guarantee for reads under the current N, R and W or consistency levels.
     pub fn promise(&self) -> Promise {
         let quorum = self.run.cluster.quorum();
         let has_levels = self.run.cluster.levels() != Levels::default();
-        // Without data centres, levels are numbers of answers, as R and W are.
+        // Without data centres, a level is just a number of answers, like R and W.
         let Some(placement) = self.run.cluster.placement().filter(|_| has_levels) else {
             return Promise { has_levels, ..self.promise_under(quorum) };
         };
@@ -206,18 +206,18 @@ impl Lab {
         Promise { has_levels, ..self.promise_of(shared, quorum, &reads) }
     }
 
-    /// Returns what reads would be promised if N, R and W were changed to these now, without consistency levels.
+    /// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
     ///
-    /// The call visits every key once if the sets share a replica: a tenth of a millisecond for a few thousand
-    /// keys.
+    /// If the quorums overlap, the call visits every key once: a tenth of a millisecond for a few thousand keys.
     pub fn promise_under(&self, quorum: Quorum) -> Promise {
-        // A ring of fewer than N nodes has fewer replicas of a key, and these are all asked.
+        // If the ring has fewer than N nodes, a key has fewer than N replicas, so the quorums overlap more.
         let nodes = self.run.cluster.ring().nodes().len() as u16;
         let shared = quorum.overlap() + i32::from(quorum.n().saturating_sub(nodes));
         self.promise_of(shared, quorum, &[Needed::Any(quorum.r())])
     }
 
-    /// Returns the promise of sets that share this many replicas. `reads` are the answers that a read can need.
+    /// Builds the guarantee for quorums that share `shared` replicas. `reads` lists the sets of answers that a read can
+    /// need, depending on where it is coordinated.
     fn promise_of(&self, shared: i32, quorum: Quorum, reads: &[Needed]) -> Promise {
         let exceptions = if shared > 0 { self.exceptions(quorum, reads) } else { Vec::new() };
         let settings = self.run.cluster.settings();

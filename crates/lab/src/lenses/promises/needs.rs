@@ -7,7 +7,7 @@ use ringside_store::settings::{Ask, Holder, Order, Settings};
 use super::CentresPromise;
 use crate::scenario::Command;
 
-/// A setting that can need another one.
+/// A setting that can depend on another setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Dependent {
     /// The sloppy quorum.
@@ -24,34 +24,34 @@ pub enum Dependent {
     Membership,
 }
 
-/// A setting without the effect that it is chosen for, and the change that gives it this effect.
+/// A setting that does not have its intended effect, with the change that would fix this.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Need {
-    /// The setting.
+    /// The ineffective setting.
     pub of: Dependent,
-    /// The reason, in a sentence.
+    /// The reason why the setting is ineffective, in a sentence.
     pub words: &'static str,
-    /// The change, as an order: `Switch gossip on`.
+    /// The description of the fix, in the imperative: `Switch gossip on`.
     pub remedy: &'static str,
     change: Change,
 }
 
-/// The change that gives a setting its effect.
+/// A change that gives a setting its intended effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Change {
-    /// Gossip is on, and stand-ins keep hints that count.
+    /// Switch on gossip and hints, and let fallbacks keep hints that count towards W.
     StandIns,
     Gossip,
     AskAll,
     AskQuorum,
     DottedVectors,
     Strict,
-    /// R and W become the smallest majority of N.
+    /// Set R and W to the smallest majority of N.
     Majorities,
 }
 
 impl Need {
-    /// Returns the command that makes the change in a run with these settings, and leaves all others.
+    /// Returns the command that applies the fix to these settings, and changes nothing else.
     pub fn command(&self, settings: &Settings, quorum: Quorum) -> Command {
         let mut changed = settings.clone();
         match self.change {
@@ -73,8 +73,9 @@ impl Need {
     }
 }
 
-/// Lists the chosen settings that lack another one, each at most once. `centres` is the promise of the data centres, if there
-/// are any: consistency levels can make reads and writes meet where R and W alone do not.
+/// Lists the settings that are ineffective because another setting is missing, each at most once. `centres` is the
+/// guarantee across data centres, if there are any. It matters because consistency levels can make reads and writes
+/// overlap where R and W alone do not.
 pub fn needs(settings: &Settings, quorum: Quorum, centres: Option<CentresPromise>) -> Vec<Need> {
     let found = [
         sloppy(settings),
@@ -87,7 +88,7 @@ pub fn needs(settings: &Settings, quorum: Quorum, centres: Option<CentresPromise
     found.into_iter().flatten().collect()
 }
 
-/// Returns what a sloppy quorum lacks, beginning with what it can't do without.
+/// Returns the most important setting that a sloppy quorum is missing.
 fn sloppy(settings: &Settings) -> Option<Need> {
     let nothing_stands_in = text!(
         "It has no effect while gossip is off: no node is suspected, so no fallback takes its \
@@ -145,7 +146,7 @@ fn speculation(settings: &Settings) -> Option<Need> {
     })
 }
 
-/// Returns what a linearizable register lacks.
+/// Returns the setting that registers are missing in order to be linearizable.
 fn register(settings: &Settings, quorum: Quorum, centres: Option<CentresPromise>) -> Option<Need> {
     let rules = &settings.quorum;
     let shared = centres.map(|it| it.shared());

@@ -1,4 +1,4 @@
-//! The ring as plain data for display: replica agreement, the repair backlog, and range transfers.
+//! Data for the Hash ring view: replica agreement, the repair backlog, and range transfers.
 
 use std::cmp::Reverse;
 
@@ -13,17 +13,17 @@ use crate::lenses::frame::FULL_TURN;
 use crate::observers::instruments::RingsideStore;
 use ringside_sorted::sort_by_key;
 
-/// The data for a display of the ring that a [`Frame`](crate::lenses::frame::Frame) does not have.
+/// The data that the Hash ring view needs in addition to a [`Frame`](crate::frame::Frame).
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RingFrame {
-    /// The selected keys, clockwise from the top. Keys whose replicas disagree are selected first, then the
-    /// most requested ones.
+    /// The keys to draw, clockwise from the top. If there are too many, keys whose replicas disagree are preferred, and
+    /// then the most requested keys.
     pub keys: Vec<KeyPoint>,
     /// The number of keys that some replica holds.
     pub held: u64,
     /// The number of keys whose replicas differ.
     pub disagreeing: u64,
-    /// The data of each node, by number.
+    /// The share and the backlog of each node, in node order.
     pub nodes: Vec<RingNode>,
     /// The ranges that nodes still have to fetch before they own them.
     pub fetches: Vec<FetchFrame>,
@@ -34,9 +34,9 @@ pub struct RingFrame {
 pub struct KeyPoint {
     /// The key.
     pub key: String,
-    /// The key's position, as a fraction of the full turn, clockwise from the top: 0 to 1.
+    /// The key's position, as a fraction of a full turn clockwise from the top: 0 to 1.
     pub place: f64,
-    /// The agreement of the key's replicas.
+    /// Whether the key's replicas agree.
     pub agreement: Agreement,
     /// The replicas that lack a version that another replica has, in ring order.
     pub lacking: Vec<NodeId>,
@@ -44,21 +44,20 @@ pub struct KeyPoint {
     pub asked: u32,
 }
 
-/// The data of one node.
+/// One node's share of the ring, and its repair backlog.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RingNode {
     /// The node.
     pub id: NodeId,
-    /// The fraction of the ring of which the node is the first replica, from 0 to 1. The fractions of all
-    /// nodes add up to 1.
+    /// The fraction of the ring for which the node is the first replica, from 0 to 1. The fractions of all nodes add up
+    /// to 1.
     pub primary: f64,
-    /// The fraction of the ring of which the node is a replica, from 0 to 1. The fractions of all nodes add up
-    /// to the number of replicas.
+    /// The fraction of the ring for which the node is a replica, from 0 to 1. The fractions of all nodes add up to the
+    /// number of replicas.
     pub share: f64,
-    /// The node's repair debt: the number of keys of which the node lacks an acknowledged write.
+    /// The node's repair backlog: the number of keys for which the node lacks an acknowledged write.
     pub debt: u32,
-    /// The number of these keys whose write the node has lacked for longer than the request timeout, so that
-    /// the write is not merely in transit.
+    /// The number of keys in the backlog that are older than the request timeout, and so are not merely in transit.
     pub overdue: u32,
 }
 
@@ -69,16 +68,16 @@ pub struct FetchFrame {
     pub to: NodeId,
     /// The sending node, or `None` while the range waits for its turn.
     pub from: Option<NodeId>,
-    /// The beginning of the range, as a fraction of the full turn.
+    /// The beginning of the range, as a fraction of a full turn.
     pub start: f64,
-    /// The end of the range, as a fraction of the full turn. It is above `start`, so it may be above 1.
+    /// The end of the range, as a fraction of a full turn. It is always above `start`, so it may exceed 1.
     pub end: f64,
     /// The fraction of the range that has been fetched, from 0 to 1.
     pub done: f64,
 }
 
 impl Lab {
-    /// Counts, for each node by its index, the keys that it has lacked for longer than a request may take.
+    /// Counts, for each node in node order, the keys that have been in its backlog for longer than the request timeout.
     pub fn overdue_keys(&self) -> Vec<u32> {
         let mut overdue = vec![0; self.cluster().nodes().count()];
         for status in self.judge.instruments.key_statuses() {
@@ -98,7 +97,7 @@ impl Lab {
         self.judge.instruments.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
     }
 
-    /// Returns the data for a display of the ring, with at most `most` keys.
+    /// Returns the data for the Hash ring view, with at most the given number of keys.
     ///
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
     pub fn ring_frame(&self, most: usize) -> RingFrame {
@@ -141,7 +140,7 @@ impl Lab {
     }
 
     fn fetches(&self) -> Vec<FetchFrame> {
-        // A node that was removed goes on fetching until it learns of its removal.
+        // A removed node keeps fetching until it learns of its removal, so its fetches are left out here.
         let ring = self.run.cluster.ring();
         let takes_part = |view: &NodeView<'_>| {
             ring.nodes().contains(&view.id) || view.disk.status() == Status::Joining

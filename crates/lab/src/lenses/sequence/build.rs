@@ -1,4 +1,4 @@
-//! Construction of a sequence from the journal entries of its operations.
+//! Builds the data for the Messages view from the journal entries of operations.
 
 use ringside_sim::{Contents, Endpoint, Entry, EntryKind, Envelope, MessageKind, Outcome};
 use ringside_sorted::sort_by_key;
@@ -7,7 +7,7 @@ use ringside_store::{Event, NodeId, Operation, Response};
 use super::{Access, Arrow, Ending, Sequence};
 use crate::lenses::frame::operation_frame;
 
-/// Builds a sequence from one list of entries for each operation.
+/// Builds the view's data from one list of entries for each operation.
 pub(crate) fn sequence(operations: &[Vec<Entry>]) -> Sequence {
     let mut sequence = Sequence::default();
     for entries in operations {
@@ -25,7 +25,8 @@ pub(crate) fn sequence(operations: &[Vec<Entry>]) -> Sequence {
     sequence
 }
 
-/// The entries of one operation. The journal does not record what a message carries, so the events around it tell.
+/// The entries of one operation. The journal does not record a message's contents, so they are inferred from the
+/// surrounding events.
 struct Steps<'journal> {
     entries: &'journal [Entry],
 }

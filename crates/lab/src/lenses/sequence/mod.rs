@@ -1,4 +1,4 @@
-//! Sequence diagrams: the messages of one operation, or of the few that explain an anomaly, with their contents.
+//! Data for the Messages view: the messages of one operation, or of the few operations that explain an anomaly.
 
 pub(crate) mod build;
 mod related;
@@ -9,9 +9,9 @@ use ringside_store::{Instant, NodeId, RequestId};
 use crate::lab::Lab;
 use crate::lenses::frame::OperationFrame;
 
-/// Operations on one key with all their messages, including those that lie ahead of the present moment.
+/// Operations on one key with all their messages, including messages that have not been sent yet.
 ///
-/// With its future in it, a picture can keep one time axis while the operations go on.
+/// Including the future lets the view keep a fixed time axis while the operations proceed.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Sequence {
     /// The operations as they will end, in the order of their beginnings.
@@ -22,33 +22,33 @@ pub struct Sequence {
     pub accesses: Vec<Access>,
 }
 
-/// A message of a sequence.
+/// A message, which the view draws as an arrow.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrow {
-    /// The operation that it belongs to.
+    /// The operation that the message belongs to.
     pub request: RequestId,
     /// The sender.
     pub from: Endpoint,
     /// The receiver.
     pub to: Endpoint,
-    /// The time at which it is sent.
+    /// The time at which the message is sent.
     pub sent: Instant,
-    /// The time at which it is handled, is lost, or stops because it is held.
+    /// The time at which the message is handled, is lost, or stops because it is held.
     pub ended: Instant,
-    /// How it ends.
+    /// Whether the message is delivered, lost or stalled.
     pub ending: Ending,
-    /// What it carries. An answer that came too late to be looked at has [`Contents::Other`].
+    /// The contents of the message. An answer that came too late to be examined has [`Contents::Other`].
     pub contents: Contents,
 }
 
 /// The end of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// Its receiver handles it.
+    /// The receiver handles the message.
     Delivered,
-    /// It is lost.
+    /// The message is lost.
     Lost,
-    /// It is held, or waits at its receiver, for longer than the sequence reaches.
+    /// The message is still held, or still waiting at its receiver, at the end of the recorded time.
     Stalled,
 }
 

@@ -1,4 +1,4 @@
-//! The operations that explain another one.
+//! Finds the operations that explain a given operation.
 
 use ringside_sim::{ClientId, EntryKind};
 use ringside_sorted::SortedMap;
@@ -8,7 +8,7 @@ use crate::lab::Lab;
 use crate::lenses::frame::OperationFrame;
 use crate::observers::Anomaly;
 
-/// The most operations that are shown together.
+/// The maximum number of operations that are shown together.
 const MOST: usize = 3;
 
 /// An operation on the key.

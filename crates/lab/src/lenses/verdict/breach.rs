@@ -33,10 +33,10 @@ impl From<Breach> for Mark {
     }
 }
 
-/// Judges a key as a linearizable register.
+/// Checks whether a key is a linearizable register.
 ///
-/// A violation is judged by the shortest beginning of the history that shows it, and returned with the answer
-/// that ends this beginning. So the judgement stays the same while the history grows.
+/// A violation is reported for the shortest prefix of the history that shows it, together with the answer that ends
+/// that prefix. So the verdict stays the same while the history grows.
 pub(super) fn judge(history: &History) -> (Judgement, Option<Breach>) {
     let (mut sound, mut broken) = (0, history.happenings.len());
     let mut judgement = register::judge(history, broken);
@@ -45,8 +45,8 @@ pub(super) fn judge(history: &History) -> (Judgement, Option<Breach>) {
     }
     let mut halve = false;
     while sound + 1 < broken {
-        // Most often the witness ends with the answer in question: one judgement up to it and one without it are
-        // enough.
+        // Usually the witness ends with the offending answer. Then two checks suffice: one with that answer, and one
+        // without it.
         let end = witness_end(history, &judgement, broken);
         let probe = match (end < broken, halve) {
             (true, _) => end.max(sound + 1),

@@ -1,4 +1,4 @@
-//! Verdicts of the checkers on a key, from the history as its clients saw it.
+//! The checkers' verdicts on a key, based on the history that its clients saw.
 //!
 //! The history of a key becomes the history of a register:
 //!
@@ -13,8 +13,8 @@
 //! | a get that failed | fail |
 //! | a put whose value has a time to live | two writes: its value, and nothing, at some time or never |
 //!
-//! Two puts of one text are two values: a value is identified by the dot that the store assigned to its
-//! write.
+//! Two puts of the same text are different values, because a value is identified by the dot that the store assigned to
+//! its write.
 //!
 //! The oracle (`ringside_staleness::oracle`) checks reads against the session guarantees. The order of writes is
 //! checked with the versions themselves (`versions.rs`). With plain vectors, a version includes everything that its
@@ -43,33 +43,33 @@ use crate::words::client_text;
 pub struct Verdict {
     /// The key.
     pub key: String,
-    /// The number of operations that were judged.
+    /// The number of operations that were checked.
     pub operations: u64,
-    /// The number of later operations that were not judged, because there were too many to keep.
+    /// The number of later operations that were not checked, because there were too many to keep.
     pub left_out: u64,
     /// Whether the key was a linearizable register, or `None` if this is unknown.
     pub linearizable: Option<bool>,
-    /// The reason why this is unknown, or `None` if it is known.
+    /// The reason why linearizability is unknown, or `None` if it is known.
     pub unknown: Option<String>,
     /// Operations that contradict each other, or `None` if no contradiction was found.
     pub witness: Option<WitnessFrame>,
-    /// The answer with which the history stopped being linearizable, or `None` if it is not known to have stopped.
+    /// The answer that first made the history non-linearizable, or `None` if no violation was found.
     pub broken_by: Option<Breach>,
     /// The verdicts on the session guarantees. Empty if the key's history was not kept.
     pub sessions: Vec<SessionVerdict>,
-    /// A sentence on whose sessions they are, if one person counts as several clients.
+    /// A note that explains how sessions are counted, if one person counts as several clients.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clients: Option<&'static str>,
     /// The first read that returned siblings which were not concurrent, or `None` if there was none.
     pub related: Option<RelatedSiblings>,
 }
 
-/// A read that returned a version beside one that its writer had seen.
+/// A read that returned two siblings, although the writer of one sibling had seen the other.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RelatedSiblings {
     /// The read's answer.
     pub read: Breach,
-    /// The two versions, in a sentence.
+    /// A sentence that describes the two versions.
     pub why: String,
 }
 
@@ -109,13 +109,13 @@ pub struct WitnessOperation {
 }
 
 impl Lab {
-    /// Judges the history of a key so far. Returns `None` if no client has sent a request for the key.
+    /// Checks the history of a key so far. Returns `None` if no client has sent a request for the key.
     ///
-    /// Once there have been too many keys to keep the history of each, every key without a history gets a
-    /// verdict that is unknown. So does a counter or a set.
+    /// The verdict is unknown for a counter or a set. Once there have been too many keys to keep the history of each,
+    /// it is also unknown for every key without a history.
     ///
-    /// The time grows with the number of operations: a page should call this at most once a second. The
-    /// verdict stays the same as long as [`Lab::history_length`] does.
+    /// The cost grows with the number of operations, so the app should call this at most once a second. The verdict
+    /// stays the same as long as [`Lab::history_length`] does.
     pub fn verdict(&self, key: &str) -> Option<Verdict> {
         if self.key(key).data_type().is_some() {
             let why = text!(
@@ -129,8 +129,8 @@ impl Lab {
         verdict.or_else(|| self.observers.histories.overlooked().then(|| unknown(key, why())))
     }
 
-    /// Judges the history of every key so far, in the order of their first use. The time grows with the number of all
-    /// operations.
+    /// Checks the history of every key so far, in the order of the keys' first use. The cost grows with the total
+    /// number of operations.
     pub fn verdicts(&self) -> Vec<Verdict> {
         let keys = self.judge.instruments.key_statuses().map(|status| status.key().name());
         keys.filter_map(|key| self.verdict(key)).collect()
@@ -138,7 +138,7 @@ impl Lab {
 
     /// Returns the length of a key's history so far, in records and left-out operations.
     ///
-    /// An operation makes several records. The length is zero for an unknown key, and never decreases.
+    /// An operation adds several records. The length is zero for an unknown key, and never decreases.
     pub fn history_length(&self, key: &str) -> u64 {
         self.observers.histories.length(&self.key(key))
     }
@@ -160,16 +160,17 @@ fn judge(key: &str, history: &History) -> Verdict {
     }
 }
 
-/// Returns a sentence on whose sessions are judged, if commands that name no client went through several nodes.
+/// Returns a note on how sessions are counted, if the user's requests went through several nodes without naming a
+/// client.
 fn clients(history: &History) -> Option<&'static str> {
     let clients = history.operations.iter().map(KeyOperation::client);
-    // Who names no node is one more client beside those at nodes.
+    // The user counts as one client at each node, and as one more client for requests that name no node.
     let mut own = clients.filter(|it| it.node().is_some() || *it == ClientId::USER);
     let is_several = own.next().is_some_and(|first| own.any(|client| client != first));
     is_several.then(|| text!("Requests through different nodes count as different clients here."))
 }
 
-/// Returns the verdict on a key whose history was not kept.
+/// Returns the verdict on a key that cannot be checked, with the reason `why`.
 fn unknown(key: &str, why: String) -> Verdict {
     Verdict {
         key: key.to_owned(),
@@ -185,7 +186,7 @@ fn unknown(key: &str, why: String) -> Verdict {
     }
 }
 
-/// Returns operations of a history as a witness, with the explanation `why`.
+/// Builds a witness from the operations with the given numbers and the explanation `why`.
 fn witness(history: &History, numbers: &[usize], why: &str) -> WitnessFrame {
     let show = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,

@@ -1,4 +1,4 @@
-//! The verdict on a key as a linearizable register.
+//! Checks whether a key behaved as a linearizable register.
 
 use std::fmt;
 
@@ -12,14 +12,14 @@ use super::{WitnessFrame, WitnessOperation, words};
 use crate::observers::verdict::{Answer, History, HistoryEvent, KeyOperation, Versions};
 use crate::words::Reason;
 
-/// The limits of the search, for histories to which the zone check does not apply. They are low because a
-/// page waits for the result.
+/// The limits of the search, for histories to which the zone check does not apply. They are low because the app waits
+/// for the result.
 const LIMITS: SearchLimits = SearchLimits { steps: 200_000, memory_bytes: 16 << 20 };
 
-/// The process that expires values. No client has this number.
+/// The number of the imaginary process that expires values. No client has this number.
 const STORE: u64 = 1 << 16;
 
-/// The judgement on a key.
+/// The result of checking a key for linearizability.
 pub(super) struct Judgement {
     pub(super) linearizable: Option<bool>,
     pub(super) unknown: Option<String>,
@@ -31,8 +31,8 @@ pub(super) struct Judgement {
 enum Value<'log> {
     /// No value: not yet written, deleted or expired.
     Nothing,
-    /// The value of a put. The write's dot distinguishes it from other puts of the same text. A put without a
-    /// dot was never seen, and has its request as its name.
+    /// The value of a put. The write's dot distinguishes it from other puts of the same text. A put without a dot was
+    /// never read, and is identified by its request instead.
     Put { name: Result<Dot, RequestId>, text: &'log str },
 }
 
@@ -73,26 +73,28 @@ impl<'log> Value<'log> {
     }
 }
 
-/// The origin of an operation of the register's history.
+/// The event in the run that an operation in the register's history stands for.
 #[derive(Clone, Copy)]
 enum Origin {
-    /// The operation of this number.
+    /// The client operation with this number.
     Asked(usize),
-    /// The expiry of the value that the operation of this number wrote.
+    /// The expiry of the value that the client operation with this number wrote.
     Expiry(usize),
 }
 
 /// A key's history as the history of a register, up to the first read that returned siblings.
 struct Translation<'log> {
     register: Register<(), Value<'log>>,
+    /// The source of each operation in the register's history.
     origins: Vec<Origin>,
-    /// The read that returned siblings, if one did.
+    /// The number of the read that returned siblings, if there is one.
     siblings: Option<usize>,
 }
 
-/// Judges whether a key was a linearizable register in the first `until` events of its history.
+/// Checks whether a key was a linearizable register in the first `until` events of its history.
 ///
-/// A read of siblings is a violation by itself. It is reported only if the operations before it show none.
+/// A read that returns siblings is a violation by itself. It is reported only if the earlier operations show no
+/// violation.
 pub(super) fn judge(history: &History, until: usize) -> Judgement {
     let translation = translate(history, until);
     let report = register::check(&translation.register, &Value::Nothing, LIMITS);
@@ -135,7 +137,7 @@ fn siblings(history: &History, read: usize) -> WitnessFrame {
 fn translate<'log>(history: &History<'log>, until: usize) -> Translation<'log> {
     let mut register = Register::new();
     let mut origins = Vec::new();
-    // The operation of each number, and the expiry of its value.
+    // For each client operation, its ID in the register's history, and the ID of its value's expiry.
     let mut ids = vec![(OperationId(0), None); history.operations.len()];
     let mut siblings = None;
     for happening in &history.happenings[..until] {
@@ -177,7 +179,7 @@ fn translate<'log>(history: &History<'log>, until: usize) -> Translation<'log> {
     Translation { register, origins, siblings }
 }
 
-/// The context for explanations in words.
+/// The data needed to describe a witness.
 struct Words<'judged, 'log> {
     history: &'judged History<'log>,
     translation: &'judged Translation<'log>,

@@ -12,13 +12,13 @@ use super::versions::{Seen, Standing};
 use super::{Breach, SessionVerdict, words};
 use crate::observers::verdict::{Answer, History, HistoryEvent, Versions};
 
-/// The versions that an operation returned or wrote. Empty if none are known.
+/// The versions that an operation returned or wrote, which are its value for the session checker.
 #[derive(Clone, Copy, Debug)]
 struct Had<'log> {
     versions: Option<Versions<'log>>,
-    /// The position of the latest one.
+    /// The rank of the latest of these versions under last write wins.
     standing: Option<Standing>,
-    /// Whether the latest timestamp won.
+    /// Whether last write wins was in use for the operation.
     latest_wins: bool,
 }
 
@@ -39,7 +39,7 @@ impl<'log> Had<'log> {
         self.versions.into_iter().flat_map(Versions::iter)
     }
 
-    /// Whether these versions include all the other ones.
+    /// Whether each of the `other` versions is included in one of these versions.
     fn includes(self, other: Self, seen: &Seen) -> bool {
         if self.latest_wins || other.latest_wins {
             return self.standing >= other.standing;
@@ -48,12 +48,11 @@ impl<'log> Had<'log> {
     }
 }
 
-/// Judges the four session guarantees: the two of reads by what the oracle has found, and the two of writes by the order
-/// of the versions.
+/// Checks the four session guarantees. The two read guarantees use the oracle's findings, and the two write guarantees
+/// use the order of the versions.
 ///
-/// A linearizable register keeps all of them: where the store has not ordered two writes, the clients may be in
-/// the order that the register had. So no guarantee is broken before the answer with which the history stopped being
-/// linearizable, which is `stopped`.
+/// A linearizable register keeps all four guarantees, even where the store has not ordered two writes. So no guarantee
+/// counts as broken before `stopped`, the answer that first made the history non-linearizable.
 pub(super) fn judge(
     history: &History,
     linearizable: Option<bool>,
@@ -88,7 +87,7 @@ pub(super) fn judge(
     report.judgements.into_iter().map(verdict).collect()
 }
 
-/// Returns the verdict on a guarantee of reads, which this read was the first to break.
+/// Returns the verdict on a read guarantee. `read` is the first read that broke it, or `None` if it has held.
 fn of_reads(
     history: &History,
     seen: &Seen,
@@ -105,7 +104,7 @@ fn of_reads(
     SessionVerdict { guarantee: name(guarantee), holds: later.is_none(), witness, broken_by }
 }
 
-/// Returns the latest operation of the same client that a read should have shown and did not.
+/// Returns the same client's latest operation whose result a read should have included but did not.
 fn missed(history: &History, seen: &Seen, guarantee: Guarantee, later: usize) -> Option<usize> {
     let read = &history.operations[later];
     let Answer::Found(found) = read.answer else { return None };
@@ -129,7 +128,7 @@ fn missed(history: &History, seen: &Seen, guarantee: Guarantee, later: usize) ->
     candidates().find(is_missed).or_else(|| candidates().next())
 }
 
-/// Returns the name of a guarantee in English, of which there are translations.
+/// Returns the English name of a guarantee, and marks the name for translation.
 const fn name(guarantee: Guarantee) -> &'static str {
     let name = match guarantee {
         Guarantee::ReadYourWrites => label!("read your writes"),
@@ -140,8 +139,8 @@ const fn name(guarantee: Guarantee) -> &'static str {
     name.english()
 }
 
-/// Returns the first answer that shows the result of an operation: its own, or that of a read which found what it
-/// wrote.
+/// Returns the first answer that shows the result of an operation: its own answer, or the answer of a read that
+/// returned what it wrote.
 fn proof<'log>(history: &History<'log>, later: usize, seen: &Seen<'log>) -> Option<Breach> {
     let written = seen.written(&history.operations[later]);
     let shows = |number: usize| match history.operations[number].answer {

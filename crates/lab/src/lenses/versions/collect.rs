@@ -1,4 +1,4 @@
-//! Construction of a key's lineage, from the log of events and from the contents of the disks.
+//! Builds a key's lineage from the recorded events and the current contents of the disks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,22 +16,22 @@ use crate::lab::Lab;
 use crate::observers::versions::{TimedEvent, VersionEvent};
 use ringside_sorted::sort_by_key;
 
-/// The most versions that are listed.
+/// The maximum number of versions that are listed.
 const MOST: usize = 40;
 
-/// The known facts about a version.
+/// Everything that is known about one version.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Known {
-    /// The number of versions that became known before this one.
+    /// The number of versions that were discovered before this version.
     ordinal: usize,
     /// The version as its writer received it, or else as it was first seen.
     pub(super) version: Option<Arc<Version>>,
     pub(super) value: Option<String>,
     writer: Option<Writer>,
     pub(super) ending: WriteEnding,
-    /// Whether some disk has a copy, or a hint with a copy.
+    /// Whether some node stores the version now, as a replica or in a hint.
     pub(super) held: bool,
-    /// Whether a held copy is a tombstone.
+    /// Whether some node stores the version as a tombstone.
     dead: bool,
 }
 
@@ -39,8 +39,9 @@ pub(super) struct Known {
 #[derive(Debug, Default)]
 pub(super) struct All {
     pub(super) known: BTreeMap<Dot, Known>,
+    /// The dot that each write request was given.
     requests: BTreeMap<RequestId, Dot>,
-    /// The sets of versions that were kept as siblings.
+    /// The sets of versions that were siblings at some time.
     pub(super) sets: BTreeSet<Vec<Dot>>,
 }
 
@@ -50,6 +51,7 @@ impl All {
         self.known.entry(dot).or_insert_with(|| Known { ordinal, ..Known::default() })
     }
 
+    /// Records the versions in a sibling set. The flag says whether a node stores them now.
     fn see(&mut self, siblings: &Siblings, held: bool) {
         for version in siblings.iter() {
             let known = self.get(version.dot);
@@ -98,13 +100,14 @@ impl All {
 /// The present state of a key at one node.
 struct Has<'lab> {
     node: NodeId,
+    /// The node's position in the key's preference list, or `None` if the node is not on the list.
     rank: Option<usize>,
     up: bool,
     held: Siblings,
     hints: Vec<(NodeId, &'lab Siblings, Instant)>,
 }
 
-/// Lists the nodes of a key's preference list, followed by the other nodes that hold copies or hints of it.
+/// Lists the nodes of a key's preference list, followed by the other nodes that store the key or a hint for it.
 fn holders<'lab>(lab: &'lab Lab, key: &Key) -> Vec<Has<'lab>> {
     let list = lab.run.cluster.preference_list(key);
     let views = lab.run.cluster.nodes();
@@ -188,7 +191,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     }
 }
 
-/// Selects the versions to list: first those that are held, then the latest others. Also returns the number
+/// Selects the versions to list, preferring stored versions and then the most recent versions. Also returns the number
 /// of versions that are left out.
 fn choose(all: &All) -> (Vec<Dot>, usize) {
     let mut dots: Vec<(&Dot, &Known)> = all.known.iter().collect();
@@ -203,7 +206,7 @@ fn choose(all: &All) -> (Vec<Dot>, usize) {
 fn arrange(all: &All, dots: &mut Vec<Dot>) -> (Graph, Vec<u16>) {
     let generations = Graph::new(&nodes(all, dots)).generations();
     let mut ranked: Vec<(u16, Dot)> = generations.into_iter().zip(dots.iter().copied()).collect();
-    // The sort is stable: versions of one generation stay in the order in which they became known.
+    // The sort is stable, so versions of one generation stay in the order in which they were discovered.
     sort_by_key(&mut ranked, |(generation, _)| *generation);
     *dots = ranked.iter().map(|(_, dot)| *dot).collect();
     let generations = ranked.into_iter().map(|(generation, _)| generation).collect();
@@ -224,7 +227,7 @@ fn nodes(all: &All, dots: &[Dot]) -> Vec<graph::Node> {
     dots.iter().zip(beside).map(node).collect()
 }
 
-/// Lists the actors that the clocks of versions name, in order.
+/// Lists the actors that appear in the clocks of the versions, in sorted order.
 fn actors(all: &All, dots: &[Dot]) -> Vec<Actor> {
     let mut actors: SortedSet<Actor> = dots.iter().map(|dot| dot.actor).collect();
     for version in dots.iter().filter_map(|dot| all.known[dot].version.as_ref()) {

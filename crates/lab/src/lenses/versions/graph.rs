@@ -1,26 +1,26 @@
-//! The ancestry of versions: happened-before among at most 64 versions, as bit sets.
+//! The ancestry of versions: the happened-before relation among at most 64 versions, stored as bit sets.
 
 use ringside_sorted::sort_by_key;
 use ringside_store::version::{Context, Dot};
 
-/// The most versions of a graph: one for each bit.
+/// The maximum number of versions in a graph, because a set of versions is one `u64`.
 pub(super) const MOST: usize = 64;
 
-/// The part of a version that determines its place in the graph.
+/// The data of a version that determines its edges in the graph.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     /// The dot of the write.
     pub(super) dot: Dot,
     /// The context of the write, or `None` if it is not known.
     pub(super) past: Option<Context>,
-    /// The versions that were kept as siblings of this one, with one bit per version.
+    /// The versions that were siblings of this version, as a bit set.
     pub(super) beside: u64,
 }
 
-/// Happened-before among versions.
+/// The happened-before relation among versions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Graph {
-    /// For each version, the set of its ancestors.
+    /// For each version, its ancestors as a bit set.
     below: Vec<u64>,
 }
 
@@ -62,7 +62,7 @@ impl Graph {
         edges
     }
 
-    /// Returns the length of the longest chain before each version.
+    /// Returns, for each version, the length of its longest chain of ancestors.
     pub(super) fn generations(&self) -> Vec<u16> {
         let mut order: Vec<usize> = (0..self.below.len()).collect();
         // An ancestor has fewer ancestors than its descendants.
@@ -75,7 +75,7 @@ impl Graph {
         generations
     }
 
-    /// Lists the versions of a set from which no other version of the set descends.
+    /// Lists the versions in a set that have no descendant in the set.
     pub(super) fn foremost(&self, set: &[usize]) -> Vec<usize> {
         let replaced = |&older: &usize| set.iter().any(|&newer| self.descends(newer, older));
         set.iter().copied().filter(|place| !replaced(place)).collect()
@@ -85,7 +85,8 @@ impl Graph {
 /// Returns the set of versions that a version's writer had seen.
 fn knows(node: &Node, nodes: &[Node]) -> u64 {
     let Some(past) = &node.past else { return 0 };
-    // The clock of a sibling set contains the version itself and its siblings, which its writer had not seen.
+    // The clock of a sibling set contains the version itself and also its siblings, although the version's writer had
+    // not seen those siblings.
     let is_of_set = past.contains(node.dot);
     let set = nodes.iter().enumerate().filter(|(_, other)| past.contains(other.dot));
     let known = set.fold(0, |known, (place, _)| known | bit(place));

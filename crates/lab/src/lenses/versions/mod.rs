@@ -31,22 +31,22 @@ pub struct Lineage {
     pub since: Option<Instant>,
     /// The number of known versions that are not listed because there are too many.
     pub left_out: usize,
-    /// The writers that the versions' clocks name: one column each.
+    /// The writers that appear in the versions' clocks. Each writer is one column of the clock table.
     pub actors: Vec<String>,
     /// The versions, by generation and then in the order in which they became known.
     pub versions: Vec<LineageVersion>,
     /// The pairs of an older and a newer version without another version between them.
     pub edges: Vec<(usize, usize)>,
-    /// The nodes of the key's preference list, followed by the other nodes that hold copies or hints of it.
+    /// The nodes of the key's preference list, followed by the other nodes that store the key or a hint for it.
     pub holders: Vec<Holder>,
-    /// The result of merging all copies and hints as the store does: the value, or the siblings.
+    /// The versions that remain when the store merges all replicas and hints: one version, or several siblings.
     pub current: Vec<usize>,
-    /// The held versions from which no other held version descends: several after concurrent writes, whatever
-    /// the store's rule keeps of them.
+    /// The stored versions from which no other stored version descends. There are several after concurrent writes, even
+    /// if the store's merge rule keeps only one.
     pub foremost: Vec<usize>,
-    /// The user's context of the key as text: the versions that the user has seen.
+    /// The user's context of the key as text, which covers the versions that the user has seen.
     pub seen: String,
-    /// The current versions that the user has not seen: the user's next put would not replace them.
+    /// The current versions that the user has not seen. The user's next write would not replace them.
     pub unseen: Vec<usize>,
     /// The conflicts and the dropped writes of last write wins.
     pub latest: LatestWins,
@@ -62,16 +62,16 @@ pub struct LineageVersion {
     pub value: Option<String>,
     /// Whether the value has expired.
     pub expired: bool,
-    /// The context of the write as text, as the store keeps it in the clock, or `None` if no copy of the
-    /// version is known.
+    /// The context of the write as text, as the store keeps it in the clock, or `None` if only the version's dot was
+    /// recorded.
     pub past: Option<String>,
-    /// The writes that the version knows, its own included: one cell per column.
+    /// The version's clock, including its own write, as one cell for each of the lineage's actors.
     pub cells: Vec<Cell>,
-    /// The length of the longest chain of versions before this one.
+    /// The length of the version's longest chain of ancestors.
     pub generation: u16,
     /// The writer and the time of the write, or `None` if they are not known.
     pub writer: Option<Writer>,
-    /// The time of the write by its coordinator's wall clock, or `None` if no copy of the version is known.
+    /// The time of the write by its coordinator's wall clock, or `None` if only the version's dot was recorded.
     pub written: Option<Instant>,
     /// The outcome of the write for its client.
     pub ending: WriteEnding,
@@ -102,16 +102,16 @@ pub enum WriteEnding {
     Failed,
 }
 
-/// The writes of one writer that a version knows.
+/// One entry of a version's clock: the writes by one actor that the version includes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cell {
-    /// The counter up to which the version knows all the writer's writes.
+    /// The version includes all of the actor's writes up to this counter.
     pub upto: u64,
-    /// The counters of single writes above `upto`.
+    /// The counters of the individual writes above `upto` that the version also includes.
     pub beyond: Vec<u64>,
 }
 
-/// A node that holds copies or hints of a key, or belongs to its preference list.
+/// A node that is on a key's preference list, or that stores the key or a hint for it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Holder {
     /// The node.
@@ -124,11 +124,11 @@ pub struct Holder {
     pub count: usize,
     /// The listed versions that the node holds.
     pub holds: Vec<usize>,
-    /// The hints that the node keeps for others.
+    /// The hints that the node keeps for other nodes.
     pub hints: Vec<HintHeld>,
 }
 
-/// A hint of a key that a node keeps for another.
+/// A hint for a key, which one node keeps for another node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HintHeld {
     /// The node for which the hint is kept.
@@ -140,8 +140,8 @@ pub struct HintHeld {
 }
 
 impl Lineage {
-    /// Whether a version descends from another: the newer one's writer had seen the older one, or a version
-    /// that descends from it.
+    /// Whether a version descends from another version: the newer version's writer had seen the older version or one of
+    /// its descendants.
     pub fn descends(&self, newer: usize, older: usize) -> bool {
         self.graph.descends(newer, older)
     }
@@ -153,7 +153,7 @@ impl Lineage {
 }
 
 impl LineageVersion {
-    /// Names the version by its value and its dot, as `blue (A2)`.
+    /// Names the version by its value and its dot, such as `blue (A2)`.
     pub fn name(&self) -> String {
         match &self.value {
             Some(value) => format!("{value} ({})", self.dot),
@@ -163,7 +163,7 @@ impl LineageVersion {
 }
 
 impl std::fmt::Display for Cell {
-    /// Writes `2` if the first two writes are known, or `2+5` if the fifth but not the third is known as well.
+    /// Writes `2` for the first two writes, or `2+5` for the first two writes and the fifth.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}", self.upto)?;
         self.beyond.iter().try_for_each(|counter| write!(f, "+{counter}"))
@@ -171,20 +171,20 @@ impl std::fmt::Display for Cell {
 }
 
 impl Lab {
-    /// Returns the versions of a key, and those that one of the user's clients has seen.
+    /// Returns the versions of a key, including which versions `client`, one of the user's clients, has seen.
     pub fn lineage(&self, key: &str, client: ClientId) -> Lineage {
         collect::lineage(self, &self.key(key), client)
     }
 
-    /// Returns those of the writes `dots` to a key that one of the user's clients has not seen: its next put would not
-    /// replace them, once it knows what the user has read elsewhere ([`Command::Inform`](crate::Command::Inform)).
+    /// Returns the writes among `dots` that one of the user's clients has not seen. The client's next write would not
+    /// replace them, even after [`Command::Inform`](crate::Command::Inform) tells it what the user has read elsewhere.
     pub fn unseen(&self, key: &str, client: ClientId, dots: &[Dot]) -> Vec<Dot> {
         let seen = self.run.cluster.informed_context(&self.key(key), client);
         dots.iter().copied().filter(|dot| !seen.contains(*dot)).collect()
     }
 }
 
-/// Returns the writes of each actor that a context contains: one cell per actor.
+/// Splits a context into one cell per actor.
 fn cells(all: &Context, actors: &[ringside_store::version::Actor]) -> Vec<Cell> {
     let cell = |actor: &ringside_store::version::Actor| Cell {
         upto: all.vector().get(*actor),

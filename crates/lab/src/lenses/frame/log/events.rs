@@ -1,4 +1,4 @@
-//! Log lines of node events.
+//! Log lines for node events.
 
 use ringside_language::{count, text};
 use ringside_store::{Event, HintCause, NodeId, Status};
@@ -6,12 +6,12 @@ use ringside_store::{Event, HintCause, NodeId, Status};
 use super::Tone;
 use crate::words::{hint_refusal_reason, joined, operation_name, read_result};
 
-/// Returns what a node did and why, or `None` if that would repeat another line.
+/// Describes what a node did and why. Returns `None` if the description would repeat another line.
 pub(crate) fn words(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     vote(node, event).or_else(|| side_effect(node, event)).or_else(|| background(node, event))
 }
 
-/// Describes the progress of an operation's vote.
+/// Describes the main steps of an operation: coordination, storage, votes and read repair.
 fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Coordinating { operation, key, asked, needed, dot, level, .. } => {
@@ -77,7 +77,7 @@ fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes what else an operation causes.
+/// Describes the less common steps of an operation, such as digests, speculation, write-backs and hints.
 fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Overloaded { in_progress, .. } => {
@@ -133,7 +133,7 @@ fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes what becomes of a hint when it is asked for.
+/// Describes the request to keep a hint, and whether the hint was kept or refused.
 fn hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Hinting { key, target, holder, why, .. } => {
@@ -159,7 +159,7 @@ fn hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes background work of a node.
+/// Describes a node's background work.
 fn background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     let text = match event {
         Event::HintsExpired { target, dropped, .. } => {
@@ -208,7 +208,7 @@ fn background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some((Tone::Background, text))
 }
 
-/// Describes what a node learned of the status of a member, which may be itself.
+/// Describes what a node learned about the status of a member. The member may be the node itself.
 fn membership(node: NodeId, member: NodeId, status: Status) -> String {
     let words = match status {
         Status::Removed if member == node => return text!("{node} hears that it was removed"),
@@ -293,18 +293,18 @@ fn stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             "{node} got # key of a range from {source}",
             "{node} got # keys of a range from {source}"
         ),
-        // The end of a range would double each line: most ranges are one part.
+        // The end of a range is not logged. Most ranges fit in one message, so that would double the lines.
         _ => return None,
     };
     Some((Tone::Background, text))
 }
 
-/// Names the replica whose answer counts.
+/// Names the replica whose answer the coordinator counts.
 fn whose(coordinator: NodeId, from: NodeId) -> String {
     if coordinator == from { text!("its own vote").to_owned() } else { from.to_string() }
 }
 
-/// Returns the number of votes in words. Those after the quorum are late and decide nothing.
+/// Describes the vote count, as the end of a log line. Votes that arrive after the quorum is met decide nothing.
 fn votes(have: u16, needed: u16) -> String {
     if have > needed {
         text!(", after the quorum was met").to_owned()

@@ -1,4 +1,4 @@
-//! The event log: lines in plain words, from journal entries.
+//! The event log, which describes journal entries in plain language.
 
 mod events;
 
@@ -23,9 +23,9 @@ pub struct LogLine {
     pub number: u64,
     /// The time of the entry.
     pub at: Instant,
-    /// The tone, for the line's mark and colour.
+    /// The tone, which determines the line's icon and colour.
     pub tone: Tone,
-    /// The event, in plain words.
+    /// The description of the event.
     pub text: String,
     /// The values that a client writes or receives.
     pub values: Vec<String>,
@@ -40,13 +40,13 @@ pub enum Tone {
     Step,
     /// An operation met its quorum.
     Success,
-    /// An operation met its quorum, with an answer that a single copy would not give.
+    /// An operation met its quorum, but with an answer that a single server would not give.
     Anomaly,
     /// An operation failed, or a message was lost.
     Failure,
     /// A replica was repaired by any mechanism.
     Repair,
-    /// Background work of a node: gossip, an exchange, a stream.
+    /// A node's background work: gossip, an anti-entropy exchange or a range stream.
     Background,
     /// The user, the schedule or chaos changed the cluster.
     Command,
@@ -58,7 +58,7 @@ impl Lab {
         self.log_with(count, |_| None)
     }
 
-    /// As [`Lab::log`], with one more anomaly for each operation that `judged` knows one of.
+    /// Like [`Lab::log`], but the callback can supply one more anomaly for each operation.
     pub(crate) fn log_with(
         &self,
         count: usize,
@@ -71,7 +71,7 @@ impl Lab {
         lines
     }
 
-    /// Returns the log's line of an entry; that of an operation's end names its anomalies.
+    /// Returns the log line for an entry. The line for an operation's end also names the operation's anomalies.
     fn line_with(
         &self,
         entry: &Entry,
@@ -82,7 +82,7 @@ impl Lab {
             line.text = self.run.journal_words.translate(intervention, line.text);
         }
         let EntryKind::Returned { request, outcome } = &entry.kind else { return Some(line) };
-        // The line of a read describes the siblings itself.
+        // A read's line already describes its siblings.
         let has_siblings = matches!(
             outcome,
             Outcome::Answered(Response::Found { siblings, .. }) if siblings.values().count() > 1
@@ -102,8 +102,7 @@ impl Lab {
         Some(LogLine { tone: Tone::Anomaly, text, ..line })
     }
 
-    /// Returns a journal entry in words, also where the log has no line of it, or `None` if the entry is not
-    /// kept.
+    /// Describes a journal entry, even if the log omits it. Returns `None` if the journal no longer has the entry.
     pub fn event_words(&self, number: u64) -> Option<String> {
         let entry = self.journal(number..number + 1).next()?;
         Some(match &entry.kind {
@@ -126,8 +125,8 @@ impl Lab {
     }
 }
 
-/// Returns the log's line of an entry, or `None` if another line implies the entry: a message's arrival shows
-/// in what its receiver does.
+/// Returns the log line for an entry, or `None` if another line implies the entry. For example, the receiver's action
+/// implies that a message arrived.
 pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
     let (tone, text) = match &entry.kind {
         EntryKind::Invoked { request, operation, key, value, ttl } => {

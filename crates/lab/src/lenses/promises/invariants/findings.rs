@@ -11,7 +11,7 @@ use crate::observers::{Anomaly, FirstAnomaly};
 use crate::words::Person;
 
 impl Lab {
-    /// Returns what the run has shown of an invariant so far. `verdict` is that on the selected key.
+    /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
     pub(super) fn finding(&self, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
         let measured =
             |is: fn(Anomaly) -> bool| self.judge.anomalies.first(is).copied().map(Evidence::from);
@@ -31,7 +31,7 @@ impl Lab {
 
     fn agreement(&self, selected: Option<&str>) -> Finding {
         let differing = self.judge.instruments.key_statuses().filter(|status| {
-            // A stand-in may hold the only copy of what all owners lack.
+            // All replicas may agree and still lack a write that only a fallback holds.
             !status.is_full() || status.debtors().next().is_some()
         });
         let mut names = differing.map(|status| status.key().name());
@@ -72,7 +72,7 @@ impl Lab {
     }
 }
 
-/// Returns the verdict's answer on an invariant of its key.
+/// Returns the finding on a per-key invariant, from the verdict on that key.
 fn judged(invariant: Invariant, verdict: &Verdict) -> Finding {
     if let (None, Some(why)) = (verdict.linearizable, &verdict.unknown)
         && (invariant == Invariant::Linearizable || verdict.sessions.is_empty())

@@ -16,7 +16,7 @@ use crate::lab::Lab;
 use crate::lenses::verdict::Verdict;
 use crate::words::{client_text, moment};
 
-/// A property of a run that a configuration can promise.
+/// A property of a run that a configuration can guarantee.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
 )]
@@ -25,26 +25,26 @@ use crate::words::{client_text, moment};
 pub enum Invariant {
     /// No acknowledged write is lost.
     Durable,
-    /// Each read set meets each write set, so no read is stale.
+    /// Every read quorum overlaps every write quorum, so no read is stale.
     Overlap,
     /// All replicas of a key hold the same versions, once writes have stopped.
     Agreement,
-    /// Each client's reads show its own earlier writes, or newer ones.
+    /// Each client's reads return its own earlier writes, or newer versions.
     ReadYourWrites,
-    /// No client's reads go back.
+    /// No client reads a version older than a version that it has already read.
     MonotonicReads,
-    /// Each client's writes take effect in its own order.
+    /// Each client's writes take effect in the order in which it made them.
     MonotonicWrites,
-    /// Each client's writes come after what it has read.
+    /// Each client's writes are ordered after the versions that it has read.
     WritesFollowReads,
     /// The writers of two siblings had not seen each other's version.
     Siblings,
-    /// The key looks as if there were a single copy of it.
+    /// The key behaves as if it were stored on a single server.
     Linearizable,
 }
 
 impl Invariant {
-    /// All invariants, in the order of lists: first those of all keys, then those of one key.
+    /// All invariants in display order: first the invariants over all keys, then the per-key invariants.
     pub const ALL: [Self; 9] = [
         Self::Durable,
         Self::Overlap,
@@ -57,7 +57,7 @@ impl Invariant {
         Self::Linearizable,
     ];
 
-    /// Whether it is judged by the history of a single key. The others are measured on all keys.
+    /// Whether the invariant is checked on the history of a single key. The other invariants are measured on all keys.
     pub const fn is_of_key(self) -> bool {
         matches!(
             self,
@@ -65,12 +65,12 @@ impl Invariant {
         )
     }
 
-    /// Returns its identifier, as in JSON.
+    /// Returns the invariant's identifier in JSON.
     pub fn id(self) -> &'static str {
         self.into()
     }
 
-    /// Names it in a few words.
+    /// Returns a short name for the invariant.
     pub fn name(self) -> &'static str {
         match self {
             Self::Durable => text!("No acknowledged write is lost"),
@@ -85,7 +85,7 @@ impl Invariant {
         }
     }
 
-    /// Describes it in a sentence.
+    /// Describes the invariant in a sentence.
     pub fn meaning(self) -> &'static str {
         match self {
             Self::Durable => {
@@ -111,66 +111,66 @@ impl Invariant {
     }
 }
 
-/// An invariant at one moment of a run.
+/// The status of an invariant at one moment of a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct InvariantStatus {
     /// The invariant.
     pub invariant: Invariant,
-    /// The reason why it is not promised now, in a sentence, or `None` if it is promised.
+    /// A sentence that explains why the invariant is not guaranteed now, or `None` if it is guaranteed.
     pub exception: Option<String>,
-    /// The finding so far.
+    /// Whether the invariant has held so far.
     pub finding: Finding,
 }
 
-/// The finding on an invariant: whether a run has kept it.
+/// Whether an invariant has held in a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Finding {
-    /// Nothing in the run so far contradicts it.
+    /// Nothing in the run so far contradicts the invariant.
     Holds,
-    /// The run broke it, first with this event.
+    /// The run broke the invariant. Holds the first event that did so.
     Broken(Evidence),
-    /// Copies of this many keys differ now, which may pass. One of the keys is named.
+    /// The replicas of some keys differ now, which may be temporary.
     Differs {
         /// The number of keys.
         keys: u64,
-        /// One of them: the selected one if it differs.
+        /// One of the keys. This is the selected key if its replicas differ.
         key: String,
     },
-    /// It is not known, for this reason.
+    /// It is unknown whether the invariant has held, for this reason.
     Unknown(String),
 }
 
-/// The event that broke an invariant first.
+/// The first event that broke an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Evidence {
-    /// The time.
+    /// The time of the event.
     pub at: Instant,
     /// The number of the journal entry.
     pub entry: u64,
     /// The operation, or `None` if it is not known.
     pub request: Option<RequestId>,
-    /// The key, if its history was judged.
+    /// The key, if the violation was found by checking that key's history.
     pub key: Option<String>,
     /// The event, in a sentence.
     pub why: String,
 }
 
-/// The outcome of an invariant, as a list shows it.
+/// The summary of an invariant's status that a list shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It is promised, and has held.
+    /// The invariant is guaranteed, and has held.
     Kept,
-    /// It was broken, whether it is promised or not.
+    /// The invariant was broken, whether or not it is guaranteed.
     Broken,
-    /// It is not promised, and has held all the same.
+    /// The invariant is not guaranteed, but has held anyway.
     Unpromised,
-    /// It does not hold now, or nothing is known.
+    /// The replicas differ for now, or it is unknown whether the invariant has held.
     Open,
 }
 
 impl InvariantStatus {
-    /// Returns the outcome.
+    /// Combines the guarantee and the finding into one outcome.
     pub const fn outcome(&self) -> Outcome {
         match (&self.finding, &self.exception) {
             (Finding::Holds, None) => Outcome::Kept,
@@ -180,7 +180,7 @@ impl InvariantStatus {
         }
     }
 
-    /// Describes what the run has shown, in a sentence.
+    /// Describes whether the invariant has held so far.
     pub fn finding_words(&self) -> String {
         match &self.finding {
             Finding::Holds if self.invariant == Invariant::Agreement => {
@@ -205,11 +205,11 @@ impl InvariantStatus {
         }
     }
 
-    /// Describes whether it is promised now, in a sentence or two.
+    /// Describes whether the invariant is guaranteed now, in a sentence or two.
     pub fn promise_words(&self) -> String {
         let words = match (&self.exception, &self.finding) {
             (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
-            // A guarantee cannot break, so it did not apply at that time.
+            // A guaranteed invariant cannot break, so the guarantee did not apply at that time.
             (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
             (None, _) if self.invariant == Invariant::Agreement => {
                 text!("Guaranteed once writes stop.")
@@ -221,8 +221,8 @@ impl InvariantStatus {
 }
 
 impl Lab {
-    /// Lists the invariants at the present moment, in the order of [`Invariant::ALL`]. Those of one key are judged by
-    /// a verdict on it, and left out if there is none.
+    /// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. The per-key invariants are taken
+    /// from `verdict`, and are left out if it is `None`.
     ///
     /// The call visits every key once: a few tenths of a millisecond for a few thousand keys.
     pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
@@ -236,22 +236,21 @@ impl Lab {
         known.map(status).collect()
     }
 
-    /// Counts the invariants that the run has broken so far, as [`Lab::invariants`] lists them. The call visits no key.
+    /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper, because it visits no keys.
     pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
         let known = Invariant::ALL.into_iter().filter(|it| verdict.is_some() || !it.is_of_key());
         let lasting = known.filter(|it| *it != Invariant::Agreement);
         lasting.filter(|it| matches!(self.finding(*it, verdict), Finding::Broken(_))).count()
     }
 
-    /// Lists the invariants as [`Lab::invariants`] does, but judges the history of every key: one that a single key has
-    /// broken is broken.
+    /// Like [`Lab::invariants`], but checks the history of every key. An invariant is broken if any key has broken it.
     ///
-    /// The time grows with the number of all operations.
+    /// The cost grows with the total number of operations.
     pub fn invariants_of_all_keys(&self) -> Vec<InvariantStatus> {
         self.invariants_by(&self.verdicts())
     }
 
-    /// Lists the invariants as [`Lab::invariants_of_all_keys`] does, given the verdicts on all keys.
+    /// Like [`Lab::invariants_of_all_keys`], for a caller that already has the verdicts on all keys.
     pub fn invariants_by(&self, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
         let Some((first, others)) = verdicts.split_first() else { return self.invariants(None) };
         let mut list = self.invariants(Some(first));
@@ -266,7 +265,7 @@ impl Lab {
 }
 
 impl Finding {
-    /// Returns what two keys have shown together: the first event that broke the invariant, if any did.
+    /// Combines the findings on two keys. The earliest violation wins, and any other doubt wins over `Holds`.
     fn and(self, other: Self) -> Self {
         match (self, other) {
             (Self::Broken(one), Self::Broken(other)) => {

@@ -10,7 +10,8 @@ use crate::lab::Lab;
 use crate::lenses::promises::{Exception, Promise, Strength};
 
 impl Lab {
-    /// Returns the reason why an invariant is not promised now, or `None` if it is. `promise` is the one to reads.
+    /// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. The second argument is
+    /// the current guarantee for reads.
     pub(super) fn exception(&self, invariant: Invariant, promise: &Promise) -> Option<String> {
         match invariant {
             Invariant::Durable => self.loses_writes(promise),
@@ -70,7 +71,7 @@ impl Lab {
         if settings.versions.truncation.is_some() {
             return self.forgets_contexts();
         }
-        // Of two writes that have read the same, a register keeps one.
+        // If two writes to a register read the same version first, the register keeps only one of them.
         if settings.quorum.register
             && let Some(reason) = self.misses_writes(promise)
         {
@@ -100,7 +101,7 @@ impl Lab {
         })
     }
 
-    /// Counts the disks that were lost so far, with the nodes that were removed.
+    /// Counts the disks that have been lost so far, including the disks of removed nodes.
     fn lost_disks(&self) -> u64 {
         let acts = self.observers.interventions.iter().filter(|entry| {
             matches!(
@@ -111,7 +112,7 @@ impl Lab {
         acts.count() as u64
     }
 
-    /// Returns the least W that was in force so far.
+    /// Returns the smallest W that any write could have used so far.
     fn least_w(&self) -> u16 {
         let later = self.observers.interventions.iter().filter_map(|entry| match &entry.kind {
             EntryKind::Intervention(
@@ -152,7 +153,7 @@ impl Lab {
             return Some(Exception::OwnQuorums.words());
         }
         let all = |quorum: Quorum| quorum.r() == quorum.n();
-        // A blocking repair brings the replicas that were asked up to date, and two reads may ask others.
+        // A blocking repair updates only the replicas that the read asked, so it helps only if any two reads overlap.
         let waits = settings.read_repair == ReadRepair::Blocking && self.reads_meet(quorum);
         let reason = if !settings.quorum.register && !waits && !all(quorum) {
             text!(
@@ -164,7 +165,7 @@ impl Lab {
                  progress during the move, even after a read has seen it."
             )
         } else {
-            // A delete that has failed is read as well, however high W is.
+            // A read can also see a failed delete, no matter how high W is.
             return settings.deletes.grace.map(|grace| Exception::Tombstones(grace).words());
         };
         Some(reason.to_owned())
@@ -205,7 +206,7 @@ impl Lab {
         })
     }
 
-    /// Returns the reason why the store does not know all that the writer of a version had seen.
+    /// Returns the reason why the store may not know everything that the writer of a version had seen.
     fn forgets_contexts(&self) -> Option<String> {
         if let Some(rule) = self.run.cluster.settings().versions.truncation {
             return Some(count!(
@@ -221,13 +222,14 @@ impl Lab {
         })
     }
 
+    /// Returns the reason why timestamps can put writes in the wrong order.
     fn orders_by_wrong_clocks(&self) -> Option<String> {
         let off = self.clocks_off();
         let by_clocks = self.run.cluster.settings().versions.order == Order::LastWriteWins;
         (by_clocks && !off.is_empty()).then(|| Exception::Clocks(off).words())
     }
 
-    /// Returns the reason why a version can stay beside one that its writer had seen.
+    /// Returns the reason why a version can become a sibling of a version that its writer had seen.
     fn keeps_replaced_siblings(&self) -> Option<String> {
         if self.run.cluster.settings().versions.order == Order::Plain {
             let stays = text!(
