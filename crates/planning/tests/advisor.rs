@@ -78,15 +78,15 @@ fn choices_that_meet_the_objective_come_first_and_the_cheapest_of_them_at_the_to
         .collect();
     let met = advice.met();
     assert!(met > 0 && costs[..met].is_sorted() && costs[met..].iter().all(|(fails, _)| *fails));
-    // A single copy is always fresh, but does not survive a node.
+    // A single replica is always fresh, but does not survive the failure of a node.
     let alone = row(&advice, (1, 1, 1));
     assert_eq!(alone.failures, [Failure::NoReads { down: 1 }, Failure::NoWrites { down: 1 }]);
-    // R = 1 and W = 2 of three meet each other on the two that are left.
+    // With one of three replicas down, R = 1 and W = 2 overlap on the two that are left.
     let degraded = row(&advice, (3, 1, 2)).degraded.as_ref().expect("two are enough");
     assert!(degraded.p_fresh[0].share.low >= 1.0);
     assert!(row(&advice, (3, 1, 2)).whole.p_fresh[0].share.low < 0.95);
     assert_eq!(row(&advice, (3, 1, 3)).degraded, None);
-    // R = 2 and W = 3 of four are never stale, and faster than a single copy, which is then not on the front.
+    // R = 2 and W = 3 of four are never stale, and faster than a single replica, so N = 1 is not on the front.
     let front = |sizes| row(&advice, sizes).is_on_front;
     assert!(front((4, 1, 1)) && front((4, 2, 3)) && !front((1, 1, 1)) && !front((3, 3, 3)));
 }
@@ -263,7 +263,7 @@ fn a_run_of_a_row_measures_what_the_row_predicts() {
     }
 }
 
-/// With every node a replica, and each client at one of them, the run has the coordinators that the promise is about.
+/// Every node is a replica, and each client always uses the same node, which is the case that the guarantee covers.
 #[test]
 fn a_client_that_always_asks_one_replica_has_monotonic_reads_where_a_row_says_so() {
     let legs = Legs::slow_writes(

@@ -8,13 +8,13 @@ use ringside_lab::{BUILT_IN, Command, Duration, Focus, Instant, Lab, NodeId, Pla
 use ringside_language::{Language, choose, in_english};
 use ringside_planning::report::{ReportFormat, Subject, report};
 
-/// The German texts, by the English ones.
+/// The German translation of each English text.
 fn german() -> BTreeMap<String, String> {
     let texts = include_str!("../../../static/languages/de.json");
     serde_json::from_str(texts).expect("JSON")
 }
 
-/// Has all texts of this process written in German.
+/// Sets the language of this process to German.
 fn speak_german() {
     let texts = german();
     let kept = |text: String| &*text.leak();
@@ -26,7 +26,7 @@ fn speak_german() {
     });
 }
 
-/// Words that are in most English sentences, and in no German one.
+/// Words that occur in most English sentences, and in no German sentence.
 const ENGLISH: [&str; 24] = [
     "the", "of", "and", "is", "are", "with", "from", "has", "have", "had", "this", "that", "not",
     "it", "its", "for", "to", "by", "at", "which", "when", "were", "been", "no",
@@ -37,7 +37,7 @@ fn is_english(text: &str) -> bool {
     words.any(|word| ENGLISH.contains(&word))
 }
 
-/// Whether a text contains what stands around the values of another one.
+/// Whether a text contains the fixed parts of a template, which are the parts around its placeholders.
 fn contains(text: &str, other: &str) -> bool {
     let mut rest = text;
     other.split('{').map(|part| part.rsplit('}').next().unwrap_or_default()).all(|part| {
@@ -47,7 +47,7 @@ fn contains(text: &str, other: &str) -> bool {
     })
 }
 
-/// Opens a run with commands that are planned, cancelled and refused, whose words are in its journal.
+/// Opens a run with commands that are planned, cancelled and refused, so that their descriptions are in its journal.
 fn run(scenario: Scenario) -> Lab {
     let until = Instant::ZERO + scenario.duration.min(Duration::from_secs(12));
     let mut lab = Lab::open(scenario).expect("possible");

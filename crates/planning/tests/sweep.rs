@@ -168,8 +168,8 @@ proptest! {
     // A case parses and joins some twenty cells: few are enough.
     #![proptest_config(ProptestConfig::with_cases(32))]
 
-    /// Each line goes into one or more parts. Lines are shuffled, the last line of a part may be torn, and
-    /// the parts are joined in any order.
+    /// Each line goes into one or more shard files. Lines are shuffled, the last line of a file may be cut off, and the
+    /// files are joined in any order.
     #[test]
     fn parts_joined_in_any_order_equal_the_whole(
         places in prop::collection::vec(prop::collection::vec(0..4_usize, 1..3), 12),

@@ -215,8 +215,8 @@ fn a_profile_without_a_mix_or_with_an_unknown_query_is_refused() {
     assert!(flow.starts_with("line 2: write each query name"), "{flow}");
 }
 
-/// Runs a scenario, and returns the numbers of read-modify-writes and of those in conflict: by the instruments, which see
-/// the versions, and by the checker, which sees the values that clients have read and written.
+/// Runs a scenario, and counts its read-modify-writes and their conflicts twice: with the metrics, which see the
+/// versions, and with the checker, which sees the values that clients have read and written.
 fn judged(scenario: Scenario) -> [(u64, u64); 2] {
     let until = Instant::ZERO + scenario.duration;
     let mut lab = Lab::open(scenario).expect("possible");

@@ -1,4 +1,4 @@
-//! A deployment for which N, R and W are being chosen, and a run for each choice.
+//! A deployment for which N, R and W are being chosen, and a scenario that simulates each choice.
 
 use ringside_language::label;
 use ringside_sim::{CoordinatorChoice, MAX_NODES, Regions};
@@ -17,39 +17,38 @@ use ringside_lab::{BuiltIn, Scenario};
 
 /// The shortest mean time between two writes of a key.
 const SHORTEST_BETWEEN_WRITES: Duration = Duration::from_ms(1);
-/// The writes per second of a run, if its keys are not written too rarely for that.
+/// The write rate that a scenario aims for. It is lower if [`MOST_KEYS`] limits the number of keys.
 const WRITES: f64 = 40.0;
-/// The least operations per second of a run.
+/// The minimum number of operations per second in a scenario.
 const OPERATIONS: f64 = 400.0;
-/// The most keys of a run.
+/// The maximum number of keys in a scenario.
 const MOST_KEYS: f64 = 10_000.0;
-/// The nodes that a run has beyond a key's replicas, if the number of nodes is not known. They coordinate.
+/// The number of nodes that a scenario has in addition to N, if the cluster size is unknown. They act as coordinators.
 const OTHERS: u16 = 3;
-/// The shortest time that a run's coordinators wait, in seconds.
+/// The minimum request timeout of a scenario, in seconds.
 const SHORTEST_TIMEOUT_S: f64 = 10.0;
 
-/// A store in operation as its operators know it, or plan it.
+/// The properties of an existing or planned cluster that predictions depend on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Deployment {
-    /// The one-way delays. If a measurement can be split into the four legs in several ways, these are all of them, and
-    /// each predicted figure is a range.
+    /// The one-way delays. If a measurement can be split into the four legs in several ways, there is one model for
+    /// each way, and each predicted figure is a range.
     pub models: Vec<Model>,
     /// The replicas that a read asks.
     pub reads_to: pbs::ReadsTo,
-    /// The mean time between two writes of a key, which come at random moments.
+    /// The mean time between two writes of a key. Writes arrive at random times.
     pub write_every: Duration,
     /// The size of a value in bytes.
     pub value_bytes: u32,
-    /// The number of nodes, any of which coordinate. `None` if it is not known: coordinators then hold no copy, as in the
-    /// paper.
+    /// The number of nodes, any of which may coordinate. If it is `None`, coordinators are assumed not to be replicas,
+    /// as in the PBS paper.
     pub nodes: Option<u16>,
-    /// The nodes through which a write and the read after it go, if their number is known.
+    /// The coordinators of a write and of the read that follows it. This applies only if `nodes` is known.
     pub through: pbs::Through,
 }
 
 impl Deployment {
-    /// Creates a deployment with these latencies, a write of each key every second, and values of 1,000 bytes as YCSB has
-    /// them.
+    /// Creates a deployment with these latencies, one write per key per second, and values of 1,000 bytes, as in YCSB.
     pub fn new(latencies: impl Into<Models>) -> Self {
         let Models { all: models, reads_to, .. } = latencies.into();
         let (write_every, through) = (Duration::from_secs(1), pbs::Through::Any);
@@ -65,7 +64,7 @@ impl Deployment {
         self.nodes.map_or(Ok(()), |nodes| between("nodes", nodes, 1..=u16::MAX))
     }
 
-    /// Returns the model of some of the latencies for N replicas. Its R and W do not count.
+    /// Returns the WARS model for these legs and N replicas. Its R and W are placeholders.
     pub(super) fn model(&self, n: u16, legs: &pbs::Legs) -> Result<pbs::Wars, pbs::WarsError> {
         let wars = pbs::Wars::new(n, 1, 1, self.reads_to, legs.clone())?;
         Ok(match self.nodes {
@@ -74,24 +73,24 @@ impl Deployment {
         })
     }
 
-    /// Returns the most replicas that a key can have: as many as there are nodes, where their number is known.
+    /// Returns the maximum number of replicas of a key: the number of nodes, or `u16::MAX` if that is unknown.
     pub fn most_replicas(&self) -> u16 {
         let layouts = self.models.iter().flat_map(|it| &it.legs.layouts);
         let nodes = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
         nodes.min().unwrap_or(u16::MAX)
     }
 
-    /// Returns a scenario that shows a choice: a cluster with the first of the latencies, whose keys are written as often
-    /// as the deployment's.
+    /// Returns a scenario that simulates a choice of N, R and W. It uses the deployment's first latency model and its
+    /// write rate per key.
     ///
-    /// It is as the prediction assumes: clients are near, coordinators are any nodes, or hold no copy if the number of nodes is
-    /// not known, and nothing repairs or fails. So what
-    /// the run measures is what the row predicts. Measured delays become a mixture of 16 uniform distributions with the
-    /// same percentiles, because scenarios have no tables. If replicas are remote, each one has a region of its own.
+    /// The scenario matches the prediction's assumptions, so a run measures what the row predicts: clients have no
+    /// latency, any node may coordinate (only non-replicas if the number of nodes is unknown), and there are no repairs
+    /// or failures. Scenarios cannot hold tables of delays, so measured delays become a mixture of 16 uniform
+    /// distributions with the same percentiles. If replicas are remote, each replica has its own region.
     ///
     /// # Errors
     ///
-    /// Refuses what no scenario can have, such as delays of years.
+    /// Fails if the scenario would be invalid, for example with delays of years.
     pub fn scenario(&self, row: &Row) -> Result<Scenario, ScenarioError> {
         let base = BuiltIn::find("latency-alone").map(BuiltIn::scenario);
         let mut scenario =
@@ -120,7 +119,7 @@ impl Deployment {
             Some(_) => CoordinatorChoice::Any,
             None => CoordinatorChoice::Apart,
         };
-        // Even distances, so that neighbours on the ring are neighbours in the alphabet, and each in another region.
+        // Evenly spaced tokens put the nodes on the ring in alphabetical order, so neighbours are in different regions.
         let placed = PlacedTokens { ring: nodes.into(), at: (0..u32::from(nodes)).collect() };
         cluster.tokens = Tokens::Placed(placed);
         let figures = &row.whole;
@@ -144,7 +143,7 @@ impl Deployment {
     }
 }
 
-/// Returns the number of nodes and the regions of a run, given the wanted number of nodes.
+/// Returns the number of nodes and the regions of a scenario. `nodes` is the preferred number of nodes.
 fn regions(legs: &pbs::Legs, n: u16, nodes: u16) -> (u16, Option<Regions>) {
     if legs.remote_ms <= 0.0 {
         return (nodes, None);
@@ -152,10 +151,10 @@ fn regions(legs: &pbs::Legs, n: u16, nodes: u16) -> (u16, Option<Regions>) {
     let apart = duration(legs.remote_ms);
     let of_nodes = legs.layouts.iter().flat_map(|layout| &layout.regions);
     if let Some(last) = of_nodes.max() {
-        // The delays are those of a scenario, which has assigned its nodes to regions one after the other.
+        // The delays come from a scenario, which assigns its nodes to regions in turn.
         let nodes = legs.layouts.iter().map(|layout| layout.regions.len() as u16).max();
         return (nodes.unwrap_or(n), Some(Regions { count: last + 1, apart }));
     }
-    // Nodes beyond the replicas are needed in each region, because they coordinate.
+    // Each region needs a node that is not a replica, to act as a coordinator.
     ((nodes / n).max(2) * n, Some(Regions { count: n, apart }))
 }

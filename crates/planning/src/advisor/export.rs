@@ -1,4 +1,4 @@
-//! Advice as a table, and as JSON, CSV and Markdown. All of it is in English in any language.
+//! Exports advice as a table, JSON, CSV or Markdown. The output is always in English.
 
 use ringside_language::in_english;
 use ringside_store::Duration;
@@ -9,7 +9,7 @@ use super::{Advice, Band, Figures, FreshAfter, PerOperation, Percentiles, Row};
 use ringside_lab::promises::QuorumFacts;
 use ringside_lab::words::duration;
 
-/// A row in the form of JSON, where the figures stand beside N, R and W.
+/// The JSON form of a row, in which the figures are flattened into the same object as N, R and W.
 #[derive(Serialize)]
 struct JsonRow<'a> {
     #[serde(flatten)]
@@ -46,8 +46,8 @@ impl<'a> From<&'a Row> for JsonRow<'a> {
 }
 
 impl Advice {
-    /// Returns the advice as one JSON object. Its `rows` are the choices, best first; each predicted figure is an object
-    /// with the ends `low` and `high` of its range.
+    /// Returns the advice as one JSON object. Its `rows` are the choices, best first. Each predicted figure is a range,
+    /// written as an object with `low` and `high`.
     pub fn json(&self) -> Value {
         let rows: Vec<JsonRow<'_>> = self.rows.iter().map(JsonRow::from).collect();
         json!({
@@ -114,14 +114,13 @@ impl Advice {
                 add(&format!("{name}_with_{}_down", self.down), band);
             }
         }
-        // A reason has no quotation mark of its own.
+        // Reasons contain no quotation marks, so they need no escaping.
         fields.push(("failures".to_owned(), format!("\"{}\"", reasons(row).join("; "))));
         fields.push(("verdict".to_owned(), in_english(|| row.verdict()).to_owned()));
         fields
     }
 
-    /// Returns the advice as a Markdown table, best first, with the figures that a choice is made by, and the reasons
-    /// against it.
+    /// Returns [`Self::table`] in Markdown, with an extra column that says why a choice misses the SLO.
     pub fn markdown(&self) -> String {
         let why = ["why not".to_owned()]
             .into_iter()
@@ -136,10 +135,10 @@ impl Advice {
         [names, rule].into_iter().chain(lines).collect()
     }
 
-    /// Returns the advice as the cells of a table with the figures that a choice is made by. The first row has the names of
-    /// the columns: N, R and W; the share of fresh reads at once and at the times of the objective; the share of all reads
-    /// that are stale; t-visibility at 99.9%; latencies; the messages of a read and a write together; and the replicas that
-    /// may be down for reads and for writes. Times are in milliseconds, and `?` is not measured.
+    /// Returns the cells of a table of the main figures, with a header row. The columns are: N, R and W; the share of
+    /// fresh reads right after a write and at each time in the SLO; the share of all reads that are stale; t-visibility
+    /// at 99.9%; the p99 latencies; the messages of one read plus one write; the number of replicas that may be down
+    /// for reads and for writes; and the verdict. Times are in milliseconds, and `?` means not measured.
     pub fn table(&self) -> Vec<Vec<String>> {
         let mut names: Vec<String> = ["N", "R", "W"].map(str::to_owned).into();
         let times = self.rows.first().map_or(&[][..], |row| &row.whole.p_fresh);
@@ -170,12 +169,12 @@ impl Advice {
     }
 }
 
-/// Returns the reasons why a choice does not meet the objective, in English.
+/// Returns the reasons why a choice does not meet the SLO, in English.
 fn reasons(row: &Row) -> Vec<String> {
     in_english(|| row.reasons())
 }
 
-/// Lists figures with their names.
+/// Lists the figures with their CSV column names.
 fn figures(of: &Figures) -> Vec<(String, Option<Band>)> {
     let fresh = |it: &FreshAfter| (format!("p_fresh_after_{}_ms", it.t_ms), Some(it.share));
     let mut named: Vec<(String, Option<Band>)> = of.p_fresh.iter().map(fresh).collect();
@@ -195,7 +194,7 @@ fn figures(of: &Figures) -> Vec<(String, Option<Band>)> {
 fn percent(band: Band) -> String {
     let digits = |share: f64| {
         let percent = share * 100.0;
-        // Nearly all and nearly none need more digits than what lies between.
+        // Percentages close to 0 or 100 need more decimals.
         let decimals = match percent.min(100.0 - percent) {
             1.0.. => 1,
             0.01.. => 2,
@@ -206,7 +205,7 @@ fn percent(band: Band) -> String {
     format!("{}%", range(&digits(band.low), &digits(band.high)))
 }
 
-/// Formats a range of times in milliseconds, with three digits if there are three: `0.66`, `11-20.9`, or `?` if it is
+/// Formats a range of times in milliseconds with up to three significant digits: `0.66`, `11-20.9`, or `?` if it is
 /// unknown.
 fn ms(band: Option<Band>) -> String {
     let Some(band) = band else { return "?".to_owned() };
@@ -225,7 +224,7 @@ fn range(low: &str, high: &str) -> String {
     if low == high { low.to_owned() } else { format!("{low}-{high}") }
 }
 
-/// Removes the zeros at the end of a fraction.
+/// Removes trailing zeros after the decimal point.
 fn short(digits: String) -> String {
     if digits.contains('.') {
         digits.trim_end_matches('0').trim_end_matches('.').to_owned()

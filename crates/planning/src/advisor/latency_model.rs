@@ -1,4 +1,4 @@
-//! Latency models of scenarios for any measured delays.
+//! Converts measured delays into the latency models that scenarios use.
 
 use ringside_staleness::pbs;
 use ringside_staleness::pbs::{Delay, Preset};
@@ -7,21 +7,21 @@ use ringside_store::Duration;
 use ringside_lab::scenario::{LONGEST, LatencyModel, LegModels, Legs, Part, PartModel};
 use ringside_lab::words::duration;
 
-/// The shares of delays between which a model has straight lines. Their number is the most that a mixture can have parts
-/// for, and they are denser in the tail. The last one is not 1, because some tails have no end.
+/// The quantiles between which a distribution is interpolated linearly. They give 16 intervals, the maximum for a
+/// mixture, and are denser in the tail. The last quantile is below 1, because some tails are unbounded.
 const CUTS: [f64; 17] = [
     0.0, 0.01, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 0.99, 0.995, 0.999,
     0.999_99,
 ];
 
-/// Returns the delays of the four legs in the form of scenarios: the name of a preset, or a model for each leg.
+/// Converts the delays of the four legs into a scenario's form: the name of a preset, or a model for each leg.
 pub(super) fn legs(legs: &pbs::Legs) -> Legs {
     let is_it = |preset: &Preset| {
         let of_preset = preset.legs();
         [&of_preset.w, &of_preset.a, &of_preset.r, &of_preset.s]
             == [&legs.w, &legs.a, &legs.r, &legs.s]
     };
-    // WAN has the delays of LNKD-DISK, and its distances are the scenario's regions.
+    // WAN has the same delays as LNKD-DISK. The scenario's regions add its distances.
     Preset::ALL.into_iter().find(is_it).map_or_else(
         || {
             let [w, a, r, s] = [&legs.w, &legs.a, &legs.r, &legs.s].map(|leg| Some(model(leg)));
@@ -31,9 +31,9 @@ pub(super) fn legs(legs: &pbs::Legs) -> Legs {
     )
 }
 
-/// Returns the model of a distribution. A scenario has no tables, and no mixtures in mixtures or of more than 16 parts:
-/// these become a mixture of uniform distributions, which has the same percentiles at each of the [`CUTS`] and straight
-/// lines between them.
+/// Converts a distribution of delays into a latency model. A scenario cannot hold a table, a nested mixture, or a
+/// mixture of more than 16 parts. These become a mixture of uniform distributions that matches the original at each of
+/// the [`CUTS`].
 fn model(delay: &Delay) -> LatencyModel {
     if let Delay::Mixture(parts) = delay
         && parts.len() < CUTS.len()
@@ -51,7 +51,7 @@ fn model(delay: &Delay) -> LatencyModel {
 
 /// Returns the model of a distribution, or `None` if it is a table or a mixture.
 fn part_model(delay: &Delay) -> Option<PartModel> {
-    // A mean or a scale of zero would be impossible.
+    // A mean or a scale of zero would be invalid.
     let positive = |ms: f64| duration(ms).max(Duration::from_us(1));
     Some(match *delay {
         Delay::Constant { ms } => PartModel::Constant(duration(ms)),
@@ -64,7 +64,7 @@ fn part_model(delay: &Delay) -> Option<PartModel> {
     })
 }
 
-/// Returns uniform distributions between the percentiles of a delay.
+/// Approximates a delay by one uniform distribution between each pair of neighbouring [`CUTS`].
 fn cut(delay: &Delay) -> Vec<Part> {
     let ends = CUTS.map(|share| quantile(delay, share));
     let shares = CUTS.windows(2).map(|cuts| cuts[1] - cuts[0]);
@@ -77,10 +77,9 @@ fn cut(delay: &Delay) -> Vec<Part> {
     shares.zip(ends.windows(2)).map(part).collect()
 }
 
-/// Returns the shortest time that a share of the delays, from 0 to 1, does not exceed. For a share of 0 it is the shortest
-/// delay.
+/// Returns a quantile of a delay, for a share from 0 to 1. A share of 0 gives the shortest delay.
 fn quantile(delay: &Delay, share: f64) -> Duration {
-    // Rounding may leave the chance slightly above the one that is meant.
+    // The small margins allow for rounding errors in the chance.
     let most = if share > 0.0 { 1.0 - share + 1e-12 } else { 1.0 - 1e-9 };
     let (mut low, mut high) = (0, LONGEST.as_us());
     while low < high {

@@ -10,7 +10,7 @@
 //!
 //! let deployment = Deployment::new(Preset::LnkdSsd.legs());
 //! let objective = "99% fresh after 1ms, stale <= 0.1%, read p99.9 <= 2ms".parse()?;
-//! // N from 2 to 5; the objective must also be met with one node down.
+//! // N from 2 to 5; the SLO must also be met with one node down.
 //! let mut advisor = Advisor::new(deployment, objective, 2..=5, 1, 7)?;
 //! // A caller that must stay responsive runs a slice at a time; the result is the same.
 //! advisor.run(0..5_000);
@@ -54,13 +54,13 @@ pub use deployment::Deployment;
 pub use objective::{Objective, ObjectiveError, Part};
 pub use row::{Band, Failure, Figures, FreshAfter, PerOperation, Percentiles, Row};
 
-/// The most replicas of a key that are considered. The work grows with the square of it.
+/// The largest N that the advisor considers. The work grows with the square of N.
 const MOST_REPLICAS: u16 = 12;
 
-/// Predictions for all choices of N, R and W, in progress.
+/// An incremental Monte Carlo prediction for every choice of N, R and W.
 ///
-/// Trials have ordinals: run them in any slices, on any threads, and merge. Workers that can't share memory take some of
-/// the N each, and join their [`Advice`].
+/// Trials are numbered, so they can be run in any slices on any threads, and then merged. Workers that cannot share
+/// memory each take some values of N, and join their [`Advice`] afterwards.
 #[derive(Clone, Debug)]
 pub struct Advisor {
     deployment: Deployment,
@@ -72,19 +72,20 @@ pub struct Advisor {
     sizes: Vec<Size>,
 }
 
-/// The predictions for one N, each for all R and W: one for each of the legs that the ranges need.
+/// The predictions for one N. Each grid covers all R and W, and there is one grid for each entry of [`Ranges::legs`].
 #[derive(Clone, Debug)]
 struct Size {
     n: u16,
+    /// The predictions with all replicas up.
     whole: Vec<QuorumGrid>,
-    /// The predictions with some nodes down. Empty if none are to be, or if no replica would be left.
+    /// The predictions with some replicas down. Empty if no replica is down, or if all would be.
     degraded: Vec<QuorumGrid>,
 }
 
-/// The choices of N, R and W, sorted, with all that is known of them.
+/// The ranked choices of N, R and W, with their predictions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Advice {
-    /// The objective.
+    /// The SLO that the choices were checked against.
     pub objective: Objective,
     /// The mean time between two writes of a key, on which the share of stale reads depends.
     pub write_every: Duration,
@@ -99,12 +100,12 @@ pub struct Advice {
 }
 
 impl Advisor {
-    /// Creates the predictions for a range of N, at most 12, and all R and W up to each N. The objective must also be
-    /// met while `down` of a key's replicas are down. No trial has run yet: call [`Advisor::run`].
+    /// Creates an advisor for a range of N up to 12, with all R and W for each N. The SLO must also be met while `down`
+    /// of a key's replicas are down. No trial has run yet: call [`Advisor::run`].
     ///
     /// # Errors
     ///
-    /// The field of the deployment that is impossible, or `n` if it is out of bounds or above the number of nodes.
+    /// Names the invalid field of the deployment, or `n` if it is out of bounds or above the number of nodes.
     pub fn new(
         deployment: Deployment,
         objective: Objective,
@@ -140,8 +141,8 @@ impl Advisor {
         Ok(Self { deployment, objective, down, ranges, times_ms, sizes })
     }
 
-    /// Runs the trials of a range of ordinals, except those already counted. With 200,000 in total a share is within 0.2
-    /// points, and what is called the 99.9th percentile lies between the 99.88th and the 99.92nd.
+    /// Runs the trials with these numbers, skipping any that have already run. After 200,000 trials, a share is
+    /// accurate to 0.2 percentage points, and the reported 99.9th percentile lies between the true 99.88th and 99.92nd.
     pub fn run(&mut self, ordinals: Range<u32>) {
         for grid in self.grids_mut() {
             grid.run(ordinals.clone());
@@ -152,7 +153,8 @@ impl Advisor {
     ///
     /// # Errors
     ///
-    /// Refuses one with other arguments, or that shares trials with this one. Nothing has changed then.
+    /// Fails if `other` was created with different arguments, or has run some of the same trials. `self` is then
+    /// unchanged.
     pub fn merge(&mut self, other: &Self) -> Result<(), MergeError> {
         let sizes = |advisor: &Self| -> Vec<(u16, usize)> {
             advisor.sizes.iter().map(|size| (size.n, size.degraded.len())).collect()
@@ -163,7 +165,7 @@ impl Advisor {
         if !is_same {
             return Err(MergeError::Different);
         }
-        // All grids have run the same trials, so that either all can be merged or none.
+        // All grids have run the same trials, so either every merge succeeds or the first merge fails.
         let others = other.sizes.iter().flat_map(|size| size.whole.iter().chain(&size.degraded));
         self.grids_mut().zip(others).try_for_each(|(grid, other)| grid.merge(other))
     }
@@ -172,12 +174,12 @@ impl Advisor {
         self.sizes.iter_mut().flat_map(|size| size.whole.iter_mut().chain(&mut size.degraded))
     }
 
-    /// The deployment.
+    /// Returns the deployment that the predictions are for.
     pub const fn deployment(&self) -> &Deployment {
         &self.deployment
     }
 
-    /// Returns the choices as the trials so far judge them.
+    /// Ranks the choices by the trials that have run so far.
     pub fn advice(&self) -> Advice {
         let trials = self.sizes.first().and_then(|size| size.whole.first());
         let mut rows: Vec<Row> = self.sizes.iter().flat_map(|size| self.rows(size)).collect();
@@ -241,7 +243,7 @@ impl Advisor {
                 .chain(no_writes.then_some(Failure::NoWrites { down }))
                 .collect();
         }
-        // A miss says more than that the same part is not measured.
+        // Report each part of the SLO once, unless it was only unknown with all replicas up and is now missed.
         let is_new = |failure: &Failure| {
             !known
                 .iter()
@@ -252,19 +254,19 @@ impl Advisor {
 }
 
 impl Advice {
-    /// Adds the choices of another N, and sorts all again.
+    /// Adds the choices for other values of N, and ranks all choices again.
     pub fn join(&mut self, other: Self) {
         self.rows.extend(other.rows);
         rank(&mut self.rows);
     }
 
-    /// Whether choices are compared by their 99th percentiles. If none was measured, they are compared by their medians.
+    /// Whether choices are compared by their p99 latencies. If no p99 was measured, they are compared by their medians.
     pub fn has_p99(&self) -> bool {
         ranking::has_p99(&self.rows)
     }
 
-    /// Lists the choices whose latencies were measured, each with the milliseconds of a read and a write by which it is
-    /// compared.
+    /// Lists the choices whose latencies were measured, each with its read latency plus its write latency in
+    /// milliseconds. [`Self::has_p99`] says which percentile is used.
     pub fn slowness(&self) -> impl Iterator<Item = (&Row, f64)> {
         let has_p99 = self.has_p99();
         let both = self.rows.iter().map(move |row| (row, ranking::losses(row, has_p99)));
@@ -272,7 +274,7 @@ impl Advice {
             .filter(|it| it.1.is_finite())
     }
 
-    /// The number of choices that meet the objective. They are the first ones.
+    /// Returns the number of choices that meet the SLO. They come first in `rows`.
     pub fn met(&self) -> usize {
         self.rows.iter().take_while(|row| row.meets()).count()
     }

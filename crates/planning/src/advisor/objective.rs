@@ -9,74 +9,74 @@ use serde::{Deserialize, Serialize};
 use super::Band;
 use ringside_lab::words;
 
-/// The fewest copies of which a lost disk leaves one.
+/// Two replicas are the minimum for a write to survive the loss of a disk.
 const TWO_COPIES: Part = Part::Copies { least: 2 };
 
-/// What a choice of N, R and W must achieve: parts that must all be met, at least one.
+/// An SLO for the advisor: one or more requirements, all of which a choice of N, R and W must meet.
 ///
-/// Its text has the parts with commas between them:
+/// Its text form is a list of requirements, separated by commas:
 ///
-/// - `95% fresh after 500ms`: of the reads that begin this long after a write, so many return it
-/// - `stale <= 0.1%`: of all reads, no more miss the last write
-/// - `read p99.9 <= 20ms`, `write p99 <= 50ms`: a percentile of a latency
+/// - `95% fresh after 500ms`: 95% of the reads that begin 500 ms after a write return that write
+/// - `stale <= 0.1%`: at most 0.1% of all reads miss the last write
+/// - `read p99.9 <= 20ms`, `write p99 <= 50ms`: a limit on a latency percentile
 /// - `replicas >= 2`: this many replicas have a write when it is acknowledged
 ///
-/// The alternate format, `{:#}`, spells the last part `copies >= 2`, as released JSON does.
+/// The alternate format, `{:#}`, writes the last requirement as `copies >= 2`, as the JSON of released versions does.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Objective(pub(super) Vec<Part>);
 
-/// A part of an objective.
+/// One requirement of an SLO.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Part {
-    /// A share of reads returns the last write.
+    /// A minimum share of reads must return the last write.
     Fresh {
         /// The share, in percent.
         percent: f64,
         /// The time from the write's acknowledgement to the read's beginning.
         after: Duration,
     },
-    /// The share of stale reads has a limit.
+    /// A limit on the share of stale reads.
     Stale {
-        /// The greatest share, in percent.
+        /// The maximum share, in percent.
         percent: f64,
     },
-    /// The latency of reads has a limit.
+    /// A limit on the latency of reads.
     Read {
-        /// The percentile that it is about.
+        /// The percentile that the limit applies to.
         percentile: f64,
-        /// The longest latency.
+        /// The maximum latency.
         within: Duration,
     },
-    /// The latency of writes has a limit.
+    /// A limit on the latency of writes.
     Write {
-        /// The percentile that it is about.
+        /// The percentile that the limit applies to.
         percentile: f64,
-        /// The longest latency.
+        /// The maximum latency.
         within: Duration,
     },
-    /// An acknowledged write has several copies.
+    /// A write must be on several replicas when it is acknowledged.
     Copies {
-        /// The least number.
+        /// The minimum number of replicas.
         least: u16,
     },
 }
 
-/// A part of an objective's text that can't be read.
+/// An error in the text of an SLO.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("\"{part}\": {reason}")]
 pub struct ObjectiveError {
-    /// The part as it is written.
+    /// The requirement that could not be parsed, as it was written.
     pub part: String,
     /// The reason, as a clause.
     pub reason: String,
 }
 
 impl Objective {
-    /// Returns the objective of a scenario, and the indicators that it leaves out: a prediction knows nothing of
-    /// convergence, which depends on repair. `None` if it leaves out all.
+    /// Converts a scenario's SLO, and also returns the indicators that were left out. Convergence is left out, because
+    /// it depends on repair, which predictions do not model. The SLO is `None` if every indicator was left out.
     ///
-    /// A limit for the staleness age of a share of reads becomes a chance of fresh reads at that time after a write, which
-    /// is stricter: most reads begin later than that. A limit for lost writes becomes two copies.
+    /// A target for a percentile of staleness age becomes a required share of fresh reads at that time after a write.
+    /// This is stricter, because most reads begin later than that. A target for lost writes becomes two replicas.
     pub fn of_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let (mut parts, mut left_out) = (Vec::new(), Vec::new());
         for objective in &slo.objectives {
@@ -94,13 +94,13 @@ impl Objective {
         ((!parts.is_empty()).then_some(Self(parts)), left_out)
     }
 
-    /// The parts.
+    /// Returns the requirements, in the order in which they were written.
     pub fn parts(&self) -> &[Part] {
         &self.0
     }
 
-    /// Returns the times after a write at which the chance of a fresh read matters, in milliseconds: zero and those of the
-    /// parts, ascending.
+    /// Returns the times after a write at which freshness must be predicted, in milliseconds and ascending: zero, and
+    /// the time of each freshness requirement.
     pub(super) fn times_ms(&self) -> Vec<f64> {
         let of_part = |part: &Part| match part {
             Part::Fresh { after, .. } => Some(after.as_ms()),
@@ -114,7 +114,8 @@ impl Objective {
 }
 
 impl Part {
-    /// Returns the share, from 0 to 1, that the part names: of fresh or stale reads, of a percentile, or all writes.
+    /// Returns the requirement's percentage or percentile as a share from 0 to 1. A replica count applies to all
+    /// writes, so its share is 1.
     pub fn share(&self) -> f64 {
         let percent = match self {
             Self::Fresh { percent, .. }
@@ -127,7 +128,7 @@ impl Part {
         (percent * 1e6).round() / 1e8
     }
 
-    /// Whether a predicted value meets the part at both ends of its range.
+    /// Whether the whole range of a predicted value meets the requirement.
     pub(super) fn is_met(&self, value: Band) -> bool {
         match self {
             Self::Fresh { .. } => value.low >= self.share(),
@@ -138,13 +139,13 @@ impl Part {
     }
 }
 
-/// Returns a share as a percentage, as people write it.
+/// Converts a share to a percentage, without floating-point noise in the last digits.
 pub(super) fn percent_of(share: f64) -> f64 {
     (share * 1e8).round() / 1e6
 }
 
 impl Default for Objective {
-    /// Returns the objective of the default SLO, which keeps two copies of each acknowledged write.
+    /// Converts the default SLO of scenarios, which requires two replicas for each acknowledged write.
     fn default() -> Self {
         Self::of_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_COPIES]))
     }

@@ -39,10 +39,10 @@ impl Outcomes for Choice<'_> {
 #[derive(Clone, Debug)]
 pub(super) struct Predictions<'a> {
     pub(super) ranges: &'a Ranges,
-    /// The results with each of the ranges' legs. Empty if nothing is predicted.
+    /// The results for each entry of [`Ranges::legs`]. Empty if nothing is predicted.
     pub(super) choices: Vec<Choice<'a>>,
     pub(super) write_every_ms: f64,
-    /// Whether each read meets the last write, whatever the delays are.
+    /// Whether every read quorum overlaps every write quorum, so that reads are fresh whatever the delays are.
     pub(super) overlaps: bool,
 }
 
@@ -67,7 +67,7 @@ impl Predictions<'_> {
         })
     }
 
-    /// Returns the parts of an objective that are not met while `down` replicas are down.
+    /// Returns the requirements of an SLO that are not met while `down` replicas are down.
     pub(super) fn failures(&self, objective: &Objective, down: u16) -> Vec<Failure> {
         objective.parts().iter().filter_map(|part| self.failure(part, down)).collect()
     }
@@ -82,7 +82,7 @@ impl Predictions<'_> {
             ))
         };
         let copies = Band::from([self.choices.first()?.w.into(); 2]);
-        // The range that rests on measured times, and the whole one.
+        // The range from measured times alone, and the full range, which includes the unmeasured tail.
         let (measured, value) = match part {
             Part::Fresh { after, .. } => of_shares(self.p_fresh(after.as_ms())?),
             Part::Stale { .. } => of_shares(self.p_stale()?),
@@ -112,7 +112,7 @@ impl Predictions<'_> {
     }
 
     fn p_stale(&self) -> Option<Shares> {
-        // Longer delays are as bad as writes that come more often.
+        // Scaling all delays by a ratio has the same effect as scaling the write rate by that ratio.
         let share = |place: usize, ratio: f64| {
             let Choice { grid, r, w, .. } = self.choices[place];
             grid.p_stale(r, w, self.write_every_ms / ratio)

@@ -1,11 +1,11 @@
-//! The order of choices, and the Pareto front.
+//! Ranks the choices, and finds the Pareto front.
 
 use ringside_sorted::sort_by_key;
 
 use super::{Percentiles, Row};
 
-/// Sorts choices: first those that miss fewer parts of the objective, and of these the ones that leave fewer parts open;
-/// then by cost. Marks those on the Pareto front.
+/// Sorts choices by the number of requirements that they miss, then by the number that are undecided, then by cost.
+/// Also marks the choices on the Pareto front.
 pub(super) fn rank(rows: &mut [Row]) {
     let has_p99 = has_p99(rows);
     let all: Vec<[f64; 3]> = rows.iter().map(|row| losses(row, has_p99)).collect();
@@ -14,7 +14,7 @@ pub(super) fn rank(rows: &mut [Row]) {
     }
     sort_by_key(rows, |row| {
         let [read_ms, write_ms, _] = losses(row, has_p99);
-        // The bits of floats that are not negative have the order of the floats.
+        // Non-negative floats sort in the same order as their bits.
         let latency = (read_ms + write_ms).to_bits();
         let messages = row.messages.read + row.messages.write;
         let missed = row.failures.iter().filter(|it| !it.is_unknown()).count();
@@ -28,8 +28,8 @@ pub(super) fn has_p99(rows: &[Row]) -> bool {
     rows.iter().any(|row| row.whole.read_ms.p99.and(row.whole.write_ms.p99).is_some())
 }
 
-/// Returns the figures by which choices are compared, less being better: the latencies of reads and writes, which are
-/// infinite if they were not measured, and the share of stale reads.
+/// Returns the criteria by which choices are compared: read latency, write latency and the share of stale reads. Lower
+/// is better. A latency that was not measured is infinite.
 pub(super) fn losses(row: &Row, has_p99: bool) -> [f64; 3] {
     let figures = &row.whole;
     let ms = |of: Percentiles| {
@@ -38,7 +38,7 @@ pub(super) fn losses(row: &Row, has_p99: bool) -> [f64; 3] {
     [ms(figures.read_ms), ms(figures.write_ms), figures.p_stale.high]
 }
 
-/// Whether a choice is as good as another one in everything, and better in something.
+/// Whether `one` is at least as good as `other` in every criterion, and better in at least one.
 fn is_better(one: &[f64; 3], other: &[f64; 3]) -> bool {
     let pairs = || one.iter().zip(other);
     pairs().all(|(one, other)| one <= other) && pairs().any(|(one, other)| one < other)

@@ -8,31 +8,32 @@ use ringside_lab::promises::QuorumFacts;
 /// A choice of N, R and W.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Row {
-    /// The choice itself, and what follows from it without any delay: overlap, and the failures that it survives.
+    /// N, R and W, and the facts that do not depend on delays: the overlap, and the failures that the choice survives.
     pub facts: QuorumFacts,
-    /// The predicted figures.
+    /// The predicted figures with all replicas up.
     pub whole: Figures,
-    /// The predicted figures while nodes are down, or `None` if none are to be, or if reads or writes fail then.
+    /// The predicted figures with some replicas down. `None` if that was not requested, or if reads or writes would
+    /// fail.
     pub degraded: Option<Figures>,
     /// The messages between nodes.
     pub messages: PerOperation,
     /// The bytes of these messages.
     pub bytes: PerOperation,
-    /// The reasons why the choice does not meet the objective, the certain ones first. Empty if it does.
+    /// The reasons why the choice does not meet the SLO, with definite misses first. Empty if it meets the SLO.
     pub failures: Vec<Failure>,
-    /// Whether no other choice is better in one of the latencies of reads, the latencies of writes and staleness, and as
-    /// good in the others.
+    /// Whether the choice is on the Pareto front of read latency, write latency and staleness: no other choice is
+    /// better in one of them and at least as good in the others.
     pub is_on_front: bool,
 }
 
 /// Predicted figures.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
-    /// The chance that a read returns the last write: at once after its acknowledgement, and at each time of the objective.
+    /// The chance that a read returns the last write, right after its acknowledgement and at each time in the SLO.
     pub p_fresh: Vec<FreshAfter>,
     /// The share of all reads that are stale.
     pub p_stale: Band,
-    /// The time after a write from which on this share of reads returns it.
+    /// The time after a write by which each percentage of reads returns it (t-visibility).
     pub t_visibility_ms: Percentiles,
     /// The latency of reads.
     pub read_ms: Percentiles,
@@ -61,12 +62,12 @@ pub struct Percentiles {
     pub p99_9: Option<Band>,
 }
 
-/// The range of a figure over the deployment's latencies. Both ends are equal if there is only one, and it is exact.
+/// The range of a figure over the deployment's latency models. Both ends are equal for a single exact model.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Band {
-    /// The least value.
+    /// The lower end.
     pub low: f64,
-    /// The greatest value.
+    /// The upper end.
     pub high: f64,
 }
 
@@ -79,22 +80,22 @@ pub struct PerOperation {
     pub write: u64,
 }
 
-/// A reason why a choice does not meet the objective.
+/// A reason why a choice does not meet the SLO.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Failure {
-    /// A part of the objective is missed, by some of the latencies at least.
+    /// A requirement is missed under at least one latency model.
     Missed {
-        /// The part.
+        /// The requirement that is missed.
         part: Part,
-        /// The predicted value: a share from 0 to 1, a number of copies, or milliseconds, which have no end if they were not
-        /// measured that far.
+        /// The predicted value: a share from 0 to 1, a number of replicas, or milliseconds. A time's upper end is
+        /// infinite if it lies beyond the measured percentiles.
         value: Band,
         /// The number of replicas that are down then.
         down: u16,
     },
-    /// A part of the objective depends on times above the last percentile that was measured.
+    /// A requirement cannot be decided, because it depends on times above the highest measured percentile.
     Unknown {
-        /// The part.
+        /// The requirement that cannot be decided.
         part: Part,
         /// The range of the value.
         value: Band,
@@ -120,42 +121,42 @@ impl From<[f64; 2]> for Band {
 }
 
 impl Percentiles {
-    /// Returns the upper end of the greatest percentile that is known, or zero if none is.
+    /// Returns the upper end of the highest known percentile, or zero if none is known.
     pub(super) fn greatest(self) -> f64 {
         self.p99_9.or(self.p99).or(self.p50).map_or(0.0, |band| band.high)
     }
 }
 
 impl Row {
-    /// Whether the choice meets the objective with each of the latencies, also while nodes are down.
+    /// Whether the choice meets the SLO under every latency model, also while replicas are down.
     pub const fn meets(&self) -> bool {
         self.failures.is_empty()
     }
 
-    /// Whether the choice neither meets nor misses the objective, because what decides was not measured.
+    /// Whether the measurements are not enough to decide if the choice meets the SLO.
     pub fn is_undecided(&self) -> bool {
         !self.meets() && self.failures.iter().all(Failure::is_unknown)
     }
 
-    /// The number of copies that an acknowledged write has for sure.
+    /// Returns the number of replicas that are guaranteed to have an acknowledged write, which is W.
     pub const fn copies(&self) -> u16 {
         self.facts.w
     }
 
     /// Whether a client that always asks the same replica never reads an older version than before, even without read
-    /// repair: its copy answers alone (R = 1), or all copies do (R = N).
+    /// repair. This holds if that replica answers alone (R = 1), or if all replicas answer (R = N).
     pub const fn has_monotonic_reads(&self) -> bool {
         self.facts.r == 1 || self.facts.r == self.facts.n
     }
 }
 
 impl Failure {
-    /// Whether the part may be met after all, because what decides was not measured.
+    /// Whether the measurements are not enough to decide the requirement.
     pub(super) const fn is_unknown(&self) -> bool {
         matches!(self, Self::Unknown { .. })
     }
 
-    /// The part of the objective that is not met, or `None` if operations fail.
+    /// Returns the requirement that is not met, or `None` if the failure is that operations fail.
     pub const fn part(&self) -> Option<&Part> {
         match self {
             Self::Missed { part, .. } | Self::Unknown { part, .. } => Some(part),

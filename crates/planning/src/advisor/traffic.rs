@@ -7,17 +7,17 @@ use ringside_store::{Instant, Key, Message, NodeId, RequestId, Value};
 
 use super::PerOperation;
 
-/// A key as YCSB makes them.
+/// A typical YCSB key.
 const KEY: &str = "user6284781860667377211";
 
-/// Returns the number of messages between nodes. The coordinator writes to all N replicas, reads from `asked` of them, and is
-/// none of them; each answers.
+/// Returns the number of messages between nodes. The coordinator is not a replica. It writes to all N replicas and
+/// reads from `asked` of them, and each replica answers.
 pub(super) fn messages(n: u16, asked: u16) -> PerOperation {
     PerOperation { read: 2 * u64::from(asked), write: 2 * u64::from(n) }
 }
 
-/// Returns the bytes of these messages, for values of a size. Each replica sends the one version that it holds, whose
-/// writer had seen one other.
+/// Returns the total size of these messages for values of `value_bytes`. Each replica is assumed to hold one version,
+/// which replaced one earlier version.
 pub(super) fn bytes(n: u16, asked: u16, value_bytes: u32) -> PerOperation {
     let (request, key) = (RequestId(0), Key::new(KEY));
     let dot = Dot { actor: Actor { node: NodeId(0), generation: 0 }, counter: 2 };

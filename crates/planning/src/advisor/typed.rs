@@ -9,9 +9,9 @@ use ringside_store::Duration;
 use super::objective::{Objective, ObjectiveError, Part, percent_of};
 use crate::latencies::{Unit, percentile_share};
 
-/// The greatest percentile of a latency: beyond it a prediction has too few trials.
+/// The highest latency percentile that an SLO may name. A prediction has too few trials for higher percentiles.
 const MOST_PERCENTILE: f64 = 99.99;
-/// Words that add nothing to a part.
+/// Words that are ignored in a requirement.
 const FILLERS: [&str; 22] = [
     "of",
     "all",
@@ -36,8 +36,9 @@ const FILLERS: [&str; 22] = [
     "keep",
     "=",
 ];
-/// Words for an upper limit, and for a lower one.
+/// Words that introduce an upper limit.
 const AT_MOST: [&str; 6] = ["<", "under", "below", "less", "most", "max"];
+/// Words that introduce a lower limit.
 const AT_LEAST: [&str; 5] = [">", "over", "above", "least", "min"];
 
 impl FromStr for Objective {
@@ -88,7 +89,7 @@ fn with_points(text: &str) -> Result<String, ObjectiveError> {
     Ok(plain)
 }
 
-/// Returns the words of a part in lower case, each number with its unit.
+/// Splits a requirement into lower-case words. A number and its unit form one word.
 fn words(text: &str) -> Vec<String> {
     let spaced =
         text.to_lowercase().replace(['<', '\u{2264}'], " < ").replace(['>', '\u{2265}'], " > ");
@@ -111,7 +112,8 @@ fn words(text: &str) -> Vec<String> {
     words
 }
 
-/// Reads a part, which stands for two if it limits reads and writes alike; or returns the reason why it can't be read.
+/// Parses one requirement, or returns the reason why it is invalid. A latency limit that applies to both reads and
+/// writes gives two requirements.
 fn read(text: &str) -> Result<Vec<Part>, String> {
     let mut words = words(text);
     let mut take = |wanted: &[&str]| {

@@ -1,4 +1,4 @@
-//! Sentences about choices.
+//! Sentences that describe the choices of N, R and W.
 
 use ringside_language::{count, text};
 
@@ -6,14 +6,14 @@ use super::{Advice, Band, Failure, Part, Percentiles, Row};
 use ringside_lab::words::{duration, length, percent, span};
 
 impl Advice {
-    /// Returns the sentence on what no prediction has.
+    /// Returns a sentence that lists what the predictions do not model.
     pub fn left_out() -> &'static str {
         text!("Not modelled: extra load, repair, and failures other than an unresponsive replica.")
     }
 }
 
 impl Row {
-    /// Returns the answer to whether the choice meets the objective: `yes`, `no` or `not measured`.
+    /// Says whether the choice meets the SLO: `yes`, `no` or `not measured`.
     pub fn verdict(&self) -> &'static str {
         match (self.meets(), self.is_undecided()) {
             (true, _) => text!("yes"),
@@ -22,7 +22,7 @@ impl Row {
         }
     }
 
-    /// Describes the reasons why the choice does not meet the objective.
+    /// Describes the reasons why the choice does not meet the SLO.
     pub fn reasons(&self) -> Vec<String> {
         self.failures.iter().map(Failure::words).collect()
     }

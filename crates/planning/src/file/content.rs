@@ -2,25 +2,25 @@
 
 use ringside_lab::scenario::{is_json_object, read_json};
 
-/// Parts of workloads of YCSB and cassandra-stress.
+/// Substrings that identify a workload of YCSB or cassandra-stress.
 const IN_WORKLOADS: [&str; 6] =
     ["proportion", "recordcount", "CoreWorkload", "cassandra-stress", "queries:", "columnspec:"];
-/// Parts of their measurements, above which their settings may stand.
+/// Substrings that identify the output of those tools, which may begin with the workload's settings.
 const IN_MEASUREMENTS: [&str; 6] =
     [",HIST", "_bucket{", "latency raw data", "[OVERALL]", "Percentile", "th percentile"];
-/// Fields of the model's legs, of an answer of Prometheus, and of Riak's statistics.
+/// JSON fields that identify latencies: the legs of a model, a Prometheus response, or Riak's statistics.
 const OF_LATENCIES: [&str; 6] = ["w", "legs", "status", "data", "result", "node_gets"];
 
 /// The kind of a file's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Content {
-    /// A scenario, or JSON that is nothing else.
+    /// A scenario, or JSON that matches no other kind.
     Scenario,
     /// A lesson.
     Lesson,
     /// A workload of YCSB or cassandra-stress.
     Workload,
-    /// Latencies in any format, or text that is nothing else.
+    /// Latencies in any format, or text that matches no other kind.
     Latencies,
 }
 

@@ -1,11 +1,11 @@
-//! The text of a file, from its bytes.
+//! Decodes the bytes of a file as text.
 
 use std::borrow::Cow;
 
 use ringside_language::{Label, label, text};
 use thiserror::Error;
 
-/// The beginnings of files that are often taken for text files, and what to do with such a file.
+/// The magic bytes of binary files that users often mistake for text, each with advice on what to do.
 const BINARY: [(&[u8], Label); 8] = [
     (b"\x1f\x8b", label!("it is compressed (gzip): unpack it first")),
     (b"\x28\xb5\x2f\xfd", label!("it is compressed (zstd): unpack it first")),
@@ -20,10 +20,10 @@ const BINARY: [(&[u8], Label); 8] = [
     (b"%PDF-", label!("it is a PDF document")),
 ];
 
-/// Bytes that are no text.
+/// The reason why a file cannot be decoded as text.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum NotText {
-    /// The bytes are no text in any encoding.
+    /// The file is binary.
     #[error("{}", text!("this is not a text file: {reason}", reason = .0.text()))]
     Binary(Label),
     /// The text is neither UTF-8 nor UTF-16.
@@ -32,19 +32,19 @@ pub enum NotText {
         text!("line {line} is not UTF-8, but has the byte {byte:#04x}: save the file as UTF-8")
     )]
     Encoding {
-        /// The first line at fault, from 1 on.
+        /// The first invalid line, counted from 1.
         line: usize,
-        /// The first byte at fault.
+        /// The first invalid byte.
         byte: u8,
     },
 }
 
 const ZEROES: NotText = NotText::Binary(label!("it contains NUL bytes"));
 
-/// Decodes a text in UTF-8 or UTF-16, without its byte order mark, and without copying what is UTF-8 already.
+/// Decodes UTF-8 or UTF-16, and removes the byte order mark. UTF-8 is borrowed, not copied.
 ///
-/// A text in UTF-16 is known by its byte order mark or, without one, by its first character, which is ASCII in
-/// every file that Ringside reads.
+/// UTF-16 is recognised by its byte order mark, or else by its first character, which is ASCII in every file that
+/// Ringside reads.
 pub(super) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     if let Some((_, kind)) = BINARY.iter().find(|(beginning, _)| bytes.starts_with(beginning)) {
         return Err(NotText::Binary(*kind));
@@ -71,7 +71,7 @@ fn utf_8(bytes: &[u8]) -> Result<&str, NotText> {
         return Err(ZEROES);
     }
     let (before, rest) = bytes.split_at(error.valid_up_to());
-    // What is before the error is text.
+    // The bytes before the error are valid UTF-8.
     let line = str::from_utf8(before).map_or(1, |text| text.matches('\n').count() + 1);
     Err(NotText::Encoding { line, byte: rest.first().copied().unwrap_or_default() })
 }

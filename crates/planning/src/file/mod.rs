@@ -17,19 +17,18 @@ use std::borrow::Cow;
 pub use content::Content;
 pub use encoding::NotText;
 
-/// Decodes a text in UTF-8 or UTF-16, and takes off what surrounds its content: a byte order mark, the colours and prompts
-/// of a terminal, the quote marks of a mail, and a code fence. Each line keeps its number, and no line ends with a
-/// carriage return.
+/// Decodes UTF-8 or UTF-16, and strips everything around the content: a byte order mark, terminal colours and prompts,
+/// email quote marks, and a code fence. Each line keeps its number, and no line ends with a carriage return.
 ///
 /// # Errors
 ///
-/// Refuses binary files, and texts in other encodings with the first line at fault.
+/// Fails for a binary file, or for text in another encoding. In the second case the error names the first invalid line.
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     let text = text_of(bytes)?;
     Ok(if text.contains('\r') { text.replace("\r\n", "\n") } else { text.into_owned() })
 }
 
-/// Decodes a text of which every line counts, such as the mails of a class: only its line ends change.
+/// Decodes a text without stripping anything, for files such as a class's emails. Only the line endings change.
 ///
 /// # Errors
 ///
@@ -38,8 +37,8 @@ pub fn decode_whole(bytes: &[u8]) -> Result<String, NotText> {
     Ok(encoding::text_of(bytes)?.replace("\r\n", "\n").replace('\r', "\n"))
 }
 
-/// Decodes a text as [`decode`] does, but copies it only if there is something to take off. So its lines may end as those
-/// of Windows do.
+/// Decodes a text like [`decode`], but allocates only if there is something to strip. So the result may still have
+/// Windows line endings.
 pub(crate) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     let text = encoding::text_of(bytes)?;
     Ok(surroundings::take_off(&text).map_or(text, Cow::Owned))

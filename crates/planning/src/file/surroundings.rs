@@ -1,23 +1,23 @@
 //! Strips what terminals, emails and documents add around the content of a file.
 
-/// The beginnings of the lines around code in Markdown and in Jira.
+/// The prefixes of the lines that fence a code block in Markdown and in Jira.
 const FENCES: [&str; 4] = ["```", "~~~", "{code", "{noformat}"];
-/// The most bytes of a prompt.
+/// The maximum length of a shell prompt.
 const LONGEST_PROMPT: usize = 120;
 const ESCAPE: char = '\u{1b}';
 
-/// Returns a text without its surroundings, or `None` if it has none. Lines that are left out stay as empty ones.
+/// Returns a text without its surroundings, or `None` if it has none. Removed lines become empty lines.
 pub(super) fn take_off(text: &str) -> Option<String> {
     let has_old_ends = || text.split('\r').skip(1).any(|rest| !rest.starts_with('\n'));
     let is_around = |line: &str| is_fence(line) || is_quoted(line) || is_prompt(line);
     if !text.contains(ESCAPE) && !has_old_ends() && !text.lines().any(is_around) {
         return None;
     }
-    // A terminal's record may end a line with two carriage returns.
+    // A terminal recording may end a line with two carriage returns.
     let text = without_colours(text).replace("\r\r\n", "\n").replace("\r\n", "\n");
     let text = text.replace('\r', "\n");
     let filled = || text.lines().filter(|line| !line.trim().is_empty());
-    // Around a quotation stand the words of a mail, and around a fence those of a document.
+    // In an email, the content is the quoted lines. In a document, the content is inside the fences.
     let is_quotation = 2 * filled().filter(|line| is_quoted(line)).count() > filled().count();
     let mut is_outside = text.lines().map(unquoted).filter(|line| is_fence(line)).count() > 1;
     let has_fences = is_outside;
@@ -34,7 +34,7 @@ pub(super) fn take_off(text: &str) -> Option<String> {
     Some(plain)
 }
 
-/// Removes the sequences with which programs set the colours and the title of a terminal.
+/// Removes the escape sequences that set a terminal's colours and title.
 fn without_colours(text: &str) -> String {
     let mut parts = text.split(ESCAPE);
     let mut plain = parts.next().unwrap_or_default().to_owned();
@@ -62,7 +62,7 @@ fn is_quoted(line: &str) -> bool {
     line.trim_start().starts_with('>')
 }
 
-/// Returns a line without its quote marks, each with the space behind it.
+/// Removes the leading quote marks from a line, and the space after each mark.
 fn unquoted(mut line: &str) -> &str {
     while let Some(rest) = line.trim_start().strip_prefix('>') {
         line = rest.strip_prefix(' ').unwrap_or(rest);
@@ -70,8 +70,8 @@ fn unquoted(mut line: &str) -> &str {
     line
 }
 
-/// Whether a line is the prompt of a shell, with or without a command. A command of cassandra-stress is content: it is a
-/// workload.
+/// Whether a line is a shell prompt, with or without a command. A cassandra-stress command does not count, because it
+/// describes a workload.
 fn is_prompt(line: &str) -> bool {
     let line = line.trim_start();
     let mut head = line.bytes().take(LONGEST_PROMPT);

@@ -16,7 +16,7 @@ const OUTCOMES: [&str; 6] = ["status", "outcome", "result", "code", "statuscode"
 const SUCCESSES: [&str; 4] = ["ok", "success", "successful", "succeeded"];
 /// Headers of a column that is empty or false after a success.
 const FAILURES: [&str; 6] = ["error", "errors", "err", "exception", "failed", "failure"];
-/// Words by which an outcome is a failure.
+/// Words that mark an outcome as a failure.
 const FAILED: [&str; 12] = [
     "error",
     "err",
@@ -31,7 +31,7 @@ const FAILED: [&str; 12] = [
     "overloaded",
     "ko",
 ];
-/// Cells that say no.
+/// Cell values that mean false or empty.
 const NO: [&str; 7] = ["0", "false", "no", "n", "none", "null", "-"];
 
 /// Returns the header of a column, or its number if it has none.
@@ -58,14 +58,14 @@ pub(super) fn chosen(names: &[String], width: usize, wanted: &str) -> Result<Vec
     })
 }
 
-/// Asks which of some columns has the times.
+/// Returns an error that asks the user which of `columns` has the latencies.
 pub(super) fn ask(names: &[String], columns: &[usize]) -> Unread {
     let reason =
         text!("the latencies could be in {names}", names = headers(names, columns.iter().copied()));
     confirm(names, columns, reason)
 }
 
-/// Asks the user to name the column of the times, for a reason.
+/// Returns an error that gives `reason`, and offers `columns` as choices for the latency column.
 pub(super) fn confirm(names: &[String], columns: &[usize], reason: String) -> Unread {
     let choices = columns.iter().map(|column| name(names, *column)).collect();
     Unread { choices, ..Unread::asking(Setting::Column, reason) }
@@ -75,9 +75,10 @@ fn headers(names: &[String], columns: impl Iterator<Item = usize>) -> String {
     list(&columns.take(12).map(|column| sheet::quoted(&name(names, column))).collect::<Vec<_>>())
 }
 
-/// Finds the column that names the operations, among those that `is_free` accepts. `rows` are the table's first ones.
+/// Finds the column that names the operations, among the columns that `is_free` accepts. `rows` are the table's first
+/// rows.
 ///
-/// A column with names of reads and writes comes first, whatever its header. Without one, the header decides.
+/// A column that contains names of reads and writes is preferred, whatever its header. Otherwise, the header decides.
 pub(super) fn of_operations(
     names: &[String],
     rows: &[Row],
@@ -115,7 +116,7 @@ pub(super) fn is_failure(header: &str, cell: &str) -> bool {
     }
 }
 
-/// Whether a column may tell that an operation has failed.
+/// Whether a column with this header can mark an operation as failed.
 pub(super) fn has_outcomes(header: &str) -> bool {
     is_failure(header, "error") || is_failure(header, "false")
 }

@@ -1,4 +1,4 @@
-//! The delays of the four legs for a prediction without a run, from JSON.
+//! Reads the delays of the four legs from JSON, for a prediction without a run.
 
 use ringside_staleness::pbs;
 use ringside_staleness::pbs::{Delay, Preset};
@@ -9,17 +9,17 @@ use ringside_lab::{Lab, Scenario, ScenarioError};
 
 /// The legs of an operation, each of which needs a delay.
 const LEGS: [&str; 4] = ["w", "a", "r", "s"];
-/// The other fields of the predictor's own form.
+/// The other fields of a serialised [`pbs::Legs`].
 const OTHERS: [&str; 2] = ["remote_ms", "layouts"];
 
-/// Reads the delays of the four legs: the legs of a scenario as they stand there
-/// (`{"w": {"exponential": {"mean": "5ms"}}, ...}`), the same in milliseconds as numbers
-/// (`{"w": {"exponential": {"mean_ms": 5}}, ...}`), either one as the value of a field `legs`, the name of a preset,
-/// or a whole scenario, whose network is taken as it is at its beginning.
+/// Reads the delays of the four legs. The JSON may be legs as a scenario writes them
+/// (`{"w": {"exponential": {"mean": "5ms"}}, ...}`), legs with numbers of milliseconds
+/// (`{"w": {"exponential": {"mean_ms": 5}}, ...}`), either form inside a field `legs`, the name of a preset, or a whole
+/// scenario. From a scenario, the initial network settings are used.
 ///
 /// # Errors
 ///
-/// The field at fault, and the reason.
+/// Names the invalid field and the reason.
 pub(super) fn read_delays(value: Value) -> Result<pbs::Legs, ScenarioError> {
     match value {
         Value::String(name) => {
@@ -62,7 +62,7 @@ fn of_legs(mut fields: Map<String, Value>) -> Result<pbs::Legs, ScenarioError> {
     deserialize(&Value::Object(fields))
 }
 
-/// Whether a leg is in the predictor's own form, whose fields have their unit in the name, or a table of delays.
+/// Whether a leg is a serialised [`Delay`]: it has a table of delays, or fields whose names end in their unit.
 fn is_in_ms(value: &Value) -> bool {
     match value {
         Value::Object(fields) => fields.iter().any(|(name, value)| {

@@ -1,21 +1,20 @@
-//! Distributions of measured times, as wide as the buckets that they were counted in.
+//! Distributions of measured times, with the resolution of the buckets that the times were counted in.
 
 use libm::pow;
 use serde::{Deserialize, Serialize};
 
 use super::level::Waiting;
 
-/// The number of equally likely delays that stand for a distribution. It leaves ten of them to the last
-/// thousandth.
+/// The number of equally likely samples that represent a distribution. Ten of them lie above the 99.9th percentile.
 const DRAWS: u32 = 10_000;
-/// The ratio of a bucket's ends from which on its times are spread evenly over their logarithms. A table of
-/// percentiles has such a bucket between 99% and the maximum: an even spread over the times would put half of a
-/// percent near the worst time ever seen.
+/// If a bucket's upper bound is more than this many times its lower bound, its times are interpolated logarithmically.
+/// A table of percentiles has such a bucket between p99 and the maximum. Linear interpolation would put half a percent
+/// of all times near the worst time ever seen.
 const WIDE: f64 = 4.0;
-/// The relative error of a sum of shares.
+/// The tolerance for rounding errors in a sum of shares.
 const ERROR: f64 = 1e-9;
 
-/// The time that stands for one without a bound, in milliseconds: 116 days.
+/// The value that represents an unbounded time, in milliseconds: 116 days.
 pub(super) const UNMEASURED_MS: f64 = 1e10;
 
 /// A range of times, and how many were measured in it.
@@ -30,7 +29,7 @@ pub struct Bucket {
 }
 
 impl Bucket {
-    /// Returns the time below which a share of the bucket lies, or its lower end if it has no other one.
+    /// Returns the time below which `share` of the bucket's times lie. An unbounded bucket gives its lower bound.
     fn at(&self, share: f64) -> f64 {
         let Self { from_ms, to_ms, .. } = *self;
         if to_ms.is_infinite() {
@@ -50,15 +49,17 @@ pub struct Distribution {
     buckets: Vec<Bucket>,
     /// The sum of their weights.
     total: f64,
+    /// The highest quantile that the source determines.
     known_to: f64,
+    /// Whether the weights are counts of operations, as opposed to shares or rates.
     is_counted: bool,
 }
 
 impl Distribution {
-    /// Returns the distribution of times that were counted in buckets, in any order, or `None` if there are none.
+    /// Creates a distribution from buckets in any order. Returns `None` if all buckets are empty.
     ///
-    /// Buckets that overlap, because they come from histograms with different bounds, become one. The weights of
-    /// rates are no counts: their number says nothing about the greatest quantile.
+    /// Overlapping buckets, which come from histograms with different bounds, are merged. `is_counted` is false if the
+    /// weights are rates. Their total is then not a sample size, and does not limit the highest known quantile.
     pub(super) fn new(mut buckets: Vec<Bucket>, is_counted: bool) -> Option<Self> {
         buckets.retain(|bucket| bucket.weight > 0.0);
         let ends = |it: &Bucket| (it.from_ms, -it.to_ms);
@@ -84,8 +85,9 @@ impl Distribution {
         (total > 0.0).then_some(Self { buckets: pooled, total, known_to, is_counted })
     }
 
-    /// Returns the distribution of a table of percentiles, each with its share from 0 to 1, ascending, between the
-    /// least and the greatest time. Each time is the upper end of a bucket, whose ends have the ratio `width`.
+    /// Creates a distribution from a table of percentiles, given as ascending pairs of a share from 0 to 1 and a time.
+    /// Each time is the upper bound of a bucket in the source's histogram, and `width` is the ratio of such a bucket's
+    /// bounds.
     pub(super) fn of_percentiles(
         least_ms: f64,
         percentiles: &[(f64, f64)],
@@ -95,7 +97,7 @@ impl Distribution {
         let (mut from_ms, mut before) = (least_ms, 0.0);
         let mut buckets = Vec::new();
         for &(share, to_ms) in percentiles.iter().chain([&(1.0, greatest_ms)]) {
-            // The bucket of a percentile holds times on both of its sides.
+            // The source's bucket holds times on both sides of the percentile, so the next bucket overlaps this bucket.
             buckets.push(Bucket { from_ms: from_ms.min(to_ms), to_ms, weight: share - before });
             (from_ms, before) = (to_ms / width, share);
         }
@@ -103,14 +105,14 @@ impl Distribution {
         Some(Self { buckets, total: 1.0, known_to, is_counted: false })
     }
 
-    /// The buckets, ascending. Those of a table of percentiles overlap, because the source's own buckets hold
-    /// times on both sides of a percentile.
+    /// Returns the buckets in ascending order. Buckets made from a table of percentiles overlap, because the source's
+    /// own buckets hold times on both sides of a percentile.
     pub fn buckets(&self) -> &[Bucket] {
         &self.buckets
     }
 
-    /// The greatest quantile, from 0 to 1, that the source knows: 0.99 for a table that ends at 99%, and 0.998 for 500
-    /// measured times.
+    /// Returns the highest quantile, from 0 to 1, that the source determines: 0.99 for a table that ends at p99, and
+    /// 0.998 for 500 measured times.
     pub const fn known_to(&self) -> f64 {
         self.known_to
     }
@@ -147,7 +149,7 @@ impl Distribution {
         None
     }
 
-    /// Returns the upper end of the median's bucket in milliseconds, or its lower end if it has no other one.
+    /// Returns the upper bound of the median's bucket in milliseconds, or its lower bound if the bucket is unbounded.
     pub(super) fn median_ms(&self) -> f64 {
         let mut up_to = 0.0;
         let median = self.buckets.iter().find(|it| {
@@ -157,14 +159,14 @@ impl Distribution {
         median.map_or(0.0, |it| it.at(1.0))
     }
 
-    /// Returns equally likely times in milliseconds, ascending. Times are spread evenly within their buckets; those above
-    /// the last bound count as long as the bound.
+    /// Returns equally likely samples in milliseconds, in ascending order. Samples are interpolated within their
+    /// buckets. Samples in an unbounded bucket take its lower bound.
     pub(super) fn table(&self) -> Vec<f64> {
         self.draws(|bucket, within, _| bucket.at(within))
     }
 
-    /// Returns such times at the lower ends of their buckets, and at the upper ends, which are [`UNMEASURED_MS`] above the
-    /// greatest known quantile.
+    /// Returns a lower and an upper bound for each sample of [`Self::table`]: the bounds of the sample's bucket. Above
+    /// the highest known quantile, the upper bound is [`UNMEASURED_MS`].
     pub(super) fn ends(&self) -> [Vec<f64>; 2] {
         let most = |bucket: &Bucket, _, quantile: f64| {
             if quantile > self.known_to { UNMEASURED_MS } else { bucket.to_ms.min(UNMEASURED_MS) }
@@ -172,7 +174,8 @@ impl Distribution {
         [self.draws(|bucket, _, _| bucket.from_ms), self.draws(most)]
     }
 
-    /// Returns the ascending times of equally likely draws, given each one's bucket, its place in that, and its quantile.
+    /// Returns equally likely samples in ascending order. `time_ms` computes a sample from its bucket, its position in
+    /// that bucket from 0 to 1, and its quantile.
     fn draws(&self, time_ms: impl Fn(&Bucket, f64, f64) -> f64) -> Vec<f64> {
         let mut buckets = self.buckets.iter();
         let (mut bucket, mut before) = (buckets.next(), 0.0);
@@ -194,23 +197,23 @@ impl Distribution {
         drawn
     }
 
-    /// Returns the share of the times above the greatest known quantile, and the longest that they can be, in milliseconds.
-    /// `None` if each time was counted in a bucket with an end.
+    /// Returns the share of times above the highest known quantile, and their upper bound in milliseconds. Returns
+    /// `None` if every time was counted in a bounded bucket.
     pub(super) fn open_tail(&self) -> Option<(f64, f64)> {
         let longest_ms = self.buckets.last()?.to_ms;
         let is_open = self.known_to < 1.0 && (!self.is_counted || longest_ms.is_infinite());
         is_open.then_some((1.0 - self.known_to, longest_ms.min(UNMEASURED_MS)))
     }
 
-    /// Returns the distribution of the times of all, or `None` if one of them has shares only, so that nothing tells how
-    /// much it weighs.
+    /// Combines several distributions. Returns `None` if any distribution has only shares, because its weight in the
+    /// sum is then unknown.
     pub(super) fn sum<'a>(all: impl Iterator<Item = &'a Self>) -> Option<Self> {
         let buckets: Vec<&[Bucket]> =
             all.map(|it| it.is_counted.then_some(&it.buckets[..])).collect::<Option<_>>()?;
         Self::new(buckets.concat(), true)
     }
 
-    /// Returns the distribution with more milliseconds in each time, or fewer down to zero.
+    /// Returns the distribution with `ms` added to each time. `ms` may be negative, and times stop at zero.
     pub(super) fn shifted(&self, ms: f64) -> Self {
         let shifted = |it: &Bucket| Bucket {
             from_ms: (it.from_ms + ms).max(0.0),
@@ -220,12 +223,12 @@ impl Distribution {
         Self { buckets: self.buckets.iter().map(shifted).collect(), ..*self }
     }
 
-    /// Returns the distribution of one replica's times, if these are of operations that waited for several.
+    /// Derives the distribution of a single replica's times from the times of operations that waited for a quorum.
     pub(super) fn of_one_replica(&self, waiting: Waiting) -> Self {
         if waiting.asked == 1 {
             return self.clone();
         }
-        // No operation has shown the slowest replica, unless it waited for all.
+        // The slowest replica's time is known only if the operations waited for all replicas.
         let longest_ms = self.buckets.last().filter(|_| waiting.needed == waiting.asked);
         let longest_ms = longest_ms.map_or(f64::INFINITY, |it| it.to_ms);
         let (mut buckets, mut up_to, mut known_to) = (Vec::new(), 0.0, 0.0);

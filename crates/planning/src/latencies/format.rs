@@ -1,4 +1,4 @@
-//! The formats of files with latencies, and the recognition of a file's.
+//! The formats of latency files, and how a file's format is detected.
 
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::{read_json, repeated_fields};
@@ -12,13 +12,13 @@ use super::{
     percentile_table, prometheus, summaries, ycsb,
 };
 
-/// The number of lines in which the format of a file shows itself.
+/// The number of lines at the start of a file that are used to detect its format.
 const BEGINNING: usize = 1_000;
 
 /// A format of files with latencies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// Interval logs of `HdrHistogram`, also those of YCSB and cassandra-stress.
+    /// `HdrHistogram` interval logs, as YCSB and cassandra-stress also write them.
     Hdr,
     /// Percentiles of `nodetool`.
     Nodetool,
@@ -26,7 +26,7 @@ pub enum Format {
     Prometheus,
     /// Raw data of YCSB.
     Ycsb,
-    /// An answer of Prometheus, legs, or a scenario.
+    /// A Prometheus API response, the delays of the four legs, or a scenario.
     Json,
     /// A table of one-way delays.
     Delays,
@@ -86,12 +86,13 @@ impl Format {
     ///
     /// # Errors
     ///
-    /// Names the formats if several fit, and a file that has no latencies to predict from, with what to give in its place.
+    /// Fails if several formats match, and lists them. Also fails for a tool's summary that has too little detail, and
+    /// says which file to use instead.
     pub(super) fn of(text: &str, options: &Options) -> Result<Self, Unread> {
         let lines: Vec<&str> = text.lines().take(BEGINNING).map(str::trim).collect();
         let has = |is_line: fn(&str) -> bool| lines.iter().any(|line| is_line(line));
         if is_json(text) {
-            // The texts of a scenario may have the words of a summary.
+            // A scenario's description may contain the same words as a tool's summary.
             let is_readable = || read_value("", text, &Options::default()).is_ok();
             return summaries::refusal(&lines)
                 .filter(|_| !is_readable())
@@ -109,7 +110,7 @@ impl Format {
                 return Err(refusal);
             }
             fitting = Self::of_table(&Sheet::new(text, BEGINNING));
-            // Only a table of operations has a column to choose that no header names.
+            // A column that the user names, and that is not a percentile, can only belong to a table of operations.
             if options.column.is_some() && !fitting.contains(&Self::Percentiles) {
                 fitting = vec![Self::Operations];
             }
@@ -123,11 +124,12 @@ impl Format {
         Err(Unread { choices, ..Unread::asking(Setting::Format, reason) })
     }
 
-    /// Returns the formats that fit a table. One that none fits is refused as one of delays, with the line at fault.
+    /// Returns the formats that match a table. If none matches, returns [`Self::Delays`], whose reader then reports the
+    /// invalid line.
     fn of_table(sheet: &Sheet) -> Vec<Self> {
         let delays = sheet.header(delay_table::is_header);
         let operations = sheet.header(operation_table::is_header);
-        // `ms` below the name of a column is its unit, and no header of its own.
+        // A row with `ms` below a column's name gives its unit, and is not a header by itself.
         let is_unit = |it: &Header| {
             operations.as_ref().is_some_and(|above| above.line < it.line && above.rows == it.rows)
         };
@@ -164,13 +166,13 @@ impl Format {
         }
     }
 
-    /// Whether a part of the time can be chosen.
+    /// Whether the format has timestamps, so that the user can select a time range.
     pub(super) const fn has_intervals(self) -> bool {
         matches!(self, Self::Hdr | Self::Ycsb)
     }
 }
 
-/// Whether a text begins as JSON does, and not with a word in brackets as `[OVERALL]` or `[INFO]`.
+/// Whether a text begins like JSON, and not with a bracketed word such as `[OVERALL]` or `[INFO]`.
 fn is_json(text: &str) -> bool {
     let text = text.trim_start();
     let item = text.strip_prefix('[').map(str::trim_start);
@@ -180,7 +182,7 @@ fn is_json(text: &str) -> bool {
         || item.is_some_and(|it| it.starts_with(['{', '[', ']', '"']))
 }
 
-/// Reads JSON: an answer of Prometheus, legs, or a scenario, whose network has the delays.
+/// Reads JSON: a Prometheus API response, the four legs, or a scenario, whose network settings give the delays.
 fn read_value(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
     let with_line = |error: ScenarioError| Unread::new(error.with_line(text));
     let json = read_json(text).map_err(with_line)?;

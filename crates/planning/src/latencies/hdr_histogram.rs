@@ -1,12 +1,13 @@
-//! Histograms of `HdrHistogram`, as its logs have them: compressed, in any version of its format.
+//! Decodes the compressed histograms in `HdrHistogram` logs, in any version of the format.
 //!
 //! ```text
 //! Base64( cookie: u32 | length: u32 | zlib( header: 40 bytes | counts ) )
 //! ```
 //!
-//! All numbers are big-endian. In version 2 the counts are `ZigZag` numbers in at most nine bytes each, and a negative one
-//! skips empty buckets. In version 1, which YCSB writes, each bucket has a count of the size that the cookie names; version 0
-//! has these too, behind a header of 32 bytes. Buckets double their width with every power of two.
+//! All numbers are big-endian. In version 2, each count is a `ZigZag` varint of at most nine bytes, and a negative
+//! number skips empty buckets. In version 1, which YCSB writes, each bucket has a count of a fixed size that the cookie
+//! gives. Version 0 is the same, but with a header of 32 bytes. The width of the buckets doubles with every power of
+//! two.
 
 use base64::Engine as _;
 use base64::alphabet::STANDARD;
@@ -21,21 +22,21 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
     &STANDARD,
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
-/// The bits of a cookie that name the version. The others are the size of a count.
+/// The bits of a cookie that identify the version. The other bits give the size of a count.
 const VERSION: u32 = !0xf0;
 const V0: u32 = 0x1c84_9308;
 const V1: u32 = 0x1c84_9301;
 const V2: u32 = 0x1c84_9303;
-/// The cookies of histograms of fractions.
+/// The cookies of a `DoubleHistogram`, which records floating-point values.
 const DOUBLE: [u32; 2] = [0x0c72_124e, 0x0c72_124f];
-/// The most buckets of all histograms of a part of a log.
+/// The maximum number of buckets that one decoder allocates, over all of its histograms.
 const MOST_BUCKETS: usize = 1 << 25;
 
 /// A decoder, which reuses its memory.
 pub(super) struct Decoder {
     inflater: Inflater,
     packed: Vec<u8>,
-    /// The number of buckets that there is room for.
+    /// The number of buckets that may still be allocated.
     room: usize,
 }
 
@@ -44,7 +45,7 @@ impl Decoder {
         Self { inflater: Inflater::new(), packed: Vec::new(), room: MOST_BUCKETS }
     }
 
-    /// Adds a histogram to the sum of those with the same buckets.
+    /// Decodes a histogram, and adds it to the entry of `sums` that has the same bucket layout.
     pub(super) fn add(&mut self, base64: &str, sums: &mut Vec<Counts>) -> Result<(), String> {
         let damaged = || text!("its histogram is damaged or incomplete").to_owned();
         let plain =
@@ -63,7 +64,7 @@ impl Decoder {
     }
 }
 
-/// Decodes a histogram into a buffer, and returns its zlib stream, or `None` if it is damaged.
+/// Decodes Base64 into `buffer`, and returns the histogram's zlib stream, or `None` if it is damaged.
 fn stream<'buffer>(
     base64: &str,
     buffer: &'buffer mut Vec<u8>,
@@ -79,13 +80,13 @@ fn stream<'buffer>(
     }
     let stream =
         take(&mut packed).and_then(|length| packed.get(..u32::from_be_bytes(length) as usize));
-    // The cookie of a compressed histogram follows that of its version.
+    // The cookie of a compressed histogram is its version's cookie plus one.
     let is_compressed = [V0, V1, V2].contains(&version.wrapping_sub(1));
     Ok(stream.filter(|_| is_compressed))
 }
 
-/// Reads a histogram's header, and returns its buckets, the size of a count if it is fixed, and the bytes of its counts. `None`
-/// if it is damaged, or if its buckets are shifted or scaled, which those of logs are not.
+/// Parses a histogram's header. Returns the bucket layout, the size of a count if it is fixed, and the encoded counts.
+/// Returns `None` if the header is damaged, or if the buckets are shifted or scaled, which does not happen in logs.
 fn header(mut plain: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     let cookie = u32::from_be_bytes(take(&mut plain)?);
     let version = cookie & VERSION;
@@ -98,28 +99,28 @@ fn header(mut plain: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     let digits = u32::from_be_bytes(take(&mut plain)?);
     let lowest = u64::from_be_bytes(take(&mut plain)?);
     let _highest: [u8; 8] = take(&mut plain)?;
-    // Version 0 has the number of all times here.
+    // Version 0 stores the total count here instead.
     let scale = f64::from_be_bytes(take(&mut plain)?);
     is_plain &= version == V0 || scale.total_cmp(&1.0).is_eq();
     let size = (version != V2).then_some((cookie & !VERSION) as usize >> 4);
     if !is_plain || digits > 5 || lowest == 0 || size.is_some_and(|it| ![2, 4, 8].contains(&it)) {
         return None;
     }
-    // Two units in the last digit stay apart.
+    // `HdrHistogram` has enough sub-buckets to resolve values up to 2 * 10^digits exactly.
     let half_bits = (2 * 10_u64.pow(digits)).next_power_of_two().ilog2() - 1;
     let layout = Layout { unit_bits: lowest.ilog2(), half_bits };
     (layout.unit_bits + half_bits < 62).then_some((layout, size, plain.get(..length)?))
 }
 
-/// Takes the first bytes of a slice.
+/// Removes and returns the first `SIZE` bytes of a slice.
 fn take<const SIZE: usize>(bytes: &mut &[u8]) -> Option<[u8; SIZE]> {
     let (first, rest) = bytes.split_first_chunk()?;
     *bytes = rest;
     Some(*first)
 }
 
-/// The buckets of a histogram. Below `2^(half_bits + 1)` units each is one unit wide, then `2^half_bits` are two units
-/// wide, as many are four units wide, and so on.
+/// The bucket layout of a histogram. The first `2^(half_bits + 1)` buckets are one unit wide, the next `2^half_bits`
+/// are two units wide, the next `2^half_bits` are four units wide, and so on. A unit is `2^unit_bits`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Layout {
     unit_bits: u32,
@@ -127,12 +128,12 @@ struct Layout {
 }
 
 impl Layout {
-    /// Returns the number of buckets up to the greatest value of 63 bits.
+    /// Returns the number of buckets that cover all 63-bit values.
     const fn buckets(self) -> usize {
         ((64 - self.unit_bits - self.half_bits) as usize) << self.half_bits
     }
 
-    /// Returns the least value of a bucket, and that of the next one.
+    /// Returns a bucket's inclusive lower bound and exclusive upper bound.
     const fn bounds(self, index: usize) -> (u64, u64) {
         let doubled = ((index >> self.half_bits) as u32).saturating_sub(1);
         let place = index as u64 - ((doubled as u64) << self.half_bits);
@@ -141,7 +142,7 @@ impl Layout {
     }
 }
 
-/// Adds sums to those with the same buckets.
+/// Adds each entry of `more` to the entry of `sums` that has the same bucket layout.
 pub(super) fn join(sums: &mut Vec<Counts>, more: Vec<Counts>) {
     for mut other in more {
         let Some(sum) = sums.iter_mut().find(|sum| sum.layout == other.layout) else {
@@ -157,7 +158,7 @@ pub(super) fn join(sums: &mut Vec<Counts>, more: Vec<Counts>) {
     }
 }
 
-/// The sum of histograms with the same buckets.
+/// The sum of histograms with the same bucket layout.
 #[derive(Debug)]
 pub(super) struct Counts {
     layout: Layout,
@@ -165,12 +166,12 @@ pub(super) struct Counts {
 }
 
 impl Counts {
-    /// Adds the counts of a histogram. Returns `None` if they are damaged.
+    /// Adds the varint counts of a version 2 histogram. Returns `None` if they are damaged.
     fn add(&mut self, mut bytes: &[u8], room: &mut usize) -> Option<()> {
         let mut index = 0_usize;
         while !bytes.is_empty() {
-            // Nearly all numbers are small, and whether one is a count or skips buckets can't be foreseen: so both are done, one
-            // of them with nothing, and the processor has no branch to guess.
+            // Fast path for one-byte numbers, which are nearly all. The processor cannot predict whether a number is a
+            // count or a skip, so this applies both without a branch, and multiplies one of them by zero.
             while let ([byte @ 0..0x80, rest @ ..], Some(count)) =
                 (bytes, self.counts.get_mut(index))
             {
@@ -201,7 +202,7 @@ impl Counts {
         filled.try_for_each(|(index, times)| self.count(index, times, room))
     }
 
-    /// Adds times to a bucket. Returns `None` if there is no such bucket, or no room for it.
+    /// Adds `times` to a bucket's count. Returns `None` if there is no such bucket, or if `room` is exhausted.
     #[inline]
     fn count(&mut self, index: usize, times: u64, room: &mut usize) -> Option<()> {
         let most = self.layout.buckets();
@@ -219,7 +220,7 @@ impl Counts {
         Some(())
     }
 
-    /// Returns the buckets that are not empty, in milliseconds, for values in a unit of `unit_ms`.
+    /// Returns the non-empty buckets with their bounds in milliseconds. `unit_ms` is the unit of the recorded values.
     pub(super) fn buckets(&self, unit_ms: f64) -> impl Iterator<Item = Bucket> {
         let filled = self.counts.iter().enumerate().filter(|(_, count)| **count > 0);
         filled.map(move |(index, &count)| {
@@ -230,7 +231,7 @@ impl Counts {
     }
 }
 
-/// Reads a number of seven bits per byte, the lowest first, whose ninth byte has eight.
+/// Reads a little-endian varint with seven bits per byte. The ninth byte, if there is one, has eight bits.
 fn number(bytes: &mut &[u8]) -> Option<u64> {
     let mut number = 0;
     for place in 0..9 {

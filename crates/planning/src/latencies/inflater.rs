@@ -3,7 +3,7 @@
 //! `zlib-rs` is twice as fast at this as `miniz_oxide`, which builds its tables anew for each stream. The app uses
 //! `miniz_oxide` anyway, because it needs that library for links and would otherwise download both.
 
-/// The length of the longest stream that is unpacked, in bytes.
+/// The maximum length of a stream after decompression, in bytes.
 const LONGEST: usize = 1 << 26;
 
 #[cfg(not(target_arch = "wasm32"))]

@@ -1,4 +1,4 @@
-//! The consistency level at which operations were measured, and the times of one replica that follow from it.
+//! The consistency level at which operations were measured, and how to derive a single replica's times from it.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,18 +6,18 @@ use std::str::FromStr;
 use ringside_language::text;
 use serde::{Deserialize, Serialize};
 
-/// The number of replicas of a level that does not name it.
+/// The number of replicas that is assumed if a level does not give one.
 const USUAL_REPLICAS: u16 = 3;
 const MOST_REPLICAS: u16 = 64;
 
-/// The answers that the measured reads and writes waited for: `QUORUM`, `2/5`, `read=ONE,write=QUORUM`.
+/// The consistency level of the measured reads and writes: `QUORUM`, `2/5`, `read=ONE,write=QUORUM`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MeasuredLevel {
     pub(super) reads: Waiting,
     pub(super) writes: Waiting,
 }
 
-/// An operation that waits for some of the replicas that it asks.
+/// The number of replicas that an operation asks, and the number of answers that it waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Waiting {
     pub(super) needed: u16,
@@ -25,8 +25,8 @@ pub(super) struct Waiting {
 }
 
 impl Waiting {
-    /// Returns the quantile of one replica's times that is a given quantile of the operations' times, if replicas are
-    /// independent: the `p` with `P(Binomial(asked, p) >= needed) = quantile`.
+    /// Converts a quantile of the operations' times into the quantile of a single replica's times that has the same
+    /// value. Assuming independent replicas, this is the `p` with `P(Binomial(asked, p) >= needed) = quantile`.
     pub(super) fn of_one(self, quantile: f64) -> f64 {
         let (mut low, mut high) = (0.0, 1.0);
         for _ in 0..50 {
@@ -36,7 +36,8 @@ impl Waiting {
         low
     }
 
-    /// Returns the chance that enough replicas have answered, if each has with the chance `p`, which is below 1.
+    /// Returns the chance that enough replicas have answered, if each has answered with probability `p`, which is below
+    /// 1.
     fn chance(self, p: f64) -> f64 {
         let (mut exactly, mut fewer) = (libm::pow(1.0 - p, self.asked.into()), 0.0);
         for answers in 0..self.needed {

@@ -1,4 +1,4 @@
-//! Latencies of running clusters, read from the files that their operators have.
+//! Reads the latencies of production clusters from the files that operators have.
 //!
 //! [`read`] detects the [`Format`] of a file from its content. [`Latencies::models`] derives the four one-way delays
 //! (legs) of the WARS model from its times, once for each assumption that the file allows. [`predict`] gives the range
@@ -61,17 +61,18 @@ use crate::file::text_of;
 /// The latencies in a file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Latencies {
-    /// What was read, in one line: the format, the unit and its source, the columns and series, and what was left out.
+    /// A one-line summary of the file: the format, the unit and its source, the columns and series that were used, and
+    /// anything that was left out.
     pub found: String,
     /// The latencies.
     pub content: Content,
-    /// Remarks on what the file might mean instead.
+    /// Notes on assumptions, and warnings that the file may have been misread.
     pub notes: Vec<Note>,
-    /// Whether they are of Cassandra or `ScyllaDB`, whose reads ask as many replicas as their level needs.
+    /// Whether the file comes from Cassandra or `ScyllaDB`, whose reads ask only as many replicas as their level needs.
     is_cassandra: bool,
 }
 
-/// The latencies themselves.
+/// The two forms in which a file can give latencies.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Content {
     /// The delays of the four legs of WARS.
@@ -80,14 +81,14 @@ pub enum Content {
     Measured(Vec<Series>),
 }
 
-/// The format of a file, the unit of its times, and the part of it to read.
+/// The user's options for reading a file: its format, the unit of its times, and the part to read.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Options {
-    /// The format, if the content is not to decide.
+    /// The format, or `None` to detect it.
     pub format: Option<Format>,
-    /// The unit of the times. A file that names its unit must have this one.
+    /// The unit of the times. If the file names a unit too, the two must agree.
     pub unit: Option<Unit>,
-    /// The name of the series to read, or a part that the names of several have in common.
+    /// The name of the series to read, or a substring that selects several series.
     pub tag: Option<String>,
     /// The names or numbers of the columns of a table that have the times, separated by commas.
     pub column: Option<String>,
@@ -97,11 +98,11 @@ pub struct Options {
     pub to_s: Option<f64>,
 }
 
-/// Reads the latencies of a file, whose name tells the operation if nothing else does.
+/// Reads the latencies in a file. If the content does not name the operation, the file's `name` is used.
 ///
 /// # Errors
 ///
-/// Names the line or the place at fault, with the reason; or the setting that the file leaves open.
+/// Names the invalid line or field with the reason, or the setting that the user must provide.
 pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, Unread> {
     let text = text_of(bytes).map_err(|error| Unread::new(error.to_string()))?;
     let name = name.rsplit(['/', '\\']).next().unwrap_or(name);
@@ -138,7 +139,7 @@ impl Latencies {
     ///
     /// # Errors
     ///
-    /// Refuses one-way delays, which are complete and can't be combined.
+    /// Fails if either file has one-way delays, which are complete and cannot be combined.
     pub fn join(mut self, other: Self) -> Result<Self, String> {
         let (Content::Measured(series), Content::Measured(more)) =
             (&mut self.content, other.content)
@@ -160,7 +161,7 @@ impl Latencies {
         Ok(self)
     }
 
-    /// Lists the tags by which its series can be chosen.
+    /// Lists the tags that can be used to select a series.
     pub fn tags(&self) -> Vec<String> {
         match &self.content {
             Content::Measured(series) => selection::distinct(series.iter().map(|it| &*it.name)),

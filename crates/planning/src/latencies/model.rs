@@ -11,22 +11,22 @@ use super::{
     Content, Distribution, Latencies, Note, Series, Setting, Unread, What, selection, splitting,
 };
 
-/// The greatest quantile that predictions are made for.
+/// The highest quantile that predictions are made for.
 const GREATEST: f64 = 0.999;
 
-/// The place at which times were measured.
+/// The point in the system at which times were measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Place {
-    /// At a client: they include a round trip to the coordinator.
+    /// At a client. The times include a round trip to the coordinator.
     Client,
-    /// At a coordinator: from there to the replicas and back.
+    /// At a coordinator. The times cover the round trip to the replicas.
     Coordinator,
-    /// At a replica: its own work, without the network.
+    /// At a replica. The times cover only its local work, without the network.
     Replica,
 }
 
 impl Place {
-    /// Finds a place by its name: `client`, `coordinator` or `replica`.
+    /// Finds a measurement point by its name: `client`, `coordinator` or `replica`.
     pub fn find(name: &str) -> Option<Self> {
         let all = [
             ("client", Self::Client),
@@ -42,42 +42,43 @@ impl Place {
 pub struct Setup {
     /// The time of a round trip in the network.
     pub rtt: Option<Duration>,
-    /// The place of the measurement. Without it, the names in the file decide between a replica and a coordinator.
+    /// Where the times were measured. If `None`, the names in the file decide between a replica and a coordinator.
     pub place: Option<Place>,
-    /// The level of the measured operations. Without it, each is taken for a round trip to one replica.
+    /// The consistency level of the measured operations. If `None`, each is treated as a round trip to one replica.
     pub level: Option<MeasuredLevel>,
-    /// The replicas that the store's reads ask. Without it: as many as they need if the file is of Cassandra, else all.
+    /// The replicas that the store's reads ask. The default is a quorum for a Cassandra file, and all replicas
+    /// otherwise.
     pub reads_to: Option<ReadsTo>,
 }
 
-/// All that a file allows predictions to assume.
+/// All latency models that are consistent with a file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Models {
     /// One model for each way of dividing a round trip into legs.
     pub all: Vec<Model>,
     /// The replicas that a read asks.
     pub reads_to: ReadsTo,
-    /// The assumptions that all of them make.
+    /// The assumptions that all models share.
     pub notes: Vec<Note>,
 }
 
 /// The delays of the four legs under one assumption.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Model {
-    /// The assumption as a clause; empty if the delays are one-way already.
+    /// The assumption as a clause. Empty if the file gave one-way delays.
     pub assumption: String,
     /// The delays.
     pub legs: Legs,
-    /// The measurement that they come from, or `None` if they are exact.
+    /// The measurement that the delays were derived from, or `None` if they are exact.
     pub(super) measured: Option<RoundTrips>,
 }
 
-/// The times of reads and of writes with one replica.
+/// The round-trip times of reads and of writes to a single replica.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct RoundTrips {
     pub(super) reads: Distribution,
     pub(super) writes: Distribution,
-    /// The last percentile of the file, from 0 to 1.
+    /// The highest quantile that the file determines, from 0 to 1.
     pub(super) known_to: f64,
 }
 
@@ -98,7 +99,7 @@ impl Latencies {
     ///
     /// # Errors
     ///
-    /// Names what is missing: the time of a round trip, or a choice between several series.
+    /// Names the missing setting: the network's round-trip time, or a choice between several series.
     pub fn models(&self, setup: &Setup) -> Result<Models, Unread> {
         let usual = if self.is_cassandra { ReadsTo::Quorum } else { ReadsTo::All };
         let reads_to = setup.reads_to.unwrap_or(usual);
@@ -144,8 +145,8 @@ impl Latencies {
 }
 
 impl RoundTrips {
-    /// Returns the times of reads and writes at one place, or `None` if there are none. Where only one kind was measured,
-    /// or one without a name, it stands for both.
+    /// Combines the series of the kinds `read` and `write`, or returns `None` if there are none. If only one kind was
+    /// measured, or only an unnamed series, it is used for both reads and writes.
     fn of(series: &[Series], read: What, write: What) -> Result<Option<Self>, Unread> {
         let is_unnamed = read == What::Read && series.iter().all(|it| it.what == What::Unknown);
         let reads = sum(series, if is_unnamed { What::Unknown } else { read })?;
@@ -158,7 +159,7 @@ impl RoundTrips {
         }))
     }
 
-    /// Returns the times with more milliseconds in each, or fewer.
+    /// Returns the times with `ms` added to each. `ms` may be negative.
     pub(super) fn shifted(&self, ms: f64) -> Self {
         Self {
             reads: self.reads.shifted(ms),
@@ -167,7 +168,8 @@ impl RoundTrips {
         }
     }
 
-    /// Takes from the times of whole operations what is no round trip to one replica, and returns notes that say so.
+    /// Converts the times of whole operations into round trips to a single replica, by removing the client's trip and
+    /// the wait for a quorum. Returns notes on the assumptions.
     fn reduce_to_one_replica(
         &mut self,
         setup: &Setup,
@@ -228,7 +230,7 @@ fn sum(series: &[Series], what: What) -> Result<Option<Distribution>, Unread> {
     }
 }
 
-/// Returns a note if one kind of operation stands for both.
+/// Returns a note if reads or writes are missing, so that the same times are used for both.
 fn alike(series: &[Series]) -> Option<String> {
     let has = |whats: [What; 2]| series.iter().any(|it| whats.contains(&it.what));
     let words = match (has([What::Read, What::LocalRead]), has([What::Write, What::LocalWrite])) {

@@ -22,19 +22,20 @@ use super::selection::Selection;
 use super::series::{self, Series, What};
 use super::{Format, Latencies, Options, Unit, Unread};
 
-/// The last words of the columns' names, and the words before them.
+/// The words that end a column's name.
 const LAST_WORDS: [&str; 4] = ["Latency", "SSTables", "Size", "Count"];
+/// The words that can come earlier in a column's name.
 const FIRST_WORDS: [&str; 9] =
     ["Read", "Write", "Range", "CAS", "View", "Partition", "Cell", "Row", "Column"];
 
-/// Whether a line is the header of such a table.
+/// Whether a line is the header of a nodetool table.
 pub(super) fn is_header(line: &str) -> bool {
     let mut words = series::words(with_host(line).1);
     let is_known = |word| LAST_WORDS.contains(&word) || FIRST_WORDS.contains(&word);
     words.next() == Some("Percentile") && line.contains("Latency") && words.all(is_known)
 }
 
-/// Splits a line into the name of its host, which a parallel shell such as pdsh puts before it, and the rest.
+/// Splits a line into its host prefix, which a parallel shell such as pdsh adds, and the rest.
 fn with_host(line: &str) -> (&str, &str) {
     let split = line.split_once(": ").filter(|(host, _)| !host.trim_start().contains(' '));
     split.map_or(("", line), |(host, rest)| (host.trim_start(), rest))
@@ -43,20 +44,20 @@ fn with_host(line: &str) -> (&str, &str) {
 /// One table of percentiles.
 #[derive(Default)]
 struct Table {
-    /// The title: `proxy`, or the names of a keyspace and a table. Equal ones are numbered.
+    /// The title: `proxy`, or the names of a keyspace and a table. Duplicate titles are numbered.
     title: String,
     /// Whether commas separate its cells, as a spreadsheet saves it.
     has_commas: bool,
     columns: Vec<(String, Percentiles)>,
-    /// The words of a column's name that has not ended yet.
+    /// The words read so far of the next column's name.
     name: String,
     unit: Option<Unit>,
-    /// The share of the row that is being read, and the number of its cells so far.
+    /// The percentile of the current row as a share, and the number of its cells read so far.
     row: Option<(f64, usize)>,
     is_whole: bool,
 }
 
-/// Reads the columns of latencies of all tables.
+/// Reads the latency columns of all tables.
 pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
     let tables = tables(text)?;
     let selection = Selection::new(options.tag.as_deref(), tables.iter().map(|it| &*it.title))?;
@@ -97,14 +98,14 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     Ok(Latencies { is_cassandra: true, ..reading.measured(&format, name, series, options)? })
 }
 
-/// Reads all tables of a text, and skips what stands between them.
+/// Parses all tables in a text, and skips any text between them.
 fn tables(text: &str) -> Result<Vec<Table>, Unread> {
     let (mut tables, mut title) = (Vec::<Table>::new(), None);
     let mut last = 1;
     let has_hosts = text.lines().any(|line| is_header(line) && !with_host(line).0.is_empty());
     let split = |line| if has_hosts { with_host(line) } else { ("", line) };
     let mut lines: Vec<(u32, (&str, &str))> = (1..).zip(text.lines().map(split)).collect();
-    // The lines of several hosts may be mixed.
+    // The lines of several hosts may be interleaved, so group them by host.
     lines.retain(|(_, (host, _))| !has_hosts || !host.is_empty());
     sort_by(&mut lines, |(_, (one, _)), (_, (other, _))| one.cmp(other));
     for (number, (host, line)) in lines {
@@ -138,7 +139,7 @@ fn tables(text: &str) -> Result<Vec<Table>, Unread> {
     Ok(tables)
 }
 
-/// Numbers the tables that have one title, as those of several nodes do.
+/// Appends a number to titles that occur more than once, as in the output of several nodes.
 fn number_repeated(tables: &mut [Table]) {
     let mut order: Vec<&mut Table> = tables.iter_mut().collect();
     sort_by(&mut order, |one, other| one.title.cmp(&other.title));
@@ -158,7 +159,7 @@ impl Table {
             is_quoted ^= it == '"';
             it.is_whitespace() || "\";|".contains(it) || (it == ',' && has_commas && !is_quoted)
         });
-        // Documents have rules between the rows.
+        // Skip the horizontal rules that documents put between rows.
         let mut cells = cells.filter(|cell| !cell.chars().all(|it| "-=+:*".contains(it)));
         cells.try_for_each(|cell| if self.is_whole { Ok(()) } else { self.read_cell(cell) })
     }
@@ -169,7 +170,7 @@ impl Table {
         let fraction = || percentiles::number(cell).filter(|it| *it > 0.0 && *it < 1.0);
         match self.row {
             Some((share, cells)) if cells < self.columns.len() => {
-                // A decimal comma comes from the language of the system.
+                // Some system locales print a decimal comma.
                 let value = cell.replace(',', ".").parse().map_err(|_| self.no_row())?;
                 self.columns[cells].1.0.push((share, value));
                 self.row = Some((share, cells + 1));
@@ -185,7 +186,7 @@ impl Table {
             }
             _ => match percentiles::share(cell).or_else(fraction) {
                 Some(share) => self.row = Some((share, 0)),
-                // Words follow a table of which somebody has left out the last rows.
+                // Other text follows a table whose last rows were cut off.
                 None if self.row.is_some() && cell.starts_with(char::is_alphabetic) => {
                     self.is_whole = true;
                 }
@@ -203,7 +204,7 @@ impl Table {
         )
     }
 
-    /// Ends the table, unless it lacks rows or cells.
+    /// Marks the table as complete. Fails if it has no rows, or if its last row lacks cells.
     fn end(&mut self) -> Result<(), String> {
         self.is_whole = self.row.is_some_and(|(_, cells)| cells == self.columns.len());
         if self.is_whole { Ok(()) } else { Err(text!("the table is incomplete").to_owned()) }

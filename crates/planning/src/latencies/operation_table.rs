@@ -17,7 +17,7 @@ use super::series::{self, Series, What, has_word};
 use super::sheet::{self, Row, Sheet};
 use super::{Format, Latencies, Options, Unit, Unread, columns, delay_table};
 
-/// Words in the names of columns with times.
+/// Words in the name of a latency column.
 const TIMES: [&str; 7] = ["latency", "latencies", "lat", "duration", "elapsed", "took", "rtt"];
 /// Headers of a column that counts the operations of its row.
 const COUNTS: [&str; 11] = [
@@ -33,18 +33,18 @@ const COUNTS: [&str; 11] = [
     "number",
     "observations",
 ];
-/// The number of rows by which the meanings of columns are judged.
+/// The number of rows that are examined to infer the meanings of the columns.
 const SAMPLE: usize = 200;
-/// The last bits of a time, which are cut off: what is left tells times apart that differ by a thousandth.
+/// The number of low bits that are dropped from a time's `f64` to get its bucket. A bucket is then at most 0.1% wide.
 const CUT_BITS: u32 = 42;
 
-/// Whether a header is that of such a table.
+/// Whether these column names are the header of a table of operations.
 pub(super) fn is_header(names: &[String]) -> bool {
     names.iter().any(|name| has_times(name))
         && !names.iter().any(|name| delay_table::is_summary(name))
 }
 
-/// Whether most rows of a table name a read or a write, and no column is for one-way delays or sums times up.
+/// Whether most rows of a table name a read or a write, and no column has one-way delays or summary statistics.
 pub(super) fn names_operations(sheet: &Sheet) -> bool {
     let Some(header) = sheet.header(|_| true) else { return false };
     let is_other = |name: &String| delay_table::is_summary(name) || delay_table::is_leg(name);
@@ -65,8 +65,8 @@ fn has_times(name: &str) -> bool {
         && !name.eq_ignore_ascii_case("request")
 }
 
-/// Returns the columns of times, and the tag unless it chooses among them. If no column is named as one of times, those
-/// with a unit are, or else those with numbers.
+/// Finds the latency columns: by their names, or else by their units, or else all numeric columns. Also returns the
+/// user's tag, unless it was used here to select columns.
 fn time_columns<'a>(
     names: &[String],
     rows: &[Row],
@@ -81,7 +81,7 @@ fn time_columns<'a>(
     let numeric: Vec<usize> = (0..width).filter(has_numbers).collect();
     let mut found: Vec<usize> =
         (0..names.len()).filter(|column| has_times(&names[*column])).collect();
-    // A column `elapsed` may be the clock of the test, so any other column with a unit may have the latencies.
+    // A column `elapsed` may be the time since the test began, so every column with a unit is a candidate too.
     if found.iter().all(|column| has_word(&names[*column], &["elapsed"])) {
         let has_unit = |column: &usize| Unit::in_name(&columns::name(names, *column)).is_some();
         found = (0..width).filter(|column| found.contains(column) || has_unit(column)).collect();
@@ -105,7 +105,7 @@ fn time_columns<'a>(
     Ok((found, tag))
 }
 
-/// Refuses a table whose rows may be the buckets of a histogram, or whose times may be those of a clock.
+/// Fails if the rows may be the buckets of a histogram, or if the latency column may contain timestamps.
 fn check_rows(
     names: &[String],
     rows: &[Row],

@@ -1,35 +1,35 @@
-//! Estimates of the parts of a sum: the delays of two legs, of which only a whole round trip was measured.
+//! Deconvolution: estimates the delays of two legs when only their sum, the round trip, was measured.
 //!
-//! The model draws each leg independently. Halving every round trip would therefore give legs whose sum has a
-//! tail that nobody measured, a third too short if round trips are exponential. Instead, the parts are found whose
-//! independent sum has the measured distribution, by expectation maximisation (Dempster, Laird and Rubin 1977) over
-//! cells that grow geometrically.
+//! The model draws each leg independently. If every round trip were simply halved, the sum of two legs would have the
+//! wrong tail: a third too short if round trips are exponential. Instead, this module finds parts whose independent sum
+//! has the measured distribution. It uses expectation maximisation (Dempster, Laird and Rubin 1977) over logarithmic
+//! bins.
 
 use libm::{exp, log, log1p};
 
 use super::distribution::{Bucket, Distribution};
 
-/// The number of cells. With 300, those of times from 0.1 ms to 10 s are 4% wide.
+/// With 300 bins for times from 0.1 ms to 10 s, each bin is 4% wide.
 const CELLS: usize = 300;
-/// The number of steps. After ten, the sums of known parts have their quantiles within 3%.
+/// After ten iterations, the quantiles of test sums with known parts are already within 3%.
 const STEPS: u32 = 30;
-/// The ratio of the longest time to the shortest one that is told apart from zero.
+/// The maximum ratio of the last bin to the first. Shorter times fall into the first bin.
 const SPAN: f64 = 1e6;
 
-/// The cells of times between a shortest and a longest one.
+/// Logarithmically spaced bins of times.
 struct Cells {
     least_ms: f64,
-    /// The logarithm of the ratio of a cell's ends.
+    /// The logarithm of the ratio of a bin's bounds.
     width: f64,
-    /// The number of cells from the longer of two times to their sum, by the number of cells between the two.
+    /// For two times that are `i` bins apart, entry `i` is the number of bins from the longer time to their sum.
     to_sum: Vec<usize>,
 }
 
 impl Cells {
-    /// Returns cells for the parts of some ascending times, whose last one is above zero.
+    /// Creates bins for the parts of these ascending times. Returns `None` unless the last time is above zero.
     fn new(times_ms: &[f64]) -> Option<Self> {
         let (shortest_ms, longest_ms) = (*times_ms.first()?, *times_ms.last()?);
-        // The longest time is inside the last cell.
+        // The margin keeps the longest time inside the last bin.
         let end_ms = longest_ms * 1.000_1;
         let least_ms = (shortest_ms / 4.0).max(end_ms / SPAN);
         let width = log(end_ms / least_ms) / CELLS as f64;
@@ -41,7 +41,7 @@ impl Cells {
         })
     }
 
-    /// Returns the shares of times in the cells.
+    /// Returns the share of the times that falls into each bin.
     fn shares(&self, times_ms: impl ExactSizeIterator<Item = f64>) -> Vec<f64> {
         let mut shares = vec![0.0; CELLS];
         let one = 1.0 / times_ms.len().max(1) as f64;
@@ -52,15 +52,15 @@ impl Cells {
         shares
     }
 
-    /// Returns the cell of the sum of two cells, which may be beyond the last one.
+    /// Returns the bin of the sum of two bins' times. The result is one past the last bin if the sum is too large.
     fn sum(&self, one: usize, other: usize) -> usize {
         (one.max(other) + self.to_sum[one.abs_diff(other)]).min(CELLS)
     }
 
-    /// Returns the distribution of a part, whose first shares are a guess, so that its sum with the other part has the
-    /// shares `total`. Without another part, both have the same distribution.
+    /// Refines `guess` into the distribution of a part whose sum with `other` has the distribution `total`. If `other`
+    /// is `None`, both parts have the same distribution.
     fn part(&self, total: &[f64], guess: Vec<f64>, other: Option<&[f64]>) -> Vec<f64> {
-        // A cell without any share would never get one.
+        // Updates are multiplicative, so a bin that starts at zero would stay at zero.
         let mut part: Vec<f64> = guess.into_iter().map(|share| share + 1e-6).collect();
         for _ in 0..STEPS {
             let rest = other.unwrap_or(&part);
@@ -85,7 +85,7 @@ impl Cells {
         part
     }
 
-    /// Returns equally likely times in milliseconds, ascending.
+    /// Converts the shares of the bins into equally likely samples in milliseconds, in ascending order.
     fn table(&self, shares: Vec<f64>) -> Vec<f64> {
         let end_ms = |at: usize| self.least_ms * exp(self.width * at as f64);
         let buckets = shares.into_iter().enumerate().map(|(at, weight)| Bucket {
@@ -97,7 +97,7 @@ impl Cells {
     }
 }
 
-/// Returns the times of two equal parts of some ascending times, all in milliseconds.
+/// Splits ascending total times into two identically distributed parts, and returns samples of one part.
 pub(super) fn half(total_ms: &[f64]) -> Vec<f64> {
     let Some(cells) = Cells::new(total_ms) else { return total_ms.to_vec() };
     let total = cells.shares(total_ms.iter().copied());
@@ -105,7 +105,7 @@ pub(super) fn half(total_ms: &[f64]) -> Vec<f64> {
     cells.table(cells.part(&total, guess, None))
 }
 
-/// Returns the times of the other part of some ascending times, of which one part is known, all in milliseconds.
+/// Given ascending total times and samples of one part, returns samples of the other part.
 pub(super) fn rest(total_ms: &[f64], part_ms: &[f64]) -> Vec<f64> {
     let Some(cells) = Cells::new(total_ms) else { return total_ms.to_vec() };
     let total = cells.shares(total_ms.iter().copied());

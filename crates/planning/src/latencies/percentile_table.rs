@@ -1,4 +1,5 @@
-//! Tables of percentiles, as dashboards export them and people type them: a row for each percentile, or a column.
+//! Tables of percentiles, exported from dashboards or typed by hand. A *long* table (left) has a row for each
+//! percentile, and a *wide* table (right) has a column for each.
 //!
 //! ```text
 //! percentile;read ms;write ms        operation,p50 (ms),p99 (ms)
@@ -18,9 +19,9 @@ use super::series::{self, FILLERS, Series, What, has_word};
 use super::sheet::{self, Row, Sheet};
 use super::{Format, Latencies, Options, Unit, Unread, columns};
 
-/// The words that name the column of the percentiles.
+/// Words in the header of the column that lists the percentiles.
 const LABELS: [&str; 6] = ["percentile", "percentiles", "quantile", "quantiles", "percent", "pct"];
-/// Words in the names of columns and rows that are no percentiles of times.
+/// Words in the name of a column or row that does not contain latency percentiles.
 const OTHERS: [&str; 14] = [
     "bytes",
     "throughput",
@@ -38,22 +39,23 @@ const OTHERS: [&str; 14] = [
     "sstables",
 ];
 
-/// A cell with a time.
+/// A cell that contains a latency.
 struct Cell<'a> {
     row: &'a Row,
     column: usize,
+    /// The cell's percentile, from 0 to 1.
     share: f64,
-    /// The part of the column's header that tells its series from those of other columns.
+    /// The part of the column's header that distinguishes its series from other columns.
     heading: String,
 }
 
-/// Whether a table can only be one of percentiles.
+/// Whether a table is certainly a table of percentiles.
 pub(super) fn fits(sheet: &Sheet) -> bool {
     let labelled = sheet.rows().take(20).filter(|row| percentiles::share(row.cell(0)).is_some());
     sheet.header(is_header).is_some() || labelled.count() > 1
 }
 
-/// Whether the first column of a table without a header has the numbers of the usual percentiles.
+/// Whether the first column of a table without a header looks like common percentiles, such as 50, 95 and 99.
 pub(super) fn may_fit(sheet: &Sheet) -> bool {
     let first = |row: Row| percentiles::number(row.cell(0)).filter(|_| row.filled().count() > 1);
     let numbers: Vec<f64> = sheet.rows().map(first).collect::<Option<_>>().unwrap_or_default();
@@ -78,12 +80,12 @@ fn is_wide(names: &[String]) -> bool {
     names.iter().filter_map(|name| in_name(name)).filter(|it| it.0 > 0.0 && it.0 < 1.0).count() > 1
 }
 
-/// Returns the share in the name of a column, such as `read_p99_ms`, and the words that remain without it, the unit and
-/// fillers such as `latency`.
+/// Parses a column name such as `read_p99_ms`. Returns its percentile as a share, and the words that remain after
+/// removing the percentile, the unit and fillers such as `latency`.
 fn in_name(name: &str) -> Option<(f64, String)> {
     let mut words: Vec<String> = Vec::new();
     for word in name.split([' ', '_', '-', '(', ')', '[', ']']).filter(|word| !word.is_empty()) {
-        // A name that may have no point has `p99_5` or `99_9th`.
+        // Names that cannot contain a decimal point use forms such as `p99_5` or `99_9th`.
         let is_whole =
             |last: &&mut String| last.trim_start_matches(['p', 'P']).parse::<u8>().is_ok();
         match words.last_mut().filter(is_whole) {
@@ -165,9 +167,9 @@ pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Laten
     reading.measured(Format::Percentiles.name(), file, series, options)
 }
 
-/// The columns of text that name the series of a row.
+/// The text columns that give each row's series its name and unit.
 struct Naming {
-    /// The column that alone says which operation a row is for.
+    /// The column that names each row's operation.
     operations: Option<usize>,
     /// The columns that tell the rows of one operation apart, such as a data centre.
     others: Vec<usize>,
@@ -206,7 +208,7 @@ impl Naming {
         [self.operations, self.units].contains(&Some(column)) || self.others.contains(&column)
     }
 
-    /// Returns the name and the meaning of the series of a cell.
+    /// Returns the name and the operation kind of the series that a cell belongs to.
     fn series(&self, cell: &Cell<'_>, is_wide: bool, is_only_column: bool) -> (String, What) {
         let operation = self.operations.map_or("", |column| cell.row.cell(column));
         let is_needed =
@@ -224,7 +226,7 @@ impl Naming {
         (name, what.unwrap_or_else(|| What::of(operation)))
     }
 
-    /// Returns the unit of a row: that in the column of units, or that behind the name of its operation.
+    /// Returns a row's unit, from the unit column or else from the end of the operation's name.
     fn unit(&self, row: &Row) -> Option<Unit> {
         let stated = self.units.and_then(|column| Unit::find(&row.cell(column).to_lowercase()));
         let operation = self.operations.map(|column| row.cell(column));
@@ -232,7 +234,7 @@ impl Naming {
     }
 }
 
-/// Returns the times of a table with a row for each percentile, which is in the column `labels`.
+/// Returns the latency cells of a long table. `labels` is the column that lists the percentiles.
 fn long_cells<'a>(
     names: &[String],
     rows: &'a [Row],
@@ -269,7 +271,7 @@ fn long_cells<'a>(
     Ok(cells)
 }
 
-/// Returns the times of a table with a column for each percentile.
+/// Returns the latency cells of a wide table.
 fn wide_cells<'a>(names: &[String], rows: &'a [Row]) -> Vec<Cell<'a>> {
     let headings: Vec<Option<(f64, String)>> = names.iter().map(|name| in_name(name)).collect();
     let cell = |row: &'a Row, column: usize| {

@@ -1,4 +1,4 @@
-//! Percentiles as files have them: their labels, and the distribution between them.
+//! Parses the labels of percentiles, and builds a distribution from their values.
 
 use ringside_language::text;
 use ringside_sorted::sort_by;
@@ -34,17 +34,18 @@ pub(super) fn number(digits: &str) -> Option<f64> {
     digits.replace(',', ".").parse().ok().filter(|it: &f64| is_plain && it.is_finite())
 }
 
-/// Times by their shares from 0 to 1, in any order. The least time has the share 0, and the greatest 1.
+/// Pairs of a share from 0 to 1 and a time, in any order. The minimum has the share 0, and the maximum has 1.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Percentiles(pub(super) Vec<(f64, f64)>);
 
 impl Percentiles {
-    /// Returns the distribution, for times in a unit of `unit_ms` that are the upper ends of buckets of the ratio `width`.
-    /// `None` if nothing was measured, for which programs write zeros or NaN.
+    /// Builds the distribution. The times are in units of `unit_ms`, and each is the upper bound of a bucket whose
+    /// bounds have the ratio `width`. Returns `None` if nothing was measured, for which tools write zeros or NaN.
     ///
     /// # Errors
     ///
-    /// Refuses times that fall, a percentile with two times, and a single percentile.
+    /// Fails if the times decrease or are negative, if a percentile has two different times, or if there is only one
+    /// percentile.
     pub(super) fn distribution(
         &self,
         name: &str,

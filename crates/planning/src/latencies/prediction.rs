@@ -1,4 +1,4 @@
-//! Predictions for one choice of N, R and W, with the ranges that a file leaves.
+//! Predictions for one choice of N, R and W, as ranges that reflect the file's limited resolution.
 
 use ringside_staleness::pbs::{Legs, Point, Prediction, PredictionReport, Quantile, Share};
 use serde::Serialize;
@@ -9,21 +9,21 @@ use super::ranges::{Outcomes, Ranges, Time, round_trips};
 /// The results under one assumption.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Predicted {
-    /// The results that rest on measured times.
+    /// The results that depend only on measured times.
     #[serde(flatten)]
     pub report: PredictionReport,
-    /// The quantiles that are left out of it.
+    /// The quantiles that are left out of `report`.
     pub not_measured: Unmeasured,
 }
 
 /// The quantiles, from 0 to 1, that depend on times above the last percentile of a file.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Unmeasured {
-    /// Those of the time after which reads are fresh.
+    /// The unmeasured quantiles of t-visibility, the time after which reads are fresh.
     pub t_visibility: Vec<f64>,
-    /// Those of the latency of reads.
+    /// The unmeasured quantiles of read latency.
     pub read: Vec<f64>,
-    /// Those of the latency of writes.
+    /// The unmeasured quantiles of write latency.
     pub write: Vec<f64>,
 }
 
@@ -47,8 +47,8 @@ impl Outcomes for Prediction {
     }
 }
 
-/// Returns the results of each model, with the chance of a fresh read at some times. `run` runs the trials for some legs and
-/// times.
+/// Returns the results for each model, including the chance of a fresh read at each of `times_ms`. `run` runs the
+/// trials for one set of legs and a list of times.
 ///
 /// # Errors
 ///

@@ -1,5 +1,5 @@
-//! The ranges of predicted figures. A file leaves two things open: where each time lies in its bucket, and the times
-//! above its last percentile.
+//! Computes ranges for predicted figures. A file leaves two things unknown: where each time lies within its bucket, and
+//! the times above its highest percentile.
 //!
 //! An operation takes as long as one of its round trips. So its latency lies between two predictions: one with all
 //! round trips at the lower end of their buckets, and one with them at the upper end. If the second prediction depends
@@ -14,17 +14,17 @@ use ringside_staleness::pbs::{Delay, Legs, Quantile};
 use super::distribution::{Distribution, UNMEASURED_MS};
 use super::model::{Model, RoundTrips};
 
-/// The quantiles whose buckets decide how wide the shares of fresh reads are.
+/// The quantiles whose bucket widths determine the range of a share of fresh reads.
 const JUDGED: [f64; 3] = [0.5, 0.95, 0.99];
 /// A time after which every read is fresh, in milliseconds: eleven days.
 const FOREVER_MS: f64 = 1e9;
-/// The number of standard deviations by which trials may miss the end of a bucket.
+/// The sampling error, in standard deviations, that is allowed for when a quantile falls on a bucket's bound.
 const DEVIATIONS: f64 = 3.0;
 
-/// A predicted time.
+/// The kinds of time that are predicted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Time {
-    /// The time after a write from which on reads are fresh.
+    /// The time after a write from which reads are fresh (t-visibility).
     Visibility,
     Read,
     Write,
@@ -34,7 +34,7 @@ pub(crate) enum Time {
 pub(crate) trait Outcomes {
     fn trials(&self) -> u32;
 
-    /// Returns the ends of the chance of a fresh read at one of [`Ranges::times_ms`].
+    /// Returns the lower and upper bound of the chance of a fresh read at one of [`Ranges::times_ms`].
     fn fresh(&self, t_ms: f64) -> Option<[f64; 2]>;
 
     /// Returns a quantile of a time.
@@ -49,32 +49,33 @@ pub(crate) struct Span {
     pub(crate) high: Option<f64>,
 }
 
-/// The ends of a share.
+/// The lower and upper bound of a share.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Shares {
     pub(crate) all: [f64; 2],
-    /// The ends if no write is slower than the last percentile.
+    /// The bounds if no write is slower than the highest measured percentile.
     pub(crate) measured: [f64; 2],
 }
 
-/// The predictions that the ranges of some models need.
+/// The set of predictions that is needed to compute the ranges of several models.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Ranges {
-    /// The legs to predict with, each once.
+    /// The distinct sets of legs to run a prediction for.
     pub(crate) legs: Vec<Legs>,
     pub(crate) models: Vec<ModelRanges>,
 }
 
-/// The ranges of one model. Its predictions are named by their places in [`Ranges::legs`].
+/// The inputs for one model's ranges. Each prediction is identified by its index in [`Ranges::legs`].
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ModelRanges {
-    /// The predictions with the unmeasured writes as quick and as slow as they can be.
+    /// The predictions in which the unmeasured writes are as fast as possible, and as slow as possible.
     tails: [usize; 2],
-    /// The predictions with round trips at either end of their buckets, or `None` if the delays are exact.
+    /// The predictions with all round trips at their buckets' lower bounds, and upper bounds. `None` for exact delays.
     round_trips: Option<[usize; 2]>,
     known_to: f64,
-    /// The least and the greatest ratio of a true time to the one that is drawn: of any time, and of the slow writes.
+    /// The minimum and maximum ratio of a true time to its sample, over reads and writes.
     ratios: [f64; 2],
+    /// The same ratios for the slowest measured writes.
     slow_ratios: [f64; 2],
 }
 
@@ -108,7 +109,7 @@ impl Ranges {
         }
     }
 
-    /// Returns the place of some legs, which are added if they are new.
+    /// Returns the index of these legs in [`Self::legs`], and adds them if they are new.
     pub(super) fn place(&mut self, legs: Legs) -> usize {
         self.legs.iter().position(|it| *it == legs).unwrap_or_else(|| {
             self.legs.push(legs);
@@ -116,7 +117,8 @@ impl Ranges {
         })
     }
 
-    /// Returns the times at which the chance of a fresh read must be predicted, for its ranges at some times.
+    /// Returns all times at which the chance of a fresh read must be predicted in order to get its ranges at
+    /// `times_ms`.
     pub(crate) fn times_ms(&self, times_ms: &[f64]) -> Vec<f64> {
         let scaled =
             self.models.iter().flat_map(|model| times_ms.iter().flat_map(|ms| model.scaled(*ms)));
@@ -127,7 +129,7 @@ impl Ranges {
     }
 }
 
-/// Returns legs whose sums are the given times. They say nothing about freshness.
+/// Returns legs whose round trips take the given times. They are valid for predicting latency, but not freshness.
 pub(super) fn round_trips(reads_ms: Vec<f64>, writes_ms: Vec<f64>) -> Legs {
     Legs {
         w: Delay::Table(writes_ms),
@@ -136,7 +138,7 @@ pub(super) fn round_trips(reads_ms: Vec<f64>, writes_ms: Vec<f64>) -> Legs {
     }
 }
 
-/// Returns legs whose slowest writes, which were not measured, arrive as early and as late as they can.
+/// Returns two variants of `legs`, in which the unmeasured slowest writes arrive as early and as late as possible.
 fn tails(legs: &Legs, writes: &Distribution) -> [Legs; 2] {
     let (Delay::Table(table), Some((share, longest_ms))) = (&legs.w, writes.open_tail()) else {
         return [legs.clone(), legs.clone()];
@@ -150,7 +152,7 @@ fn tails(legs: &Legs, writes: &Distribution) -> [Legs; 2] {
     })
 }
 
-/// Returns the least and the greatest ratio of a true time to the one that is drawn, at some quantiles.
+/// Returns the minimum and maximum ratio of a true time to its sample, over the given quantiles.
 fn ratios(distribution: &Distribution, quantiles: &[f64]) -> [f64; 2] {
     let table = distribution.table();
     quantiles.iter().fold([1.0; 2], |[least, greatest], &quantile| {
@@ -165,11 +167,11 @@ fn ratios(distribution: &Distribution, quantiles: &[f64]) -> [f64; 2] {
 }
 
 impl ModelRanges {
-    /// Returns the earliest and the latest time at which a read is now as fresh as one at `ms` may be: if all times are
-    /// longer by a ratio, a read at `ms` is as fresh as one at `ms / ratio` is now.
+    /// Returns the earliest and the latest predicted time that may correspond to the true time `ms`. If all true delays
+    /// are longer than their samples by a ratio, a read at `ms` is as fresh as a predicted read at `ms / ratio`.
     fn scaled(&self, ms: f64) -> [f64; 2] {
         let [least, greatest] = self.ratios;
-        // At zero any ratio gives zero, also one of zero.
+        // A time of zero stays zero, even if the ratio is zero.
         [ms / greatest, if ms > 0.0 { (ms / least).min(FOREVER_MS.max(ms)) } else { ms }]
     }
 
@@ -179,7 +181,8 @@ impl ModelRanges {
         self.shares(|at| Some([outcomes[at].fresh(earliest)?[0], outcomes[at].fresh(latest)?[1]]))
     }
 
-    /// Returns a share that grows with the delays, given its value in a prediction if they are longer by a ratio.
+    /// Returns the range of a share that increases with the delays. `share(index, ratio)` is its value in the
+    /// prediction at `index` if all delays are scaled by `ratio`.
     pub(crate) fn growing(&self, share: impl Fn(usize, f64) -> Option<f64>) -> Option<Shares> {
         self.shares(|at| Some([share(at, self.ratios[0])?, share(at, self.ratios[1])?]))
     }
@@ -203,7 +206,7 @@ impl ModelRanges {
                 high: Some(exact.high_ms.unwrap_or(exact.value_ms)),
             });
         };
-        // At the end of a bucket, chance decides on which side a trial falls.
+        // If the quantile falls on a bucket's bound, sampling error decides on which side the result lands.
         let trials = f64::from(outcomes[least].trials());
         let slack = DEVIATIONS * (quantile * (1.0 - quantile) / trials).sqrt();
         let at = |place: usize, by: f64| Some(outcomes[place].time(time, quantile + by)?.value_ms);
@@ -222,7 +225,7 @@ impl ModelRanges {
 }
 
 impl Span {
-    /// Returns the range that holds both.
+    /// Returns the smallest range that contains both ranges.
     pub(crate) fn and(self, other: Self) -> Self {
         Self {
             low: self.low.min(other.low),
@@ -232,13 +235,13 @@ impl Span {
 }
 
 impl Shares {
-    /// Returns the ranges that hold both.
+    /// Returns the smallest ranges that contain both sets of ranges.
     pub(crate) fn and(self, other: Self) -> Self {
         Self { all: wider(self.all, other.all), measured: wider(self.measured, other.measured) }
     }
 }
 
 const fn wider(one: [f64; 2], other: [f64; 2]) -> [f64; 2] {
-    // The sum of no floats is minus zero.
+    // Adding 0.0 turns -0.0, which an empty sum of floats gives, into 0.0.
     [one[0].min(other[0]) + 0.0, one[1].max(other[1]) + 0.0]
 }

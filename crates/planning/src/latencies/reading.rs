@@ -1,4 +1,4 @@
-//! What a reader has used from a file and what it has left out, with a one-line summary.
+//! Records which parts of a file were used and which were left out, and summarises that in one line.
 
 use ringside_lab::words::{first_few, list};
 use ringside_language::{count, text};
@@ -8,10 +8,10 @@ use super::series::{self, Series, What};
 use super::sheet::{self, DecimalMark, Row};
 use super::{Content, Latencies, Options, Unit, Unread};
 
-/// The most names of a list in the line.
+/// The maximum number of names in each list of the summary.
 const LISTED: usize = 6;
 
-/// The place from which a unit is known.
+/// The source from which a unit was determined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum UnitSource {
     Cells,
@@ -22,22 +22,22 @@ pub(super) enum UnitSource {
     Assumed,
 }
 
-/// The account of a file that is being read.
+/// A record of the decisions made while reading a file.
 #[derive(Debug, Default)]
 pub(super) struct Reading {
-    /// The columns that the times are in.
+    /// The names of the latency columns.
     pub(super) columns: Vec<String>,
-    /// The labels in which series differ that were added up.
+    /// The labels over whose values several series were summed.
     pub(super) summed: Vec<String>,
     /// The columns, series and rows that were left out.
     pub(super) left_out: Vec<String>,
     units: Vec<(Unit, UnitSource)>,
-    /// Whether a time without a unit was read as it stands in the file.
+    /// Whether any time had no unit, and was read without scaling.
     pub(super) lacks_unit: bool,
 }
 
 impl Reading {
-    /// Records the unit of some times, and returns it. It comes from `source` unless the user has given it.
+    /// Records that a unit was used, and returns it. The recorded source is `source`, unless the user gave this unit.
     pub(super) fn unit(&mut self, unit: Unit, source: UnitSource, options: &Options) -> Unit {
         let source = if options.unit == Some(unit) { UnitSource::User } else { source };
         if !self.units.contains(&(unit, source)) {
@@ -70,12 +70,12 @@ impl Reading {
         self.left_out.push(text!("column {name}", name = sheet::quoted(name)));
     }
 
-    /// Returns measured latencies. `format` names the format, with the amount that was read. A single series without a
-    /// meaning is of the operation that the file is named after.
+    /// Finishes reading, and returns the latencies with their summary. `format` names the format and the amount of
+    /// data. If there is a single series of unknown kind, its kind is inferred from the name of the `file`.
     ///
     /// # Errors
     ///
-    /// Refuses a file without times, and asks for a unit that is missing.
+    /// Fails if the file has no measurements, or if the user must provide a unit.
     pub(super) fn measured(
         mut self,
         format: &str,
@@ -110,7 +110,7 @@ impl Reading {
         })
     }
 
-    /// Returns the line. `uses` say which times were used for what.
+    /// Returns the one-line summary. `uses` says which times were used for which operations.
     pub(super) fn line(&self, format: &str, uses: Vec<String>) -> String {
         let units =
             self.units.iter().map(|(unit, source)| format!("{} ({})", unit.name(), source.words()));
@@ -153,7 +153,7 @@ impl UnitSource {
     }
 }
 
-/// Says which series stand for which operations.
+/// Describes which series are used for each kind of operation.
 pub(super) fn uses(series: &[Series]) -> Vec<String> {
     let kinds = [What::Read, What::Write, What::LocalRead, What::LocalWrite, What::Unknown];
     let describe = |what: What| {

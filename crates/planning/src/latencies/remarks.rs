@@ -1,10 +1,11 @@
-//! Notes on a file and reasons to refuse it, each with the setting that resolves it.
+//! Notes and errors about a latency file, each with the setting that resolves it.
 
 use ringside_language::text;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-/// Something that a file may not say about itself. The command has an option for each, and the page a field.
+/// A fact that a file may not state, so that the user must provide it. The command line has an option for each, and the
+/// app has a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Setting {
     /// The format.
@@ -15,9 +16,9 @@ pub enum Setting {
     Tag,
     /// The time of a round trip in the network.
     RoundTrip,
-    /// The place at which the times were measured.
+    /// The point at which the times were measured.
     Place,
-    /// The consistency level at which they were measured.
+    /// The consistency level at which the times were measured.
     Level,
     /// The replicas that a read asks.
     ReadsTo,
@@ -25,10 +26,10 @@ pub enum Setting {
     Column,
 }
 
-/// A remark on what was left out or assumed.
+/// A note about something that was left out or assumed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Note {
-    /// The remark, as a clause.
+    /// The note, as a clause.
     pub words: String,
     /// The setting that replaces the assumption.
     pub setting: Option<Setting>,
@@ -48,13 +49,13 @@ impl From<String> for Note {
     }
 }
 
-/// The reason why a file was not read, or why no prediction can be made of it.
+/// The reason why a file cannot be read, or cannot be used for a prediction.
 #[derive(Clone, Debug, PartialEq, Eq, Error, Serialize, Deserialize)]
 #[error("{reason}")]
 pub struct Unread {
-    /// The reason, as a clause with the line or another place.
+    /// The reason, as a clause that includes the line or field.
     pub reason: String,
-    /// The setting that settles it, if the file is not at fault.
+    /// The setting that resolves the error, if the file itself is valid.
     pub setting: Option<Setting>,
     /// The values of that setting, if they depend on the file.
     pub choices: Vec<String>,
@@ -65,7 +66,7 @@ impl Unread {
         Self { reason: reason.into(), setting: None, choices: Vec::new() }
     }
 
-    /// Returns the error of a line, from 1 on.
+    /// Creates an error for a line, counted from 1.
     pub(super) fn at(line: u32, error: &str) -> Self {
         Self::new(text!("line {line}: {error}"))
     }

@@ -1,4 +1,4 @@
-//! The choice of some of a file's series by a tag.
+//! Selects some of a file's series by a tag.
 
 use std::collections::BTreeSet;
 
@@ -8,11 +8,12 @@ use ringside_sorted::SortedSet;
 use super::{Setting, Unread};
 use ringside_lab::words::{first_few, list};
 
-/// The most names that an error lists.
+/// The maximum number of names that an error lists.
 const LISTED: usize = 12;
 
-/// The names that a tag selects: the one that equals it, those of the metric that does, or else all that have it as a part, as `dc1` is one of
-/// `latency{dc="dc1"}`; of a tag with commas, all of its parts. Without a tag, all of them.
+/// The series names that a tag selects. A tag selects the names that equal it, or whose metric equals it. If there are
+/// none, it selects the names that contain it as a whole word, as `latency{dc="dc1"}` contains `dc1`. If the tag has
+/// commas, a name must contain every part. Without a tag, all names are selected.
 pub(super) struct Selection<'text> {
     names: Option<SortedSet<&'text str>>,
 }
@@ -65,7 +66,7 @@ pub(super) fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<String> 
     names.filter(|name| known.insert(*name)).map(str::to_owned).collect()
 }
 
-/// Asks for one of some series that can't be added up.
+/// Returns an error that asks the user to choose one of several series that cannot be summed.
 pub(super) fn choose<'a>(names: impl Iterator<Item = &'a str>) -> Unread {
     let choices = distinct(names);
     if let [name] = &choices[..] {
@@ -78,12 +79,12 @@ pub(super) fn choose<'a>(names: impl Iterator<Item = &'a str>) -> Unread {
     Unread { choices, ..Unread::asking(Setting::Tag, reason) }
 }
 
-/// Returns a name without the labels behind it.
+/// Returns a series name without its labels.
 fn metric(name: &str) -> &str {
     name.split_once('{').map_or(name, |(metric, _)| metric)
 }
 
-/// Whether a part of a name stands between characters that are neither letters nor digits.
+/// Whether `part` occurs in `name` with no letter or digit directly before or after it.
 fn has_part(name: &str, part: &str) -> bool {
     let is_apart = |it: Option<char>| it.is_none_or(|it| !it.is_alphanumeric());
     name.match_indices(part).any(|(start, _)| {

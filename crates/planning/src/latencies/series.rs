@@ -5,9 +5,10 @@ use ringside_sorted::SortedSet;
 use super::distribution::Distribution;
 use super::{Unit, Unread, selection};
 
-/// Names of reads, of writes, and of operations that are neither plain ones nor successful.
+/// Words that name a read.
 const READS: [&str; 8] =
     ["read", "reads", "readlatency", "get", "gets", "getitem", "select", "selects"];
+/// Words that name a write.
 const WRITES: [&str; 12] = [
     "write",
     "writes",
@@ -22,6 +23,7 @@ const WRITES: [&str; 12] = [
     "putitem",
     "writelatency",
 ];
+/// Words that name a special or failed operation, or a total.
 const OTHERS: [&str; 21] = [
     "cas",
     "lwt",
@@ -45,14 +47,14 @@ const OTHERS: [&str; 21] = [
     "timeout",
     "timeouts",
 ];
-/// Names that mean a write only if they stand alone.
+/// Words that name a write only if they are the whole name.
 const PLAIN_WRITES: [&str; 2] = ["set", "sets"];
-/// Words in the names of metrics of what a node does by itself.
+/// Words in the name of a metric that measures a node's local work.
 const LOCAL: [&str; 8] =
     ["local", "replica", "table", "keyspace", "family", "columnfamily", "cf", "vnode"];
 /// The last words of consistency levels.
 const LEVELS: [&str; 7] = ["one", "two", "three", "quorum", "all", "any", "serial"];
-/// Words that add nothing to the name of an operation. `st` is the service time of cassandra-stress, and `raw` that of
+/// Words that are ignored in the name of an operation. `st` and `raw` mark service times in cassandra-stress and
 /// scylla-bench.
 pub(super) const FILLERS: [&str; 12] = [
     "latency",
@@ -72,15 +74,15 @@ pub(super) const FILLERS: [&str; 12] = [
 /// The times of one kind of operation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Series {
-    /// The name in the file, which is also the tag that chooses it.
+    /// The name in the file, which is also the tag that selects the series.
     pub name: String,
-    /// The operations that were measured.
+    /// The kind of operation that was measured.
     pub what: What,
     /// The measured times.
     pub distribution: Distribution,
 }
 
-/// The operations that were measured, and where.
+/// The kind of operation that a series measures, and whether its times include the network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum What {
     /// Reads, from a coordinator or client to the replicas and back.
@@ -91,13 +93,13 @@ pub enum What {
     LocalRead,
     /// The work of one replica for a write, without the network.
     LocalWrite,
-    /// Other operations, or unnamed ones.
+    /// Any other operation, or an operation without a name.
     Unknown,
 }
 
 impl What {
-    /// Returns the operations that the name of an operation, a tag or a column is for. Only a name that begins with `local`
-    /// or `replica` is for a replica's own work.
+    /// Infers the kind from the name of an operation, a tag or a column. The name means a replica's local work only if
+    /// it begins with `local` or `replica`.
     pub(super) fn of(name: &str) -> Self {
         let words = telling_words(name);
         if matches!(&words[..], [word] if PLAIN_WRITES.contains(&&**word)) && !Unit::is_rate(name) {
@@ -110,7 +112,7 @@ impl What {
         )
     }
 
-    /// Returns the operations that the name of a metric is for, with the labels that name its operation.
+    /// Infers the kind from a metric's name, joined with the values of the labels that name its operation.
     pub(super) fn of_metric(name: &str) -> Self {
         let words = telling_words(name);
         let has = |names: &[&str]| words.iter().any(|word| names.contains(&&**word));
@@ -142,13 +144,13 @@ fn telling_words(name: &str) -> Vec<String> {
     telling
 }
 
-/// Whether a name is that of a read or a write and nothing else, such as `GET`, `READ-st` or `read LOCAL_ONE (ms)`.
+/// Whether a name means just "read" or "write", such as `GET`, `READ-st` or `read LOCAL_ONE (ms)`.
 pub(super) fn is_plain(name: &str) -> bool {
     telling_words(name).len() == 1 && What::of(name) != What::Unknown
 }
 
-/// Takes the meaning from names that only contain that of an operation, such as `Intended-READ` or `read_input`, where
-/// the operation has a series under its plain name.
+/// If a kind of operation has a series with a plain name, marks its other series as unknown. For example, `READ` is
+/// preferred to `Intended-READ` or `read_input`.
 pub(super) fn prefer_plain_names(series: &mut [Series]) {
     let plain = series.iter().filter(|one| is_plain(&one.name));
     let kinds = SortedSet::of_many(plain.map(|one| one.what));
@@ -157,7 +159,8 @@ pub(super) fn prefer_plain_names(series: &mut [Series]) {
     }
 }
 
-/// Asks for a tag if nothing but a word in one name suggests which series have the operations.
+/// Fails with a request for a tag if the names are ambiguous: only one kind of operation is recognised, no name is
+/// plain, and another series could also hold operations.
 pub(super) fn check_names(series: &[Series]) -> Result<(), Unread> {
     let named = || series.iter().filter(|one| one.what != What::Unknown);
     let kinds = SortedSet::of_many(named().map(|one| one.what));
@@ -168,23 +171,23 @@ pub(super) fn check_names(series: &[Series]) -> Result<(), Unread> {
     Ok(())
 }
 
-/// Lists the names of the series that no leg is made from.
+/// Lists the names of the series that are not used for predictions.
 pub(super) fn unused(series: &[Series]) -> Vec<String> {
     let used = SortedSet::of_many(used(series).map(|one| &*one.name));
     selection::distinct(series.iter().map(|one| &*one.name).filter(|name| !used.contains(name)))
 }
 
-/// The words of a name.
+/// Splits a name at every character that is not a letter or a digit.
 pub(super) fn words(name: &str) -> impl Iterator<Item = &str> {
     name.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
-/// Whether a name has one of some words, in any case.
+/// Whether a name contains any of the words in `wanted`, ignoring case.
 pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
     words(name).any(|word| wanted.iter().any(|it| it.eq_ignore_ascii_case(word)))
 }
 
-/// Returns the series that legs are made from: those of named operations, if there are any.
+/// Returns the series that are used for predictions: all series of a known kind, or every series if no kind is known.
 pub(super) fn used(series: &[Series]) -> impl Iterator<Item = &Series> {
     let is_named = |it: &Series| it.what != What::Unknown;
     let has_names = series.iter().any(is_named);

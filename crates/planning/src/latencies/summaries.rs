@@ -4,7 +4,8 @@ use ringside_language::{Label, label};
 
 use super::{Unread, sheet};
 
-/// The lines by which such a file is known, each by some of its parts, and the refusal.
+/// The line patterns and the error message for each kind of summary. A line matches a pattern if it contains all of the
+/// pattern's substrings.
 const KINDS: [(&[&[&str]], Label); 11] = [
     (
         &[
@@ -86,9 +87,9 @@ const KINDS: [(&[&[&str]], Label); 11] = [
     ),
 ];
 
-/// Returns the refusal of a file of a known kind, which says what to give in its place.
+/// If the lines are a known summary, returns an error that says which file to use instead.
 pub(super) fn refusal(lines: &[&str]) -> Option<Unread> {
-    // The header of a table and its comments may have the same words.
+    // A valid table's header or comments may contain the same words.
     let is_of_table =
         |line: &str| sheet::is_comment(line) || line.to_lowercase().starts_with("percentile");
     let is_sign =

@@ -5,9 +5,9 @@ use ringside_language::text;
 
 use super::{Content, Distribution, Note, Options, Setting, Unread, What, series};
 
-/// The median in milliseconds below which no operation crosses a network.
+/// A median below this many milliseconds is too short for an operation that crosses a network.
 const TOO_SHORT_MS: f64 = 0.02;
-/// The median in milliseconds above which clients would have given up.
+/// A median above this many milliseconds is too long, because clients would have timed out.
 const TOO_LONG_MS: f64 = 10_000.0;
 
 /// A unit of the times in a file.
@@ -41,8 +41,8 @@ impl Unit {
         })
     }
 
-    /// Finds the unit in a name of several words: a symbol at its end or in brackets, or a whole word anywhere. The `us` of
-    /// `us_east_latency` is none.
+    /// Finds the unit in a name of several words: a symbol at the end or in brackets, or a spelled-out unit anywhere.
+    /// The `us` in `us_east_latency` is not a unit.
     pub(super) fn in_name(name: &str) -> Option<Self> {
         if Self::is_rate(name) {
             return None;
@@ -54,7 +54,7 @@ impl Unit {
         bracketed.chain(words().last()).chain(whole).find_map(Self::find)
     }
 
-    /// Whether a name is that of a number per time, such as `ops/s` or `reads per second`.
+    /// Whether a name describes a rate, such as `ops/s` or `reads per second`.
     pub(super) fn is_rate(name: &str) -> bool {
         let name = name.to_lowercase().replace('/', " per ");
         let words: Vec<&str> = series::words(&name).collect();
@@ -93,7 +93,8 @@ impl Unit {
 }
 
 impl Options {
-    /// Returns the unit of a file that states one, or else the given one. `raw` has its times as they stand there.
+    /// Returns the unit that the file states or the user gave. Fails if the two differ, or if there is neither. `raw`
+    /// has the unscaled times, whose median the error message shows.
     pub(super) fn unit(
         &self,
         stated: Option<Unit>,
@@ -116,14 +117,14 @@ impl Options {
         }
     }
 
-    /// Returns the given unit, or else the one that the file's program usually has, if operations are possible in it.
+    /// Returns the user's unit, or else the tool's default unit if that gives plausible latencies.
     pub(super) fn unit_or(&self, usual: Unit, raw: Option<&Distribution>) -> Result<Unit, Unread> {
         let is_possible = raw.is_none_or(|it| it.median_ms() * usual.ms() >= TOO_SHORT_MS);
         self.unit((self.unit.is_none() && is_possible).then_some(usual), raw)
     }
 }
 
-/// Returns a doubt about the unit of times that are too long or too short for a store.
+/// Returns a warning about the unit if the times are too long or too short for a store.
 pub(super) fn doubt(content: &Content) -> Option<Note> {
     let usual_ms = match content {
         Content::Legs(legs) => {

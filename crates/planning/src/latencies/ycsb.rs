@@ -16,13 +16,14 @@ use super::series::{Series, What};
 use super::sheet::DecimalMark;
 use super::{Format, Latencies, Options, Unit, Unread};
 
-/// The words of a header that no spreadsheet changes.
+/// The part of the header line that stays the same if a spreadsheet saves the file.
 const HEADER: &str = " latency raw data: op";
 const SEPARATORS: [char; 3] = [',', ';', '\t'];
 
-/// Whether the first lines of a file are such data. Rows below a header that names another unit are those of a table.
+/// Whether the first lines of a file are raw YCSB data. If a header names a unit other than microseconds, the file is
+/// an ordinary table instead.
 pub(super) fn fits(lines: &[&str]) -> bool {
-    // Milliseconds since 1970 have 13 digits for centuries.
+    // A timestamp in milliseconds since 1970 has 13 digits until the year 2286.
     let is_row =
         |line: &&str| operation(line).is_some_and(|(_, time_ms, _)| time_ms.ilog10() == 12);
     let has_microseconds = |first: usize| {
@@ -42,7 +43,7 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     let (mut start_ms, mut is_begun) = (None, false);
     for (number, line) in (1..).zip(text.lines()) {
         let Some((name, time_ms, latency_us)) = operation(line) else {
-            // The standard output has other lines before the first header, and the summary in brackets.
+            // YCSB's standard output has other lines before the first header, and summary lines that begin with `[`.
             let is_header = line.contains(HEADER);
             is_begun |= is_header;
             let is_damaged = cells(line).count() == 3 && cells(line).any(|it| whole(it).is_some());
@@ -65,7 +66,7 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     let unit =
         reading.unit(options.unit(Some(Unit::Microseconds), None)?, UnitSource::Format, options);
     let series = counts.iter().filter_map(|(name, counts)| {
-        // A latency is cut to whole microseconds.
+        // YCSB truncates latencies to whole microseconds.
         let buckets = counts.iter().map(|(&us, &weight)| {
             let [from_ms, to_ms] = [us, us + 1].map(|us| us as f64 * unit.ms());
             Bucket { from_ms, to_ms, weight }
@@ -79,7 +80,7 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     reading.measured(&format!("{}, {count}", Format::Ycsb.name()), name, series, options)
 }
 
-/// Reads an operation, with its time in milliseconds since 1970 and its latency in microseconds.
+/// Parses a line into the operation's name, its time in milliseconds since 1970, and its latency in microseconds.
 fn operation(line: &str) -> Option<(&str, u64, u64)> {
     let mut cells = cells(line);
     let name = cells.next().filter(|it| it.starts_with(char::is_alphabetic))?;
@@ -88,7 +89,7 @@ fn operation(line: &str) -> Option<(&str, u64, u64)> {
     cells.all(str::is_empty).then_some((name, time_ms, latency_us))
 }
 
-/// Splits a line at the kind of separator that comes first in it.
+/// Splits a line into cells. The first separator in the line decides which separator is used.
 fn cells(line: &str) -> impl Iterator<Item = &str> {
     let separator = line.chars().find(|it| SEPARATORS.contains(it));
     let mut is_quoted = false;
@@ -104,7 +105,7 @@ fn whole(cell: &str) -> Option<u64> {
     cell.parse().ok().or_else(|| {
         let numbers =
             [DecimalMark::Point, DecimalMark::Comma].into_iter().filter_map(|mark| mark.read(cell));
-        // Of two meanings, one has thousands.
+        // If both marks give an integer, the larger reading is the one with a thousands separator.
         numbers.filter(|it| it.fract() == 0.0 && *it >= 0.0).map(|it| it as u64).max()
     })
 }

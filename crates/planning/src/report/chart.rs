@@ -12,24 +12,24 @@ use super::escape::markup;
 /// The strokes of the first and the second run of a report.
 pub(super) const STROKES: [Stroke; 2] = [Stroke::Solid, Stroke::Dashed];
 
-/// A plot with its words.
+/// A plot with its title and description.
 #[derive(Debug)]
 pub(super) struct Chart {
     /// The title, which also names the values.
     pub(super) title: String,
-    /// What the chart shows in a sentence or two, for those who do not see it.
+    /// A description in a sentence or two, for readers who cannot see the chart.
     pub(super) description: String,
     pub(super) plot: Box<Plot>,
 }
 
-/// The size of a chart, in its own units.
+/// The width and height of a chart, in SVG units.
 const SIZE: (f64, f64) = (680.0, 300.0);
 /// The area between the axes: left, top, right and bottom.
 const AREA: [f64; 4] = [62.0, 30.0, 660.0, 226.0];
 /// The approximate width of a letter.
 const LETTER: f64 = 6.4;
 
-/// A colour: the name of its classes, and its values on a light and on a dark ground.
+/// A colour: the suffix of its CSS classes, its value on a light background, and its value on a dark background.
 #[derive(Clone, Copy)]
 struct Ink(&'static str, &'static str, &'static str);
 
@@ -49,7 +49,7 @@ impl Ink {
     }
 }
 
-/// Returns the styles of all charts on a dark ground.
+/// Returns the CSS that recolours all charts for a dark background.
 pub(super) fn styles() -> String {
     let mut styles = "@media screen and (prefers-color-scheme:dark){".to_owned();
     for Ink(name, _, dark) in [GROUND, TEXT, RULE].into_iter().chain(RUNS) {
@@ -59,12 +59,13 @@ pub(super) fn styles() -> String {
     styles + "}"
 }
 
-/// Draws a chart as an element of an HTML page that has the [`styles`]. `number` is unique on the page.
+/// Draws a chart as an element of an HTML document that includes the [`styles`]. `number` must be unique in the
+/// document.
 pub(super) fn inline(chart: &Chart, number: usize) -> String {
     draw(chart, number, "", "")
 }
 
-/// Draws a chart as an image of its own.
+/// Draws a chart as a standalone SVG image.
 pub(super) fn standalone(chart: &Chart) -> String {
     let (width, height) = SIZE;
     let attributes =
@@ -91,7 +92,7 @@ fn draw(chart: &Chart, number: usize, attributes: &str, style: &str) -> String {
     svg + "</svg>"
 }
 
-/// Returns the position of a value of each axis.
+/// Converts a pair of axis values into SVG coordinates.
 fn position(plot: &Plot, at: f64, value: f64) -> (f64, f64) {
     let [left, top, right, bottom] = AREA;
     let (across, up) = (plot.across.place(at), plot.up.place(value));
@@ -121,7 +122,7 @@ fn axes(svg: &mut String, plot: &Plot) {
     text(svg, f64::midpoint(left, right), bottom + 38.0, "middle", &plot.across.name);
 }
 
-/// Returns the colour of the run that has a stroke, and the dashes of its lines.
+/// Returns the colour and the dash attribute of the run that is drawn with `stroke`.
 fn style(stroke: Stroke) -> (Ink, &'static str) {
     if stroke == STROKES[0] { (RUNS[0], "") } else { (RUNS[1], " stroke-dasharray=\"7 4\"") }
 }
@@ -135,7 +136,7 @@ fn line(svg: &mut String, plot: &Plot, line: &Line) {
             continue;
         };
         let (x, y) = position(plot, *at, *value);
-        // A segment without length, whose ends are round, makes a single value between two gaps visible.
+        // A zero-length segment with round caps makes a single value between two gaps visible.
         let dot = if sign == 'M' { "h0" } else { "" };
         _ = write!(path, "{sign}{x:.1} {y:.1}{dot}");
         sign = 'L';
@@ -157,7 +158,7 @@ fn points_of(svg: &mut String, plot: &Plot, Points { stroke, points, .. }: &Poin
     points.iter().for_each(|it| mark(svg, *stroke, position(plot, it.at, it.value)));
 }
 
-/// Draws the mark of a point: a disc for the first run, a square for the second.
+/// Draws a point's marker: a disc for the first run, a square for the second.
 fn mark(svg: &mut String, stroke: Stroke, at: (f64, f64)) {
     let (x, y) = at;
     let fill = style(stroke).0.fill();
@@ -169,7 +170,7 @@ fn mark(svg: &mut String, stroke: Stroke, at: (f64, f64)) {
     };
 }
 
-/// Names the lines and the points of the first run, and then those of the second.
+/// Draws the legend: the lines and points of the first run, then the lines and points of the second.
 fn legend(svg: &mut String, plot: &Plot) {
     let (mut x, y) = (AREA[0], SIZE.1 - 12.0);
     for stroke in STROKES {

@@ -22,7 +22,7 @@ pub(super) enum Block {
     List(Vec<String>),
     Table(Table),
     Chart(Chart),
-    /// A paragraph with a link to an address.
+    /// A paragraph that consists of a link.
     Link {
         text: String,
         address: String,

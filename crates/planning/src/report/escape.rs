@@ -16,8 +16,8 @@ pub(super) fn markup(text: &str) -> String {
     escaped
 }
 
-/// Returns a text of one line in which no character has a meaning in Markdown, neither in a paragraph nor in a cell of
-/// a table. Addresses in it do not become links, and names after an at sign are not notified.
+/// Escapes a text for Markdown, as one line that is safe in a paragraph and in a table cell. URLs do not become links,
+/// and `@` mentions notify nobody.
 pub fn markdown(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     let mut letters = text.chars().map(printable).peekable();
@@ -38,14 +38,14 @@ pub fn markdown(text: &str) -> String {
         }
         escaped.push(letter);
         if letter == '@' {
-            // A backslash does not keep hosts from making a link of it.
+            // A backslash does not stop sites such as GitHub from turning a mention into a link.
             escaped.push_str("<!-- -->");
         }
     }
     escaped
 }
 
-/// Returns a space for a line break or a tab, and the replacement character for what XML can't contain.
+/// Replaces a line break or a tab with a space, and a character that XML forbids with the replacement character.
 const fn printable(letter: char) -> char {
     match letter {
         '\t' | '\n' | '\r' => ' ',

@@ -10,10 +10,10 @@ use ringside_lab::words::Reason;
 const TRIALS: u32 = 200_000;
 /// The seed of the trials: the default of `ringside predict`, which gives the same numbers with it.
 const SEED: u64 = 1;
-/// The first and the last time of the curve after zero, as exponents of ten in steps of a sixteenth: 10 µs and 10 s.
+/// The times of the curve, as exponents of ten in sixteenths: from 10 µs to 10 s.
 const STEPS: std::ops::RangeInclusive<i32> = -32..=64;
 
-/// The prediction of PBS for the settings in which a run is now.
+/// The PBS prediction for a run's current settings.
 #[derive(Debug)]
 pub(super) struct Forecast {
     pub(super) figures: PredictionReport,
@@ -22,8 +22,8 @@ pub(super) struct Forecast {
 }
 
 impl Forecast {
-    /// Predicts a run. The chance of a fresh read is known at the mean times of the measured points, and between them
-    /// at times that are dense enough for a line.
+    /// Makes the prediction for a run. Freshness is predicted at the mean time of each measured point, and at enough
+    /// other times to draw a smooth line.
     ///
     /// # Errors
     ///
@@ -39,15 +39,15 @@ impl Forecast {
         Ok(Self { figures: prediction.report(), caveats: parameters.caveats })
     }
 
-    /// Returns the chance that a read is fresh at the first known time from `ms` on, or `None` if that is after the
-    /// last one.
+    /// Returns the chance of a fresh read at the first predicted time that is at least `ms`, or `None` if there is no
+    /// such time.
     pub(super) fn fresh_at(&self, ms: f64) -> Option<Share> {
         let points = &self.figures.p_consistent;
         points.get(points.partition_point(|point| point.t_ms < ms)).map(|point| point.share)
     }
 
-    /// Returns the chance that a read is fresh, over the times at which the reads of some measured points began. `None`
-    /// if there are none.
+    /// Returns the predicted chance of a fresh read, averaged over the reads of these measured points. Returns `None`
+    /// if they have no reads.
     pub(super) fn fresh_among(&self, points: &[CurvePoint]) -> Option<Share> {
         let reads: u64 = points.iter().map(|point| point.reads).sum();
         let mut sum = Share { value: 0.0, low: 0.0, high: 0.0 };

@@ -8,7 +8,7 @@ use super::chart::{Chart, inline, styles};
 use super::document::{Block, Document, Table};
 use super::escape::markup;
 
-/// The rules that keep the page from loading anything, whatever it contains.
+/// Stops the report from loading any resource, whatever it contains.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'";
 
 const STYLES: &str = "\
@@ -45,7 +45,7 @@ pub(super) fn write(document: &Document) -> String {
     html + "</main>\n</body>\n</html>\n"
 }
 
-/// Writes a block of a section. `number` is that of the block.
+/// Writes one block of a section. `number` is the block's index in the document.
 fn write_block(html: &mut String, section: &str, number: usize, block: &Block) {
     // Writing to a string can't fail.
     _ = match block {
@@ -81,7 +81,7 @@ fn table_of(section: &str, table: &Table) -> String {
         });
         format!("<tr>{}</tr>\n", cells.collect::<String>())
     };
-    // What can be scrolled must be reachable without a mouse.
+    // A scrollable table must be reachable with the keyboard.
     format!(
         "<div class=\"wide\" role=\"group\" aria-label=\"{}, as a table\" tabindex=\"0\"><table>\n\
          <thead><tr>{}</tr></thead>\n<tbody>\n{}</tbody></table></div>",

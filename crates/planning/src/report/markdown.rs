@@ -39,7 +39,7 @@ fn write_block(text: &mut String, block: &Block) {
     };
 }
 
-/// Writes a chart as an image in a data URI. Where images in the text itself are removed, its description is left.
+/// Writes a chart as an image in a data URI. A site that removes embedded images still shows its description.
 fn image(chart: &Chart) -> String {
     let Chart { title, description, .. } = chart;
     let image = STANDARD.encode(standalone(chart));
@@ -60,7 +60,7 @@ fn table_of(table: &Table) -> String {
     [row(&table.heads), rule].into_iter().chain(rows).collect::<Vec<_>>().join("\n")
 }
 
-/// Returns an address without the characters that would end it.
+/// Percent-encodes the characters that would end a URL in a Markdown link.
 fn address_of(address: &str) -> String {
     let encoded = |letter: char| match letter {
         '<' => "%3C".to_owned(),

@@ -60,14 +60,14 @@ pub struct Subject<'a> {
     pub run: &'a Lab,
     /// The run that it is compared with, and the comparison of their answers, or `None` for one run.
     pub other: Option<(&'a Lab, &'a ComparedAnswers)>,
-    /// The address of a page of Ringside, for links that open the runs there, or `None` to describe how to open them.
+    /// The URL of the app, for links that open the runs. If `None`, the report describes how to open them instead.
     pub base: Option<&'a str>,
 }
 
 /// Writes a report.
 ///
-/// For each run it makes a prediction and judges the history of every key, which takes a part of a second. The runs do
-/// not move.
+/// For each run, this makes a prediction and checks the history of every key, which takes a fraction of a second. The
+/// runs do not advance.
 pub fn report(subject: &Subject<'_>, format: ReportFormat) -> String {
     in_english(|| {
         let document = document(subject);

@@ -11,10 +11,10 @@ use ringside_lab::words::{
     standing_name,
 };
 
-/// The most alerts of a run that are listed.
+/// The maximum number of alerts that are listed for a run.
 const MOST_ALERTS: usize = 20;
 
-/// Returns the section about the objectives.
+/// Returns the section about the SLOs.
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("Service level objectives")];
     let heads = ["objective", "target", "value", "error budget left", "standing"];
@@ -35,8 +35,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     blocks
 }
 
-/// Returns the status of a run against its SLO: on the compressed window if the run is shorter than the full one,
-/// which could not judge it.
+/// Returns a run's SLO status. A run that is shorter than the full SLO window is evaluated over the compressed window.
 fn board(lab: &Lab) -> Board {
     let full = lab.board(Timescale::Full);
     if lab.now().as_ms() < full.window_ms { lab.board(Timescale::Compressed) } else { full }

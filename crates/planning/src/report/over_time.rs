@@ -12,15 +12,15 @@ use ringside_lab::axis::{Axis, step};
 use ringside_lab::plot::{Line, Plot};
 use ringside_lab::words::{duration, percent, span, thousands};
 
-/// The most parts of a line.
+/// The maximum number of points on a line.
 const PARTS: f64 = 75.0;
-/// The most rows of the table.
+/// The maximum number of rows in the table.
 const ROWS: f64 = 12.0;
 
-/// The length of the shortest window of a run, in milliseconds. A shorter part would have none.
+/// The minimum length of an interval. This is the length of the shortest window, so no interval is empty.
 const WINDOW_MS: f64 = 1e3;
 
-/// The values of the parts of a run, each with its end.
+/// The end time in milliseconds and the value of each interval of a run.
 type Parts = Vec<(f64, Option<f64>)>;
 
 /// A quantity over time.
@@ -28,8 +28,9 @@ struct Quantity {
     title: &'static str,
     /// The name in the table.
     name: &'static str,
-    /// Returns the value of some windows that follow each other, or `None` if nothing was measured.
+    /// Returns the value over consecutive windows, or `None` if nothing was measured.
     value: fn(&[Window]) -> Option<f64>,
+    /// Creates the vertical axis for a maximum value.
     axis: fn(f64) -> Axis,
     write: fn(f64) -> String,
 }
@@ -73,7 +74,8 @@ fn highest(windows: &[Window], value: fn(&Window) -> Option<f64>) -> Option<f64>
     windows.iter().filter_map(value).reduce(f64::max)
 }
 
-/// Returns the section with the charts over time, and the same as a table. A chart of nothing but zeros is a sentence.
+/// Returns the section with a chart for each quantity, and a table of the same data. Quantities that are always zero
+/// are named in a sentence instead of a chart.
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let runs: Vec<Vec<Window>> = sides.iter().map(|side| side.lab.series()).collect();
     let end_ms = runs.iter().flatten().map(|window| window.to_ms).fold(0.0, f64::max);
@@ -94,13 +96,13 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     blocks
 }
 
-/// Returns the values of a quantity in parts of one length, each with its end, up to the end of the run.
+/// Groups a run's windows into intervals of `length_ms`, and computes a quantity's value for each interval.
 fn parts(windows: &[Window], length_ms: f64, value: fn(&[Window]) -> Option<f64>) -> Parts {
     let mut parts = Vec::new();
     let mut rest = windows;
     while let Some(last) = rest.last() {
         let end = (parts.len() + 1) as f64 * length_ms;
-        // A window belongs to the part in which its middle is.
+        // A window belongs to the interval that contains its midpoint.
         let number = rest.partition_point(|it| f64::midpoint(it.from_ms, it.to_ms) <= end);
         let (part, later) = rest.split_at(number);
         parts.push((end.min(last.to_ms), value(part)));

@@ -4,7 +4,7 @@ use super::document::Block;
 use super::side::Side;
 use ringside_lab::words::moment;
 
-/// Returns the section with the links. `base` is the address of a page of Ringside, or `None`.
+/// Returns the section with the links. `base` is the URL of the app, if it is known.
 pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {
     let mut blocks = vec![
         Block::Heading("Reproduce it"),
@@ -25,7 +25,7 @@ pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {
             }
         };
         if let Some(base) = base {
-            // Another run may be open at that address.
+            // The URL may already contain another run after its `#`.
             let page = base.split('#').next().unwrap_or_default();
             let text = format!("Open {} in Ringside", side.lab.scenario().title);
             blocks.push(Block::Link { text, address: format!("{page}{link}") });

@@ -1,4 +1,4 @@
-//! The settings of the runs in a report, and what happened to the clusters.
+//! The sections about the runs' settings, and about the events in their clusters.
 
 use ringside_sim::EntryKind;
 use ringside_store::Levels;
@@ -14,11 +14,11 @@ use ringside_lab::words::{
     capital, count, duration, length, levels_words, moment, percent, rounded, span, thousands,
 };
 
-/// The most fields of the scenarios that are listed because they differ.
+/// The maximum number of differing scenario fields that are listed.
 const MOST_FIELDS: usize = 40;
-/// The most events of a run that are listed.
+/// The maximum number of events that are listed for a run.
 const MOST_EVENTS: usize = 25;
-/// The length of a value in characters from which on the rest of it is left out.
+/// A value with more characters than this is truncated.
 const LONG: usize = 120;
 /// The fields of a scenario that do not affect the run, or are in the table of the settings.
 const OTHERS: [&str; 4] = ["format", "title", "description", "seed"];
@@ -62,7 +62,7 @@ fn in_force(sides: &[Side<'_>]) -> Table {
     let knobs: Vec<Vec<Knob>> = sides.iter().map(|side| Knob::all_in_force(side.lab)).collect();
     let mut names: Vec<&'static str> = Vec::new();
     for knob in knobs.iter().flatten() {
-        // The delays have rows of their own, because they may be no preset.
+        // The delays have their own rows, because they may not match a preset.
         if !matches!(knob, Knob::Latency(_)) && !names.contains(&knob.title()) {
             names.push(knob.title());
         }
@@ -124,7 +124,7 @@ fn load(lab: &Lab) -> String {
     )
 }
 
-/// Returns the fields in which two scenarios differ.
+/// Returns the blocks that list the fields in which two scenarios differ.
 fn differing(first: &Lab, second: &Lab) -> Vec<Block> {
     let [one, other] =
         [first, second].map(|lab| serde_json::to_value(lab.scenario()).unwrap_or_default());
@@ -166,7 +166,7 @@ fn add_differing(path: &str, one: &Value, other: &Value, rows: &mut Vec<Vec<Stri
     }
 }
 
-/// Writes the value of a field, and leaves out the end of a long one.
+/// Formats the value of a field, and truncates it if it is long.
 fn shown(value: &Value) -> String {
     let text = match value {
         Value::Null => return nothing(),
@@ -179,7 +179,7 @@ fn shown(value: &Value) -> String {
     }
 }
 
-/// Lists what was done to the cluster of a run, apart from the requests of clients.
+/// Lists the interventions in a run, such as crashes and partitions. Client requests are not included.
 fn events(side: &Side<'_>) -> Vec<Vec<String>> {
     let event = |entry: &ringside_sim::Entry| match &entry.kind {
         EntryKind::Intervention(act) => {

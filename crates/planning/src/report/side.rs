@@ -54,9 +54,9 @@ pub(super) fn columns<N: Into<String>>(
     Table { heads: heads.map(str::to_owned).collect(), rows: rows.into_iter().map(row).collect() }
 }
 
-/// Makes a table of what belongs to single runs, such as alerts. If there are several runs, the first column names
-/// them. At most `most` rows of each run are shown. Returns `None` if there are none, and also a sentence about the
-/// rows that are left out, if there are any.
+/// Makes a table of items that each belong to one run, such as alerts, with at most `most` rows per run. If there are
+/// several runs, the first column names the run. Returns the table and a sentence about any rows that were left out, or
+/// `None` if there are no rows.
 pub(super) fn listed(
     sides: &[Side<'_>],
     heads: &[&str],

@@ -1,4 +1,4 @@
-//! The section about staleness: what PBS predicts, beside what was measured.
+//! The section about staleness, which compares the PBS prediction with the measurements.
 
 use ringside_staleness::pbs::{PredictionReport, Quantile, Share};
 
@@ -11,9 +11,9 @@ use ringside_lab::instruments::{CurvePoint, Operations};
 use ringside_lab::plot::{Line, Plot, Point, Points};
 use ringside_lab::words::{duration, length, percent, span, thousands};
 
-/// The times after a write, in milliseconds, between which measured reads are counted together.
+/// The bounds of the table's rows, as milliseconds after a write.
 const EDGES_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
-/// The least number of reads of a point of the chart: the interval of fewer fills it.
+/// The minimum number of reads for a point in the chart. With fewer, its confidence interval would fill the chart.
 const FEW: u64 = 30;
 
 /// Returns the section about staleness.
@@ -122,7 +122,7 @@ fn latencies(
     quantiles.map(row_of).into()
 }
 
-/// Lists what may make a prediction differ from the measurements.
+/// Lists the reasons why a prediction may differ from the measurements.
 fn notes(side: &Side<'_>, names_runs: bool) -> Vec<String> {
     let mut notes = match &side.forecast {
         Ok(forecast) => forecast.caveats.clone(),
@@ -225,8 +225,8 @@ fn last_ms(side: &Side<'_>) -> f64 {
     settled_ms.max(most.map_or(0.0, |point| point.to_ms)).min(10_000.0)
 }
 
-/// Returns the time in milliseconds up to which the axis is nearly linear: a quarter of the time after which half of
-/// the reads that are predicted to be stale at once are fresh.
+/// Returns the time in milliseconds up to which the time axis is nearly linear. It is a quarter of the time that the
+/// predicted share of stale reads takes to halve.
 fn knee_ms(sides: &[Side<'_>]) -> f64 {
     let knee = |side: &Side<'_>| {
         let points = &side.forecast.as_ref().ok()?.figures.p_consistent;

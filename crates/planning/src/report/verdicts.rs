@@ -8,14 +8,14 @@ use ringside_lab::promises::InvariantStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::words::{client_text, count, joined, moment, thousands};
 
-/// The most keys of a run that are listed.
+/// The maximum number of keys that are listed for a run.
 const MOST_KEYS: usize = 20;
 
 /// Returns the section with the verdicts.
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let lists = sides.iter().map(|side| side.lab.invariants_by(&side.verdicts));
     let lists: Vec<Vec<InvariantStatus>> = lists.collect();
-    // Without any request there is no verdict, and a shorter list.
+    // A run without requests has no verdicts, so its list is shorter.
     let longest = lists.iter().max_by_key(|list| list.len()).map(Vec::as_slice).unwrap_or_default();
     let row = |status: &InvariantStatus| {
         let of_run = |list: &Vec<InvariantStatus>| {
@@ -53,7 +53,7 @@ fn summary(side: &Side<'_>) -> String {
     )
 }
 
-/// Lists the keys of a run: first those with a violation, then those without a verdict, and the busiest ones first.
+/// Returns a row for each key: first keys with a violation, then keys without a verdict, each group busiest first.
 fn keys(verdicts: &[Verdict]) -> Vec<Vec<String>> {
     let rank = |it: &Verdict| {
         let is_broken = it.linearizable == Some(false) || it.sessions.iter().any(|it| !it.holds);

@@ -7,13 +7,13 @@ use super::names::{decimal, duration};
 use super::plan::{Condition, Goal, Plan, distinct};
 use super::sli::{Count, Sli};
 
-/// The longest identifier of a dashboard.
+/// The maximum length of a dashboard's UID.
 const LONGEST_UID: usize = 40;
 /// The width of a dashboard, and the height of a panel, in cells.
 const WIDTH: u32 = 24;
 const HEIGHT: u32 = 8;
 
-/// Writes a dashboard with the share of bad events, the limits of the alerts and the error budget of each objective.
+/// Writes a dashboard that shows, for each SLO target, the share of bad events, the alert limits and the error budget.
 pub(super) fn write(plan: &Plan) -> String {
     let mut panels = Vec::new();
     let mut top = 0;
@@ -97,7 +97,7 @@ fn share_panel(plan: &Plan, goal: &Goal, id: usize, top: u32) -> Value {
     })
 }
 
-/// Returns the share of the error budget that is left of the window.
+/// Returns a panel with the share of the error budget that is left over the SLO window.
 fn budget_panel(plan: &Plan, goal: &Goal, id: usize, top: u32) -> Value {
     let window = plan.window();
     let expression = format!("1 - ({}) / {}", share(&goal.sli, &window), decimal(goal.allowed));

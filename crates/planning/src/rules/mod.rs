@@ -24,12 +24,12 @@ use plan::Plan;
 use ringside_lab::Scenario;
 use ringside_staleness::slo::Timescale;
 
-/// The format of exported objectives.
+/// A format in which SLOs can be exported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RulesFormat {
     /// Recording and alert rules for Prometheus, in YAML.
     Prometheus,
-    /// Objectives, indicators and alert policies after `OpenSLO` v1, in YAML.
+    /// SLOs, indicators and alert policies in `OpenSLO` v1, in YAML.
     OpenSlo,
     /// SLOs for Sloth, which generates rules for Prometheus from them, in YAML.
     Sloth,
@@ -38,7 +38,7 @@ pub enum RulesFormat {
 }
 
 impl RulesFormat {
-    /// All formats, in the order of lists.
+    /// All formats, in display order.
     pub const ALL: [Self; 4] = [Self::Prometheus, Self::OpenSlo, Self::Sloth, Self::Grafana];
 
     /// Returns the name of the format.
@@ -63,7 +63,7 @@ impl RulesFormat {
         }
     }
 
-    /// Returns the ending of the format's files, without a dot.
+    /// Returns the file extension, without a dot.
     pub const fn extension(self) -> &'static str {
         match self {
             Self::Prometheus | Self::OpenSlo | Self::Sloth => "yml",
@@ -72,8 +72,8 @@ impl RulesFormat {
     }
 }
 
-/// Returns the text of a file with the objectives of a scenario. On the compressed timescale all its durations are those of
-/// the page's board, 60 times shorter.
+/// Returns the text of a file with a scenario's SLOs. On the compressed timescale, all durations are 60 times shorter,
+/// like the app's compressed SLO windows.
 ///
 /// ```
 /// use ringside_lab::BuiltIn;

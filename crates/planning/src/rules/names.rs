@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
-/// The longest name of an object, after RFC 1123.
+/// The maximum length of an object's name, according to RFC 1123.
 const LONGEST_NAME: usize = 63;
 
-/// Returns a text as a name after RFC 1123: small letters, digits, and single dashes between them. A text without any
-/// letter or digit of ASCII becomes `run`.
+/// Converts a text into an RFC 1123 name: lower-case letters and digits, separated by single dashes. A text without any
+/// ASCII letter or digit becomes `run`.
 pub(super) fn name(text: &str) -> String {
     let lower = text.to_lowercase();
     let words = lower.split(|it: char| !it.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
@@ -14,13 +14,13 @@ pub(super) fn name(text: &str) -> String {
     if name.is_empty() { "run".to_owned() } else { shortened(&name, LONGEST_NAME).to_owned() }
 }
 
-/// Joins two names. If both are too long, the first one is shortened, because the second one tells objects apart.
+/// Joins two names. If the result is too long, the first name is shortened, because the second distinguishes objects.
 pub(super) fn joined(first: &str, second: &str) -> String {
     let room = LONGEST_NAME.saturating_sub(second.len() + 1);
     format!("{}-{second}", shortened(first, room))
 }
 
-/// Returns the beginning of a name, with whole words if it has several.
+/// Truncates a name to at most `most` bytes, at a word boundary if possible.
 fn shortened(name: &str, most: usize) -> &str {
     if name.len() <= most {
         return name;
@@ -80,7 +80,7 @@ pub(super) fn bucket_label(limit_ms: f64) -> String {
     let short = format!("{seconds:e}");
     let (digits, exponent) = short.split_once('e').unwrap_or((&short, "0"));
     match exponent.parse::<i32>() {
-        // The bounds of Go's shortest form.
+        // Go's shortest float format uses an exponent in these ranges.
         Ok(exponent @ (..-4 | 6..)) if seconds > 0.0 => {
             let sign = if exponent < 0 { '-' } else { '+' };
             format!("{digits}e{sign}{:02}", exponent.unsigned_abs())

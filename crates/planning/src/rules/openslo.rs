@@ -9,16 +9,16 @@ use super::sli::{Count, Sli};
 use super::yaml::{Yaml, comment};
 use ringside_lab::words::capital;
 
-/// The only target of notifications, which readers replace by their own.
+/// The only notification target. It is a placeholder that users replace with their own.
 const TARGET: &str = "on-call";
 
-/// The longest title of an object, in characters.
+/// The maximum length of an object's title, in characters.
 const LONGEST_TITLE: usize = 63;
 
 /// A minute, the shortest duration that the format has.
 const MINUTE_MS: u64 = 60_000;
 
-/// Writes the objects, each as a document.
+/// Writes all objects, each as a separate YAML document.
 pub(super) fn write(plan: &Plan) -> String {
     let mut text = comment(
         0,
@@ -74,7 +74,7 @@ fn object(kind: &str, name: &str, title: &str, spec: Vec<(&'static str, Yaml)>) 
     ])
 }
 
-/// Returns an indicator as the ratio of bad events to all.
+/// Returns an SLI object, defined as the ratio of bad events to all events.
 fn indicator(plan: &Plan, sli: &Sli) -> Yaml {
     let metric = |count: &Count| {
         let query = Yaml::Block(count.promql(|metric| format!("sum({metric})")));
@@ -83,7 +83,7 @@ fn indicator(plan: &Plan, sli: &Sli) -> Yaml {
         Yaml::Map(vec![("metricSource", Yaml::Map(source))])
     };
     let ratio = vec![
-        // A write that has not converged moves from one metric to another when it has, and is counted once.
+        // The sum acts as a counter: a write moves from the pending gauge to the histogram when it converges.
         ("counter", Yaml::Plain("true".to_owned())),
         ("bad", metric(&sli.bad)),
         ("total", metric(&sli.events)),
@@ -95,7 +95,7 @@ fn indicator(plan: &Plan, sli: &Sli) -> Yaml {
     object("SLI", &joined(&plan.name, &sli.name), &capital(&sli.bad_events()), spec)
 }
 
-/// Returns an objective, and more of them for alerts whose limit is another one than the target.
+/// Returns the SLO object for a target, plus one object for each alert limit that needs a different SLI.
 fn objectives(plan: &Plan, goal: &Goal) -> Vec<Yaml> {
     let slis = distinct([&goal.sli].into_iter().chain(goal.conditions.iter().map(|it| &it.sli)));
     let objective = |sli: &Sli| {
@@ -176,7 +176,7 @@ fn policy(plan: &Plan, goal: &Goal, condition: &Condition) -> Yaml {
     object("AlertPolicy", &name, &format!("{}: {severity}", goal.words), spec)
 }
 
-/// Writes a duration as the format does: a whole number of one unit, rounded up to minutes.
+/// Formats a duration for `OpenSLO`: a whole number with a single unit, rounded up to minutes.
 fn shorthand(ms: u64) -> String {
     let minutes = ms.div_ceil(MINUTE_MS).max(1);
     let units = [("d", 1_440), ("h", 60), ("m", 1)];

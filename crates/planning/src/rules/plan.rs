@@ -10,29 +10,30 @@ use ringside_lab::instruments::COMPRESSION;
 use ringside_lab::words::{capital, indicator_name, indicator_value, runbook_words};
 use ringside_staleness::slo::Timescale;
 
-/// The objectives of a scenario in two forms.
+/// A scenario's SLO targets in two forms: over Ringside's metrics, and over a production store's metrics.
 #[derive(Clone, Debug)]
 pub(super) struct Plan {
     /// The title of the scenario, on one line.
     pub(super) title: String,
     /// The name of the scenario's rules.
     pub(super) name: String,
+    /// The division of the SLO window into equal parts. The rules are evaluated once per part.
     pub(super) parts: WindowParts,
     pub(super) store: Store,
-    /// The objectives over the metrics of Ringside's instruments.
+    /// The targets over the `ringside_*` metrics, which are a template for instrumenting a store.
     pub(super) measured: Vec<Goal>,
-    /// The objectives over the nearest metrics of the store, as far as it has any.
+    /// The targets over the store's closest metrics. Targets for which the store has no metric are left out.
     pub(super) proxies: Vec<Goal>,
 }
 
-/// An objective as a share of bad events.
+/// One target of an SLO, expressed as an allowed share of bad events.
 #[derive(Clone, Debug)]
 pub(super) struct Goal {
-    /// Its name among the objectives of the scenario: `staleness-age-p95`.
+    /// A name that is unique among the scenario's targets: `staleness-age-p95`.
     pub(super) name: String,
-    /// Its promise in words: `Staleness age, p95: at most 500 ms`.
+    /// The target as text: `Staleness age, p95: at most 500 ms`.
     pub(super) words: String,
-    /// The bad events are those above the target.
+    /// The indicator. An event is bad if it exceeds the target.
     pub(super) sli: Sli,
     /// The share of bad events that the target allows.
     pub(super) allowed: f64,
@@ -46,19 +47,20 @@ pub(super) struct Goal {
 #[derive(Clone, Debug)]
 pub(super) struct Condition {
     pub(super) severity: Severity,
-    /// The bad events are those above the limit of the rule.
+    /// The indicator. An event is bad if it exceeds the alert rule's limit.
     pub(super) sli: Sli,
-    /// The share of bad events that raises no alert.
+    /// The largest share of bad events that raises no alert.
     pub(super) allowed: f64,
     pub(super) lasting: Lasting,
-    /// The least number of events by which a whole window is judged.
+    /// The minimum number of events that a window needs before it is evaluated as a whole.
     pub(super) events_min: u64,
-    /// The least number of the window's parts that break the rule; see [`WindowParts::are_enough`].
+    /// The number of window parts that must exceed the limit to raise the alert; see [`WindowParts::are_enough`].
     pub(super) needed: u64,
 }
 
 impl Plan {
-    /// Plans the rules for a scenario. The texts must be read in English.
+    /// Plans the rules for a scenario. Call it inside `in_english`, because the names are derived from translatable
+    /// texts.
     pub(super) fn new(scenario: &Scenario, store: Store, timescale: Timescale) -> Self {
         let compression = match timescale {
             Timescale::Full => 1.0,
@@ -126,7 +128,7 @@ impl Plan {
 }
 
 impl Goal {
-    /// Returns its name among the objectives of both forms: `staleness-age-p95`, `riak-staleness-age-p95`.
+    /// Returns a name that is unique across both forms: `staleness-age-p95`, `riak-staleness-age-p95`.
     pub(super) fn id(&self, plan: &Plan) -> String {
         match self.sli.misses {
             Some(_) => format!("{}-{}", plan.store.id(), self.name),
@@ -134,7 +136,7 @@ impl Goal {
         }
     }
 
-    /// Converts an objective, over the metrics of Ringside's instruments or of a store.
+    /// Converts an SLO target. It uses the metrics of `store`, or the `ringside_*` metrics if `store` is `None`.
     fn new(name: String, objective: &Objective, parts: WindowParts, store: Option<Store>) -> Self {
         let indicator = objective.indicator;
         let proxy = store.and_then(|store| store.proxy(indicator));
@@ -145,14 +147,14 @@ impl Goal {
             allowed: allowed(indicator, rule.above),
             lasting: rule.lasting,
             events_min: indicator.events_min(),
-            // A rule breaks within its window, or one part after it.
+            // If even a whole window is not enough, the rule needs one more part.
             needed: (1..=parts.count)
                 .find(|number| parts.are_enough(*number, rule.lasting))
                 .unwrap_or(parts.count + 1),
         };
         let warning = condition(objective.warning, Severity::Warning);
         let page = condition(objective.page, Severity::Page);
-        // The limits of a warning and a page can be the same to a store that has no ages.
+        // If a store does not measure ages, both severities may have the same condition.
         let is_same = warning.sli == page.sli
             && warning.allowed.total_cmp(&page.allowed).is_eq()
             && warning.lasting == page.lasting;
@@ -174,7 +176,7 @@ impl Goal {
     }
 }
 
-/// Lists the indicators of some conditions, each once.
+/// Removes duplicate indicators, and keeps their order.
 pub(super) fn distinct<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> {
     let mut distinct: Vec<&Sli> = Vec::new();
     for sli in slis {
@@ -185,7 +187,8 @@ pub(super) fn distinct<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> 
     distinct
 }
 
-/// The limits in milliseconds above which the conditions of a scenario count ages, and times to converge.
+/// Returns the histogram bucket limits that a scenario's alerts need, in milliseconds: first for staleness age, then
+/// for convergence time.
 pub(super) fn limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
     let mut limits = [Vec::new(), Vec::new()];
     for objective in &scenario.slo.objectives {

@@ -62,14 +62,14 @@ pub(super) fn write(plan: &Plan) -> String {
     text
 }
 
-/// Returns a group of rules: the counts of each part of the window, and then the alerts.
+/// Returns a group of rules: first the rules that record counts for each part of the window, then the alerts.
 fn group(plan: &Plan, name: &str, goals: &[Goal]) -> Yaml {
     let slis = distinct(goals.iter().flat_map(|it| &it.conditions).map(|it| &it.sli));
     let mut rules: Vec<Yaml> = slis.into_iter().flat_map(|sli| recordings(plan, sli)).collect();
     for goal in goals {
         for (place, condition) in goal.conditions.iter().enumerate() {
             let mut of_condition = alert_rules(plan, goal, condition).into_iter();
-            // The objective is named above its first rule.
+            // A comment above a target's first rule names the target.
             let first = of_condition.next().map(|rule| {
                 if place == 0 { rule.under(format!("SLO: {}.", goal.words)) } else { rule }
             });
@@ -83,7 +83,8 @@ fn group(plan: &Plan, name: &str, goals: &[Goal]) -> Yaml {
     ])
 }
 
-/// The names of the recorded series: the bad events and all events of a part, and those of the present state.
+/// The names of an indicator's recorded series: the bad events and all events in each part of the window, and the
+/// current values of their gauges, if they have any.
 struct Series {
     bad: String,
     events: String,
@@ -106,7 +107,8 @@ impl Series {
         }
     }
 
-    /// Writes the share of bad events as a query, with the counts of parts in a function.
+    /// Returns a query for the share of bad events. `of_parts` wraps each series of per-part counts, for example in a
+    /// sum over the window.
     fn share(&self, of_parts: impl Fn(&str) -> String) -> String {
         let count = |parts: &str, present: &Option<String>| match present {
             Some(present) => format!("(\n  {}\n  + {present}\n)", of_parts(parts)),
@@ -120,8 +122,8 @@ impl Series {
 /// Returns the rules that record the events of an indicator in each part of the window.
 fn recordings(plan: &Plan, sli: &Sli) -> Vec<Yaml> {
     let part = plan.part();
-    // `increase` would estimate: it leaves out what lies between two of its ranges, and extrapolates the rest. One stale
-    // read in a thousand needs whole counts.
+    // `increase` only estimates: it misses changes between two of its ranges, and extrapolates. Detecting one stale
+    // read in a thousand needs exact counts.
     let growth = |metric: &str| {
         let difference = format!("clamp_min(\n  {metric}\n  - {metric} offset {part}, 0)");
         if metric != SCYLLA_REPAIRS {
@@ -156,13 +158,13 @@ fn recordings(plan: &Plan, sli: &Sli) -> Vec<Yaml> {
     rules
 }
 
-/// Returns the alert of a condition, after the series that it counts.
+/// Returns the alert rule for a condition, preceded by any recording rule that it needs.
 fn alert_rules(plan: &Plan, goal: &Goal, condition: &Condition) -> Vec<Yaml> {
     let series = Series::new(plan, &condition.sli);
     let limit = decimal(condition.allowed);
     let Alert { name, labels, annotations } = alert(plan, goal, condition);
-    // As many samples lie in a range that is half a part shorter than the window, whether a range includes its beginning,
-    // as in Prometheus 2, or not, as in Prometheus 3.
+    // Prometheus 2 includes the start of a range, and Prometheus 3 does not. A range that is half a part shorter than
+    // the window has the same number of samples in both.
     let window = duration(plan.window_ms() - plan.part_ms() / 2);
     let over_window = |series: &str| format!("sum_over_time({series}[{window}])");
     let over_part = |above: &str| format!("{}\n> {above}", series.share(ToOwned::to_owned));

@@ -8,9 +8,9 @@ use super::names::{self, bucket};
 /// A number of events, as sums and differences of metrics.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Count {
-    /// Metrics that never fall, each with its sign.
+    /// The counters, each with its sign.
     pub(super) counters: Vec<(Sign, String)>,
-    /// Metrics of a present state.
+    /// The gauges, each with its sign.
     pub(super) gauges: Vec<(Sign, String)>,
 }
 
@@ -22,13 +22,13 @@ pub(super) enum Sign {
 }
 
 impl Count {
-    /// Counts the sum of some counters.
+    /// Creates the sum of some counters.
     pub(super) fn of(counters: &[&str]) -> Self {
         let counters = counters.iter().map(|it| (Sign::Plus, (*it).to_owned())).collect();
         Self { counters, gauges: Vec::new() }
     }
 
-    /// Counts a whole histogram, or what is above a limit.
+    /// Counts the observations of a histogram that exceed `above_ms`, or all observations if it is `None`.
     fn of_histogram(metric: &str, above_ms: Option<f64>) -> Self {
         let mut count = Self::of(&[&format!("{metric}_count")]);
         let within = above_ms.map(|limit| format!("{metric}_bucket{{{}}}", bucket(limit)));
@@ -36,7 +36,7 @@ impl Count {
         count
     }
 
-    /// Adds the writes that have not converged, or those above a limit.
+    /// Adds the writes that have not converged and are older than `above_ms`, or all of them if it is `None`.
     fn and_pending(mut self, above_ms: Option<f64>) -> Self {
         let pending = |bucket: &str| format!("{PENDING}{{{bucket}}}");
         self.gauges.push((Sign::Plus, pending("le=\"+Inf\"")));
@@ -44,14 +44,14 @@ impl Count {
         self
     }
 
-    /// Writes the count as a query, with each counter in a function. There is no count at all if one of the metrics is
-    /// missing.
+    /// Returns the count as a query, with each counter wrapped by `of_counter`. The query has no result if any metric
+    /// is missing.
     pub(super) fn promql(&self, of_counter: impl Fn(&str) -> String) -> String {
         let counters = self.counters.iter().map(|(sign, metric)| (*sign, of_counter(metric)));
         sum(counters.chain(self.present()))
     }
 
-    /// Writes the part of the present state as a query, or returns `None` if the count has none.
+    /// Returns the sum of the gauges as a query, or `None` if the count has no gauges.
     pub(super) fn promql_of_gauges(&self) -> Option<String> {
         (!self.gauges.is_empty()).then(|| sum(self.present()))
     }
@@ -75,28 +75,30 @@ fn sum(terms: impl Iterator<Item = (Sign, String)>) -> String {
     text
 }
 
-/// The buckets of the writes that have not converged.
+/// The gauge histogram of the writes that have not converged, by age.
 const PENDING: &str = "ringside_writes_pending_age_seconds_bucket";
 
 /// A service level indicator as a share of bad events. That is how a quantile becomes an error budget: p95 of
 /// staleness age is above 500 ms exactly if more than 5% of the reads are more than 500 ms stale.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Sli {
-    /// Its name among those of all stores: `reads-stale-for-500-ms`.
+    /// A name that is unique across all stores: `reads-stale-for-500-ms`.
     pub(super) name: String,
-    /// The subject of its sentence: `reads`.
+    /// The events, as the subject of a sentence: `reads`.
     pub(super) subject: &'static str,
-    /// The predicate of the bad events: `were more than 500 ms stale`.
+    /// The rest of the sentence, which says what makes an event bad: `were more than 500 ms stale`.
     pub(super) were_bad: String,
     /// The bad events.
     pub(super) bad: Count,
+    /// All events.
     pub(super) events: Count,
-    /// The limits of the numbers, if they are not the indicator itself.
+    /// If a store's metric only approximates the indicator, an explanation of what it misses. `None` for the
+    /// `ringside_*` metrics.
     pub(super) misses: Option<&'static str>,
 }
 
 impl Sli {
-    /// Returns the events above a limit of an indicator, over the metrics of Ringside's instruments.
+    /// Creates the SLI over the `ringside_*` metrics, in which an event is bad if it exceeds `limit`.
     pub(super) fn measured(indicator: Indicator, limit: f64) -> Self {
         let (name, subject, were_bad, bad, events) = match indicator {
             Indicator::StaleReadRate => (
@@ -151,12 +153,12 @@ impl Sli {
     }
 }
 
-/// Returns the share of events that an indicator allows above a limit: what is left of its quantile, or the limit
-/// itself if it is a share.
+/// Returns the allowed share of bad events: one minus the indicator's quantile, or `limit` itself if the indicator is a
+/// rate.
 pub(super) fn allowed(indicator: Indicator, limit: f64) -> f64 {
     match indicator {
         Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
-            // The result is the number nearest to the decimal one, to which shares can be equal.
+            // Round away floating-point error, so that a measured share such as 0.05 can equal the result.
             ((1.0 - quantile) * 1e12).round() / 1e12
         }
         Indicator::StaleReadRate | Indicator::LostWrites => limit,

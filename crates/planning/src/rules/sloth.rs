@@ -5,7 +5,7 @@ use super::plan::{Goal, Plan};
 use super::sli::Count;
 use super::yaml::{Yaml, comment};
 
-/// Writes the objectives of both forms.
+/// Writes the SLO targets in both forms.
 pub(super) fn write(plan: &Plan) -> String {
     let mut text = comment(
         0,

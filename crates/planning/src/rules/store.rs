@@ -7,22 +7,22 @@ use super::sli::{Count, Sli};
 
 /// The counter of `ScyllaDB`'s read repairs. It is absent until it is above zero.
 pub(super) const SCYLLA_REPAIRS: &str = "scylla_storage_proxy_coordinator_foreground_read_repairs";
-/// The counter of its reads.
+/// The counter of `ScyllaDB`'s reads.
 pub(super) const SCYLLA_READS: &str = "scylla_storage_proxy_coordinator_read_latency_count";
 
-/// A store that people run. None of them measures staleness, so rules for one use the nearest metrics that it has.
+/// A production store. No such store measures staleness, so its rules use the closest metrics that it has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Store {
-    /// Apache Cassandra, by the names of the JMX exporter's example for it.
+    /// Apache Cassandra, with the metric names from the JMX exporter's example configuration.
     #[default]
     Cassandra,
-    /// `ScyllaDB`, by its own names.
+    /// `ScyllaDB`, with the metric names from its own exporter.
     Scylla,
-    /// Riak KV, by the names of its `/stats`.
+    /// Riak KV, with the metric names from its `/stats` endpoint.
     Riak,
 }
 
-/// The nearest metrics for an indicator.
+/// The store's metrics that best approximate an indicator. The fields correspond to the fields of [`Sli`].
 struct Proxy {
     name: &'static str,
     subject: &'static str,
@@ -33,7 +33,7 @@ struct Proxy {
 }
 
 impl Store {
-    /// All stores, in the order of lists.
+    /// All stores, in display order.
     pub const ALL: [Self; 3] = [Self::Cassandra, Self::Scylla, Self::Riak];
 
     /// Returns the name of the store.
@@ -45,7 +45,7 @@ impl Store {
         }
     }
 
-    /// Describes in a sentence what the store counts in place of staleness.
+    /// Describes in a sentence what the store counts instead of staleness.
     pub fn describe(self) -> &'static str {
         match self {
             Self::Cassandra => text!(
@@ -60,7 +60,7 @@ impl Store {
         }
     }
 
-    /// Returns the name of the store in names of rules and objects.
+    /// Returns the store's identifier, for use in the names of rules and objects.
     pub(super) const fn id(self) -> &'static str {
         match self {
             Self::Cassandra => "cassandra",
@@ -69,7 +69,7 @@ impl Store {
         }
     }
 
-    /// Returns the source of the metrics' names.
+    /// Returns a sentence that says which exporter the metric names come from.
     pub(super) const fn source(self) -> &'static str {
         match self {
             Self::Cassandra => {
@@ -86,7 +86,7 @@ impl Store {
         }
     }
 
-    /// Returns the nearest indicator that the store has, or `None` for lost writes, which leave no trace in it.
+    /// Returns the store's closest approximation of an indicator, or `None` for lost writes, which no store can detect.
     pub(super) fn proxy(self, indicator: Indicator) -> Option<Sli> {
         let proxy = match indicator {
             Indicator::StalenessAge { .. } | Indicator::StaleReadRate => self.stale_reads(),

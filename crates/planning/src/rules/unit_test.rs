@@ -1,4 +1,4 @@
-//! A test of the exported alert rules, made from a run, for `promtool test rules`.
+//! Generates a `promtool test rules` test for the exported alert rules from a run.
 
 use ringside_language::in_english;
 use ringside_staleness::slo::{AlertRule, Lasting, Severity, Slo, WindowParts};
@@ -15,15 +15,15 @@ use ringside_lab::Scenario;
 use ringside_lab::instruments::{COMPRESSION, Metrics, SECOND_US};
 use ringside_staleness::slo::Timescale;
 
-/// The least number of equal steps that are written as one.
+/// The minimum number of equal steps that are abbreviated as `start+stepxcount`.
 const SHORTEST_RUN: usize = 4;
 
-/// A test of a scenario's rules for Prometheus: the metrics of a run, and the alerts that Ringside's own board raised in
-/// it, each at its second.
+/// A test of a scenario's Prometheus rules. It contains the metrics of a run, and expects each alert exactly when
+/// Ringside's own SLO monitor raised it.
 ///
-/// The run is repeated from its beginning. A part of the window is one second of it, so a test of rules for a window of an
-/// hour takes a minute of a run to fill that window, as on the page's board. In the test, each second takes as long as the
-/// part does in the rules.
+/// The run is replayed from its beginning. One second of the run corresponds to one part of the SLO window. So one
+/// minute of the run fills a one-hour window, as with the app's compressed SLO windows. In the test, each second of the
+/// run is stretched to the length of a part.
 ///
 /// ```
 /// use ringside_planning::rules::{RulesTest, Store};
@@ -41,9 +41,9 @@ const SHORTEST_RUN: usize = 4;
 pub struct RulesTest {
     lab: Lab,
     plan: Plan,
-    /// The limits of the buckets of ages, and of times to converge.
+    /// The histogram bucket limits for staleness age, and for convergence time.
     limits_ms: [Vec<f64>; 2],
-    /// The whole seconds of the run.
+    /// The length of the run in whole seconds.
     seconds: u64,
     /// The values of each series, at time zero and at the end of each second.
     samples: Vec<Vec<u64>>,
@@ -52,13 +52,14 @@ pub struct RulesTest {
 }
 
 impl RulesTest {
-    /// Begins the test of a run up to a moment, with the commands that the user has given to it.
+    /// Starts a test that replays a run, including the user's commands, up to `until`. Call [`Self::go_on`] until it
+    /// returns `true`.
     pub fn of(lab: &Lab, until: Instant, store: Store, timescale: Timescale) -> Self {
         let scenario = lab.scenario();
         let plan = in_english(|| Plan::new(scenario, store, timescale));
         let limits_ms = limits_ms(scenario);
         let slo = in_seconds(&scenario.slo, plan.parts);
-        // Objectives have no part in a run, and these are within the same bounds.
+        // The SLO does not affect the run, and the rescaled SLO is as valid as the original.
         let start = lab.begin_in(Scenario { slo, ..scenario.clone() });
         let mut start = start.unwrap_or_else(|_| lab.at_start()).for_interest(Interest::Operations);
         let [ages, convergence] = limits_ms.clone();
@@ -70,13 +71,13 @@ impl RulesTest {
         test
     }
 
-    /// Continues the run for about `most` journal entries, and for a second at most. Returns whether the test is
+    /// Continues the replay for about `most` journal entries, and at most one second. Returns whether the test is
     /// complete.
     pub fn go_on(&mut self, most: u64) -> bool {
         let sampled = self.samples.len() as u64 - 1;
         let end = Instant::from_us(sampled.saturating_add(1).min(self.seconds) * SECOND_US);
         if sampled < self.seconds {
-            // What happens at the end of a second counts for the next one.
+            // Events exactly at the end of a second belong to the next second.
             let last = Instant::from_us(end.as_us() - 1);
             if !self.lab.advance(last, most) {
                 return false;
@@ -96,12 +97,12 @@ impl RulesTest {
         true
     }
 
-    /// Returns the tested share of the run's time, from 0 to 1.
+    /// Returns the share of the run that has been replayed, from 0 to 1.
     pub fn part(&self) -> f64 {
         if self.seconds == 0 { 1.0 } else { self.active.len() as f64 / self.seconds as f64 }
     }
 
-    /// Returns the number of alerts that the board has raised.
+    /// Returns the number of alerts that the SLO monitor has raised so far.
     pub fn raised(&self) -> u64 {
         let begins = |(place, active): (usize, &Vec<bool>)| {
             let before = place.checked_sub(1).map(|before| &self.active[before]);
@@ -112,7 +113,7 @@ impl RulesTest {
         self.active.iter().enumerate().map(begins).sum()
     }
 
-    /// Returns the text of the test, which names the file with the rules: a path that begins at its own folder.
+    /// Returns the text of the test. `rules_file` is the path of the rules, relative to the test's folder.
     pub fn text(&self, rules_file: &str) -> String {
         in_english(|| self.write(rules_file))
     }
@@ -159,7 +160,8 @@ impl RulesTest {
         file
     }
 
-    /// Expects an alert as it was before and after each change, and at the end.
+    /// Returns test cases that check an alert just before and after each change of its state, and at the end of the
+    /// run.
     fn expected_changes(&self, condition: usize, alert: &Alert) -> impl Iterator<Item = Yaml> {
         let is_active = move |second: u64| {
             let place = second.checked_sub(1).and_then(|place| self.active.get(place as usize));
@@ -183,7 +185,8 @@ impl RulesTest {
         })
     }
 
-    /// Expects the number of evaluations at which an alert was active. So it is not active between two changes either.
+    /// Returns a test case that checks at how many evaluations an alert was active. This catches errors between the
+    /// changes.
     fn expected_total(&self, condition: usize, alert: &Alert) -> Yaml {
         let total = self.active.iter().filter(|active| active[condition]).count();
         let sample = Yaml::Map(vec![
@@ -202,7 +205,7 @@ impl RulesTest {
         ])
     }
 
-    /// Returns the time of the end of a second of the run in the test.
+    /// Converts the end of a second of the run into a time in the test.
     fn time(&self, second: u64) -> String {
         duration(second * self.plan.part_ms())
     }
@@ -253,7 +256,7 @@ impl RulesTest {
         sample
     }
 
-    /// Records which alerts are active at the end of the latest second that the board has judged.
+    /// Records which alerts are active at the end of the last second that the SLO monitor has evaluated.
     fn note_alerts(&mut self) {
         let board = self.lab.board(Timescale::Compressed);
         let is_active = |objective: usize, severity: Severity| {
@@ -273,7 +276,8 @@ impl RulesTest {
     }
 }
 
-/// Returns an SLO whose window has parts of one second on a compressed board. An SLO with a window of one hour is one.
+/// Rescales an SLO so that each part of its window lasts one second on the compressed timescale. An SLO with a one-hour
+/// window is unchanged.
 fn in_seconds(slo: &Slo, parts: WindowParts) -> Slo {
     let scaled = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
     let rule = |rule: AlertRule| AlertRule {
@@ -352,7 +356,8 @@ mod tests {
             prop_assert_eq!(expanded(&values(&samples)), expected);
         }
 
-        /// Both boards judge the same parts, so the same number of them must break a rule.
+        /// The original and the rescaled SLO have the same window parts, so a rule needs the same number of parts in
+        /// both.
         #[test]
         fn seconds_stand_for_the_parts_of_any_window(
             window_s in 60..2_592_000_u64,

@@ -2,17 +2,17 @@
 
 use std::fmt::Write as _;
 
-/// The longest line of a comment, in characters.
+/// The maximum width of a comment line, in characters.
 const COMMENT_WIDTH: usize = 100;
 
 /// A value of a YAML document.
 #[derive(Clone, Debug)]
 pub(super) enum Yaml {
-    /// A text, which is quoted if it needs to be.
+    /// A string, which is quoted if necessary.
     Text(String),
-    /// A number or a truth value.
+    /// A number, a boolean, or another value that is written without quotes.
     Plain(String),
-    /// A text in lines of its own. It begins with neither a space nor an empty line.
+    /// A block of several lines. It must not begin with a space or an empty line.
     Block(String),
     List(Vec<Self>),
     /// Keys with their values. The keys need no quotes.
@@ -22,7 +22,7 @@ pub(super) enum Yaml {
 }
 
 impl Yaml {
-    /// Makes a text.
+    /// Creates a string value.
     pub(super) fn text(text: impl Into<String>) -> Self {
         Self::Text(text.into())
     }
@@ -46,7 +46,7 @@ impl Yaml {
         }
     }
 
-    /// Writes a value behind its key or the dash of its item.
+    /// Writes a value after `lead`, which is its key or the dash of its list item.
     fn put(&self, indent: usize, lead: &str, out: &mut String) {
         if let Self::Commented(text, value) = self {
             out.push_str(&comment(indent, text));
@@ -82,7 +82,7 @@ impl Yaml {
     }
 }
 
-/// Writes a comment, with its long lines wrapped. A line that begins with a space is a table's, and stays whole.
+/// Formats a comment, and wraps its long lines. A line that begins with a space is a table row, and is not wrapped.
 pub(super) fn comment(indent: usize, text: &str) -> String {
     let mut out = String::new();
     let mut line = |text: &str| {
@@ -113,8 +113,8 @@ pub(super) fn comment(indent: usize, text: &str) -> String {
     out
 }
 
-/// Writes a text as a scalar: plain if no reader can take it for anything else, and otherwise in quotes. Single quotes need
-/// no escapes, and can't have any.
+/// Formats a string as a scalar. It is left unquoted only if no parser could mistake it for another type. Single quotes
+/// are used for text with double quotes or backslashes, unless a character needs an escape.
 fn scalar(text: &str) -> String {
     const NO_TEXTS: [&str; 9] = ["true", "false", "null", "yes", "no", "on", "off", "y", "n"];
     let is_plain = text.starts_with(|first: char| first.is_ascii_alphabetic())
@@ -142,7 +142,7 @@ fn scalar(text: &str) -> String {
     quoted
 }
 
-/// Whether YAML has no such character, or some of its readers take it for the end of a line.
+/// Whether YAML forbids this character, or some parsers treat it as a line break.
 const fn is_special(letter: char) -> bool {
     matches!(
         letter,

@@ -4,7 +4,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// The most values of one field.
+/// The maximum number of values for one field.
 const MOST_VALUES: usize = 100_000;
 
 /// A field of the scenario that a sweep varies, and the values that it takes, in order.
@@ -25,7 +25,7 @@ pub struct Axis {
     pub values: Vec<String>,
 }
 
-/// The reason why a text is no varied field, as a sentence.
+/// The reason why a text is not a valid axis.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct AxisError(String);

@@ -23,7 +23,7 @@ pub struct Cell {
     pub seed: u64,
     /// The duration of the run, in microseconds of virtual time.
     pub virtual_us: u64,
-    /// The digest of the run's journal, the same as that of `ringside run` with the same settings and seed.
+    /// The digest of the run's journal. `ringside run` gives the same digest for the same settings and seed.
     pub digest: String,
     /// The counts of the run.
     pub tallies: Tallies,
@@ -43,8 +43,7 @@ fn is_zero(count: &u32) -> bool {
 impl Sweep {
     /// Runs a cell from its beginning to its end.
     ///
-    /// `stop` is called again and again during the run. If it returns `true`, the run is abandoned and the
-    /// result is `None`.
+    /// `stop` is called regularly during the run. If it returns `true`, the run is abandoned and the result is `None`.
     ///
     /// # Errors
     ///

@@ -6,7 +6,7 @@ use super::axis::Axis;
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::set;
 
-/// The most combinations of a sweep.
+/// The maximum number of combinations in a sweep.
 const MOST: u32 = 100_000;
 
 /// All combinations of the values of some fields.
@@ -19,7 +19,7 @@ pub struct Grid {
     combinations: u32,
 }
 
-/// The reason why varied fields make no grid.
+/// The reason why the varied fields do not form a valid grid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum GridError {
     /// A field is varied twice.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::cell::Cell;
 use super::plan::{Header, Sweep};
 
-/// One of several equal parts of a sweep, such as `2/4`: every fourth cell, from the second on.
+/// One of several equal shares of a sweep's cells. For example, `2/4` is every fourth cell, starting with the second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Shard {
@@ -18,12 +18,12 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// Whether a cell belongs to this part.
+    /// Whether a cell belongs to this shard.
     pub fn holds(self, cell: u64) -> bool {
         cell % u64::from(self.of) == u64::from(self.part) - 1
     }
 
-    /// Returns the part to which a cell belongs, of the same number of parts.
+    /// Returns the shard that contains a cell, out of the same number of shards.
     #[must_use]
     pub fn holding(self, cell: u64) -> Self {
         // The remainder fits, because the divisor has 32 bits.
@@ -69,45 +69,45 @@ impl fmt::Display for Shard {
     }
 }
 
-/// A line of a part file after the first one.
+/// A line of a shard file, other than a header.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Line {
-    /// A part that the writer of the file was assigned.
+    /// A shard that was assigned to the process that wrote the file.
     Shard(Shard),
     /// A finished cell.
     Cell(Box<Cell>),
 }
 
-/// Finished cells of one sweep, each as its line in a part file.
+/// The finished cells of one sweep, each stored as its line in a shard file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cells {
-    /// The lines by the numbers of their cells, under the header of the program that made them.
+    /// The lines by cell number, grouped by the header of the program version that ran them.
     lines: BTreeMap<String, BTreeMap<u64, String>>,
     shards: Vec<Shard>,
 }
 
-/// The reason why a part file can't be read. The cells read before are unchanged.
+/// The reason why a shard file cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {reason}")]
 pub struct PartError {
-    /// The line at fault, from 1 on.
+    /// The invalid line, counted from 1.
     pub line: usize,
     /// The reason, as a clause.
     pub reason: String,
 }
 
 impl Cells {
-    /// Adds the cells of a part file from its text, header included.
+    /// Adds the cells in the text of a shard file, which must include its header.
     ///
-    /// Several part files may be concatenated in one text, and empty lines are skipped. A last line without a line feed is
-    /// ignored: its writer was stopped before the end of the line.
+    /// Several shard files may be concatenated, and empty lines are skipped. A last line without a line feed is
+    /// ignored, because its writer was interrupted.
     ///
     /// # Errors
     ///
-    /// The line at fault: a missing header or one of another sweep, a line that is neither a cell nor a part,
-    /// a cell that does not belong to the sweep, or a cell that is already known with other results. No cell
-    /// of the text is added then.
+    /// Names the invalid line: a missing header, a header of another sweep, a line that is neither a cell nor a shard,
+    /// a cell that does not belong to the sweep, or a cell that is already known with different results. No cell is
+    /// added in that case.
     pub fn read(&mut self, sweep: &Sweep, text: &str) -> Result<(), PartError> {
         let mut new = Self::default();
         let whole = text.rfind('\n').map_or("", |end| &text[..end]);
@@ -170,12 +170,12 @@ impl Cells {
         }
     }
 
-    /// Returns the line of a cell and the header above it, or `None` if the cell is not finished.
+    /// Returns the header and the line of a cell, or `None` if the cell is not finished.
     fn find(&self, number: u64) -> Option<(&str, &str)> {
         self.lines.iter().find_map(|(header, lines)| Some((&**header, &**lines.get(&number)?)))
     }
 
-    /// Adds a cell that the sweep's own program has finished. Returns its line for the part file, without a line feed.
+    /// Adds a cell that this program has run. Returns its line for the shard file, without a line feed.
     ///
     /// # Errors
     ///
@@ -187,8 +187,8 @@ impl Cells {
         Ok(lines.entry(number).insert_entry(line).into_mut())
     }
 
-    /// Notes an assigned part. Returns its line for the part file, without a line feed, or `None` if the part
-    /// is already noted.
+    /// Records that a shard was assigned. Returns its line for the shard file, without a line feed, or `None` if the
+    /// shard was already recorded.
     pub fn note(&mut self, shard: Shard) -> Option<String> {
         if self.shards.contains(&shard) {
             return None;
@@ -209,7 +209,7 @@ impl Cells {
 
     /// Returns a cell by its number, or `None` if the cell is not finished.
     pub(super) fn get(&self, number: u64) -> Option<Cell> {
-        // Each line was read or written as a cell before.
+        // Parsing succeeds, because every stored line was read or written as a cell.
         parse(self.find(number)?.1)
     }
 
@@ -223,8 +223,8 @@ impl Cells {
         (0..sweep.cells()).filter(|number| !self.has(*number)).collect()
     }
 
-    /// Lists the parts to which the given cells belong, or returns `None` if no part is noted or the noted
-    /// parts are not all of the same number of parts.
+    /// Lists the shards that contain the given cells. Returns `None` if no shard is recorded, or if the recorded shards
+    /// disagree on the number of shards.
     pub fn shards_of(&self, cells: &[u64]) -> Option<Vec<Shard>> {
         let one = *self.shards.first()?;
         let is_one = self.shards.iter().all(|shard| shard.of == one.of);
@@ -234,8 +234,8 @@ impl Cells {
         is_one.then_some(holding)
     }
 
-    /// Returns the text of one part file with all finished cells, in the order of their numbers below the header of each
-    /// program.
+    /// Returns the text of a single shard file with all finished cells. Each program version's cells follow its header,
+    /// sorted by number.
     pub fn text(&self, sweep: &Sweep) -> String {
         let mut shards = self.shards.clone();
         shards.sort_unstable();
@@ -265,7 +265,7 @@ fn parse(line: &str) -> Option<Cell> {
 
 /// Returns the version of the program that a header names.
 fn program_of(header: &str) -> String {
-    // Each header was read or written as one before.
+    // Parsing succeeds, because every stored header was read or written as a header.
     serde_json::from_str::<Header>(header).map(|header| header.program).unwrap_or_default()
 }
 

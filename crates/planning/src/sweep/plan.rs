@@ -11,19 +11,19 @@ use super::grid::{Grid, GridError};
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 
-/// The version of the part-file format that this program reads and writes.
+/// The version of the shard file format that this program reads and writes.
 pub const FORMAT: u32 = 1;
 /// The beginning of a header line.
 const HEADER: &str = "{\"sweep_format\"";
-/// The name of the inputs that make the scenario of a sweep.
+/// How error messages refer to the inputs that define a sweep's scenario.
 const SCENARIO: &str = "the scenario or its --set";
-/// The most cells of a sweep.
+/// The maximum number of cells in a sweep.
 const MOST_CELLS: u64 = 1_000_000;
 
 /// The plan of a sweep.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The version of the program that runs the sweep, which part files name.
+    /// The version of the program that runs the sweep. Shard files record it.
     pub program: String,
     /// The scenario in its JSON form. Its varied fields need not be valid.
     pub scenario: Value,
@@ -31,13 +31,13 @@ pub struct Plan {
     pub vary: Vec<Axis>,
     /// The number of seeds of each combination.
     pub seeds: u32,
-    /// The first seed, which the others follow one by one, or `None` for the scenario's seed.
+    /// The first of the consecutive seeds, or `None` to start at the scenario's seed.
     pub first_seed: Option<u64>,
-    /// The duration of each run, or `None` for that of the scenario.
+    /// The duration of each run, or `None` to use the scenario's duration.
     pub until: Option<Duration>,
     /// The number of trials of a prediction.
     pub trials: u32,
-    /// Whether impossible combinations are left out. Otherwise, a single one makes the plan invalid.
+    /// Whether impossible combinations are left out. Otherwise, any impossible combination makes the plan invalid.
     pub skip_impossible: bool,
 }
 
@@ -45,14 +45,14 @@ pub struct Plan {
 #[derive(Clone, Debug)]
 pub struct Sweep {
     pub(super) header: Header,
-    /// The line of the header.
+    /// The header, serialised as one line.
     line: String,
     grid: Grid,
     rows: Vec<Row>,
     skipped: Vec<Impossible>,
 }
 
-/// The line of a part file before the cells of one program: everything that its runs depend on.
+/// The line of a shard file that precedes the cells of one program version. It has every input that the runs depend on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Header {
@@ -84,14 +84,14 @@ pub struct Row {
 pub struct Impossible {
     /// The combination, such as `cluster.r=3 cluster.n=2`.
     pub combination: String,
-    /// The field at fault, and the reason.
+    /// The invalid field, and the reason.
     pub reason: String,
 }
 
-/// The reason why a plan makes no sweep.
+/// The reason why a plan is invalid.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PlanError {
-    /// The varied fields make no grid.
+    /// The varied fields do not form a valid grid.
     Grid(GridError),
     /// A combination is impossible.
     Impossible {
@@ -153,8 +153,7 @@ impl Sweep {
     ///
     /// # Errors
     ///
-    /// The reason why the plan makes no sweep: the varied field, or the combination with its field, that is
-    /// at fault, or an invalid number of seeds or cells.
+    /// Fails if a varied field or a combination is invalid, or if the number of seeds or cells is out of range.
     pub fn new(plan: Plan) -> Result<Self, PlanError> {
         let Plan { program, scenario, vary, seeds, first_seed, until, trials, skip_impossible } =
             plan;
@@ -180,16 +179,17 @@ impl Sweep {
         Ok(sweep)
     }
 
-    /// Whether a line of a part file is a header. The cells after it belong to its program.
+    /// Whether a line of a shard file is a header. The cells after a header were run by the program version that it
+    /// names.
     pub fn is_header(line: &str) -> bool {
         line.starts_with(HEADER)
     }
 
-    /// Reads a sweep from the header line of a part file.
+    /// Reads a sweep from the header line of a shard file.
     ///
     /// # Errors
     ///
-    /// The reason why the line is no valid header, as a clause.
+    /// The reason why the line is not a valid header, as a clause.
     pub fn from_header(line: &str) -> Result<Self, String> {
         let format = serde_json::from_str::<Value>(line).ok();
         let format = format.as_ref().and_then(|it| it.get("sweep_format")).and_then(Value::as_u64);
@@ -251,7 +251,7 @@ impl Sweep {
         Scenario::from_value(scenario)
     }
 
-    /// Returns the header line of this sweep's part files, without a line feed.
+    /// Returns the header line of this sweep's shard files, without a line feed.
     pub fn header(&self) -> &str {
         &self.line
     }
@@ -261,9 +261,10 @@ impl Sweep {
         &self.header.program
     }
 
-    /// Returns the name of the first input in which another sweep has other runs, or `None` if all runs are the same.
+    /// Returns the name of the first input that makes the runs of two sweeps differ, or `None` if all runs are the
+    /// same.
     ///
-    /// The version of the program, the texts of the scenario, and the way in which it is written do not count.
+    /// The program's version, the scenario's title and description, and the formatting of its JSON are ignored.
     pub fn difference(&self, other: &Self) -> Option<&'static str> {
         let (one, two) = (&self.header, &other.header);
         let combinations =
@@ -287,10 +288,10 @@ impl Sweep {
         self.rows.iter().find_map(|row| self.difference_in(other, row.combination))
     }
 
-    /// Returns the name of the input because of which the runs of a combination differ, if they do.
+    /// Returns the name of the input that makes the runs of one combination differ, if they do.
     fn difference_in(&self, other: &Self, combination: u32) -> Option<&'static str> {
         let (mut one, two) = (self.scenario(combination).ok()?, other.scenario(combination).ok()?);
-        // The seeds are those of the sweeps.
+        // The scenarios' own seeds do not matter, because the sweep replaces them.
         one.seed = two.seed;
         let [until, other_until] = [self, other].map(|sweep| sweep.header.until);
         let lasts_as_long = until.unwrap_or(one.duration) == other_until.unwrap_or(two.duration);
@@ -345,8 +346,8 @@ impl Sweep {
         (ordinal < seeds).then_some(row as u64 * seeds + ordinal)
     }
 
-    /// Whether a cell includes the prediction of its row. One cell of each row does. The seed of that cell
-    /// varies from row to row, so that predictions are spread over the shards.
+    /// Whether a cell includes the prediction for its row. Exactly one cell in each row does. Its seed varies from row
+    /// to row, so that predictions are spread over the shards.
     pub(super) fn predicts(&self, cell: u64) -> bool {
         let seeds = u64::from(self.header.seeds);
         cell % seeds == (cell / seeds) % seeds

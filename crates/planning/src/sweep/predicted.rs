@@ -24,7 +24,7 @@ pub struct Predicted {
 pub struct Figures {
     /// The number of trials.
     pub trials: u32,
-    /// The number of trials in which a read was fresh that began when the write was acknowledged.
+    /// The number of trials in which a read that began right at the write's acknowledgement was fresh.
     pub fresh_at_once: u32,
     /// The time after the acknowledgement from which 99.9% of the reads are fresh.
     pub t_visibility_ns: u64,
@@ -35,7 +35,7 @@ pub struct Figures {
 }
 
 impl Predicted {
-    /// Predicts a run with its present settings, or returns `None` if `stop` returns `true`.
+    /// Makes the prediction for a run's current settings. Returns `None` if `stop` returns `true`.
     pub(super) fn of(lab: &Lab, trials: u32, stop: &dyn Fn() -> bool) -> Option<Self> {
         let model_parameters = match lab.model_parameters() {
             Ok(model_parameters) => model_parameters,

@@ -125,14 +125,14 @@ impl Runs {
     }
 }
 
-/// The unit of a row in a table.
+/// Selects which rows a table has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rows {
-    /// A combination whose cells are all finished.
+    /// One row for each combination whose cells are all finished.
     Finished,
-    /// A combination with at least one finished cell. The column `seeds` has the number of finished cells.
+    /// One row for each combination with at least one finished cell. The column `seeds` counts the finished cells.
     Begun,
-    /// A finished cell.
+    /// One row for each finished cell.
     EachSeed,
 }
 
@@ -182,7 +182,7 @@ fn of_cells<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> Runs {
     runs
 }
 
-/// The name of a column, and the field of a row there.
+/// A field with the name of its column.
 type Named = (&'static str, Field);
 
 /// Returns the fields of a row after its settings and its seed.
@@ -204,7 +204,7 @@ fn figures(row: &Row, runs: &Runs, predicted: Option<&Predicted>) -> Vec<Named> 
     named
 }
 
-/// Returns a quantile in milliseconds of a histogram of times in microseconds.
+/// Returns a quantile of a histogram of microseconds, in milliseconds.
 fn ms(histogram: &Histogram, share: f64) -> Field {
     histogram.quantile(share).map(|us| us as f64 / 1e3).into()
 }

@@ -23,20 +23,20 @@ use thiserror::Error;
 use ringside_lab::scenario::Load;
 pub use stress::profile_of;
 
-/// A workload as the load of a scenario.
+/// A benchmark's workload, converted into the workload settings of a scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Workload {
-    /// Its name: that of a preset, or of the file.
+    /// The name of the preset or the file.
     pub name: String,
-    /// The load. What the workload says nothing about has the default of scenarios: see [`Workload::over`].
+    /// The settings. Anything that the benchmark does not specify has its default value; see [`Workload::over`].
     pub load: Load,
-    /// Sentences on the properties that mean something else here, or nothing.
+    /// Sentences about properties that are ignored here, or that have a different meaning.
     pub notes: Vec<String>,
-    /// The parts of a load that this workload determines, although others may not.
+    /// The optional settings that the benchmark specifies.
     given: Given,
 }
 
-/// The parts of a load that a workload may leave open.
+/// Whether a benchmark specifies each of the optional settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Given {
     rate: bool,
@@ -48,7 +48,7 @@ struct Given {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{}", self.words())]
 pub struct WorkloadError {
-    /// The line at fault, from one, or `None` if it is none in particular.
+    /// The invalid line, counted from 1, or `None` if the error is not about one line.
     pub line: Option<u32>,
     /// The reason, as a clause.
     pub reason: String,
@@ -59,9 +59,9 @@ pub struct WorkloadError {
 pub struct Preset {
     /// The name on the command line.
     pub name: &'static str,
-    /// The name for people, with its operations.
+    /// The display name, with a summary of the operations.
     pub title: Label,
-    /// The properties that distinguish it, as in YCSB's own file.
+    /// The YCSB properties that define the workload, as in YCSB's own file.
     properties: &'static str,
 }
 
@@ -109,7 +109,7 @@ impl Preset {
     }
 }
 
-/// Finds a built-in workload by its name, such as `ycsb-f` or `YCSB F`, or returns `None` if it is the name of none.
+/// Finds a built-in workload by its name, such as `ycsb-f` or `YCSB F`. Returns `None` for an unknown name.
 ///
 /// # Errors
 ///
@@ -123,11 +123,11 @@ pub fn preset(name: &str) -> Option<Result<Workload, WorkloadError>> {
 }
 
 /// Reads a workload from the text of a file: the properties of YCSB's core workload, or the profile and command of
-/// cassandra-stress. Its content shows which.
+/// cassandra-stress. The format is detected from the content.
 ///
 /// # Errors
 ///
-/// The line that is not understood, or that asks for what this store does not have.
+/// Names the line that cannot be parsed, or that needs a feature that this store lacks.
 pub fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
     read_with(name, text, None)
 }
@@ -152,8 +152,8 @@ pub fn read_with(name: &str, text: &str, profile: Option<&str>) -> Result<Worklo
 }
 
 impl Workload {
-    /// Returns this workload as the next load of a run, which has the load `present`. Its rate, its number of clients and
-    /// its number of keys stay, unless the workload determines them.
+    /// Returns the settings to use for a run whose current workload is `present`. The run keeps its rate, its number of
+    /// clients and its number of keys, unless the benchmark specifies them.
     pub fn over(&self, present: &Load) -> Load {
         let Given { rate, clients, keys } = self.given;
         let mut load = self.load.clone();
@@ -175,7 +175,7 @@ impl WorkloadError {
     }
 }
 
-/// Limits a number to the greatest that is possible here, and notes that.
+/// Limits a value to `most`, and adds a note if it was larger.
 fn limited(name: &str, value: f64, most: f64, notes: &mut Vec<String>) -> f64 {
     if value > most {
         notes.push(text!("{name} is {value}, but the maximum here is {most}."));

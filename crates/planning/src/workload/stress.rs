@@ -14,7 +14,7 @@ use ringside_lab::scenario::{Distribution, Load, MOST_CLIENTS, MOST_RATE};
 /// The beginning of a command.
 const COMMAND: &str = "cassandra-stress";
 
-/// A statement of a query.
+/// The kind of statement that a query runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Statement {
     Read,
@@ -22,14 +22,14 @@ enum Statement {
     Delete,
 }
 
-/// A query of the profile, by the first word of its CQL.
+/// A query of the profile, with the first line of its CQL.
 struct Query<'text> {
     line: u32,
-    /// `None` while no CQL was read.
+    /// `None` until the CQL has been read.
     cql: Option<&'text str>,
 }
 
-/// The command with the mix, on one line.
+/// A command that gives the mix of operations, with its continuation lines joined.
 struct Mix {
     line: u32,
     command: String,
@@ -50,7 +50,7 @@ pub fn profile_of(text: &str) -> Option<String> {
     command.split_whitespace().find_map(|word| word.strip_prefix("profile=")).map(str::to_owned)
 }
 
-/// Reads the mix of the last command that has one.
+/// Reads a workload from the last command that gives a mix of operations.
 pub(super) fn read(
     name: &str,
     text: &str,
@@ -101,7 +101,7 @@ pub(super) fn read(
     Ok(Workload { name: name.to_owned(), load, notes, given })
 }
 
-/// Returns the statement of an operation in the ratios.
+/// Returns the kind of statement for an operation that is named in the ratios.
 fn statement(
     operation: &str,
     queries: &SortedMap<&str, Query<'_>>,
@@ -136,7 +136,7 @@ fn statement(
 fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
     let mut queries: SortedMap<&str, Query<'_>> = SortedMap::new();
     let mut is_inside = false;
-    // The indentation of the names, and the latest one.
+    // The indentation of the query names, and the name of the current query.
     let (mut column, mut latest) = (None, "");
     // Whether the CQL begins on the next line.
     let mut is_below = false;
@@ -187,8 +187,9 @@ fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
     Ok(queries)
 }
 
-/// Finds the last command that has ratios, or else the last that implies them: a plain `write` often only fills the table.
-/// A command may go on in further lines. One in a comment counts only if there is no other.
+/// Finds the last command with explicit ratios, or else the last command that implies them. Explicit ratios win because
+/// a plain `write` often only fills the table. A command may continue over several lines. A command in a comment is
+/// used only if there is no other.
 fn last_mix(text: &str) -> Option<Mix> {
     last_mix_among(text, |line| !line.trim_start().starts_with('#'))
         .or_else(|| last_mix_among(text, |_| true))
@@ -207,7 +208,7 @@ fn last_mix_among(text: &str, counts: fn(&str) -> bool) -> Option<Mix> {
             let Some((_, more)) = lines.next() else { break };
             command += more.trim_start_matches(['#', ' ', '\t']).trim_end();
         }
-        // A shell needs marks before brackets, or quotes around them.
+        // Remove the backslashes and quotes that protect parentheses from the shell.
         command.retain(|letter| !matches!(letter, '\\' | '"' | '\''));
         if command.contains("ops(") || command.contains("ratio(") {
             stated = Some(Mix { line, command });
@@ -232,7 +233,7 @@ fn ratios(command: &str) -> Option<(&str, String)> {
     Some((ratios, format!("{before} {rest}")))
 }
 
-/// Reads the options of a command that determine a load, and names the others.
+/// Applies a command's options to `load`, and adds a note that lists the ignored options.
 fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Given, String> {
     let mut given = Given::default();
     let mut without_effect = Vec::new();
@@ -253,7 +254,7 @@ fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Gi
                     given.rate = true;
                 }
             }
-            // A range, as in seq=1..10M and dist=gaussian(1..10M,5), or the one key of dist=fixed(7).
+            // A range, as in seq=1..10M and dist=gaussian(1..10M,5), or a single key, as in dist=fixed(7).
             "seq" | "dist" => {
                 let range = value.rsplit('(').next().unwrap_or_default();
                 let range = range.split([',', ')']).next().unwrap_or_default();

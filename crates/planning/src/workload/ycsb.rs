@@ -12,8 +12,8 @@ use ringside_lab::words::percent;
 /// The exponent of YCSB's Zipf distributions.
 const ZIPF: f64 = 0.99;
 
-/// The share of the most popular of the ten billion items over which YCSB draws its Zipf distribution, before it scatters
-/// them over the keys (`ScrambledZipfianGenerator`).
+/// The share of operations that go to YCSB's most popular item. YCSB draws from a Zipf distribution over ten billion
+/// items, and then scatters the items over the keys (`ScrambledZipfianGenerator`).
 const FIRST_OF_TEN_BILLION: f64 = 1.0 / 26.469_028;
 
 /// The properties that have a meaning here. YCSB and its bindings have many others.
@@ -31,7 +31,7 @@ const READ: [&str; 11] = [
     "updateproportion",
 ];
 
-/// The properties of a file by name. As for YCSB, the last one of a name counts.
+/// A file's properties by name, each with its line number and value. As in YCSB, the last definition wins.
 struct Properties<'text>(BTreeMap<&'text str, (u32, &'text str)>);
 
 impl<'text> Properties<'text> {
@@ -79,7 +79,8 @@ impl<'text> Properties<'text> {
         }
     }
 
-    /// Lists the properties without a meaning here. Refuses another class, scans, and a slip in a name that has one.
+    /// Lists the properties that are ignored here. Fails for another workload class, for scans, and for a name that
+    /// looks like a misspelling of a supported property.
     fn without_effect(&self) -> Result<Vec<&'text str>, WorkloadError> {
         if let Some((line, value)) = self
             .0
@@ -101,7 +102,7 @@ impl<'text> Properties<'text> {
                     && strsim::osa_distance(known, &lower) <= known.len() / 6
             };
             let meant = READ.into_iter().find(is_near);
-            // Forks of YCSB have further operations, which change nothing while their share is zero.
+            // Forks of YCSB add other operations, which are harmless as long as their share is zero.
             let is_share = lower.ends_with("proportion") && !lower.contains('.');
             if meant.is_some() || (is_share && self.number(name, 0.0) != Ok(0.0)) {
                 let reason = text!("{name} is not a property of YCSB\u{2019}s core workload");
@@ -143,14 +144,14 @@ impl<'text> Properties<'text> {
     }
 }
 
-/// Whether a text has a property of a workload outside its comments.
+/// Whether a text sets a supported YCSB property outside its comments.
 pub(super) fn has_property(text: &str) -> bool {
     let mut names =
         text.lines().filter_map(|line| line.trim_start().split(['=', ' ', '\t']).next());
     names.any(|name| READ.contains(&name))
 }
 
-/// Returns the refusal of scans, which are on a line or in a preset.
+/// Returns the error for a workload with scans. `line` is `None` for a preset.
 pub(super) fn no_scans(line: Option<u32>) -> WorkloadError {
     let reason = text!(
         "scans are not supported, because this store hashes its keys and can only read single keys"
@@ -158,7 +159,7 @@ pub(super) fn no_scans(line: Option<u32>) -> WorkloadError {
     WorkloadError { line, reason: reason.to_owned() }
 }
 
-/// Reads the properties of a workload. Those that are missing have YCSB's defaults.
+/// Reads a YCSB workload. Missing properties get YCSB's defaults.
 pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
     let properties = Properties::read(text)?;
     let without_effect = properties.without_effect()?;
@@ -183,10 +184,10 @@ pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
         on: true,
         read_share: reads / (reads + puts),
         modify_share: of_puts(modifies),
-        // The sum of both may be rounded to more than 1.
+        // Rounding could otherwise push the sum of the two shares above 1.
         insert_share: of_puts(inserts).min(1.0 - of_puts(modifies)),
         distribution: properties.distribution()?,
-        // No session owns a key in YCSB.
+        // In YCSB, all clients share all keys.
         shared_keys: true,
         ..Load::default()
     };
@@ -206,7 +207,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
     Ok(Workload { name: name.to_owned(), load, notes, given })
 }
 
-/// Describes how the load differs from the workload in YCSB.
+/// Describes how the workload behaves differently here than in YCSB.
 fn differences(load: &Load, given: Given) -> Vec<String> {
     let empty = if load.read_share < 1.0 {
         text!("All keys are empty at first: a read finds nothing until its key is written.")

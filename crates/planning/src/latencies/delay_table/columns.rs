@@ -8,9 +8,9 @@ use crate::latencies::sheet::{Row, quoted};
 
 /// The names of the four legs, in the order of a table without a header.
 pub(super) const LEGS: [char; 4] = ['w', 'a', 'r', 's'];
-/// Names of columns that sum delays up instead of listing them.
+/// Names of columns that summarise delays instead of listing them.
 const SUMMARIES: [&str; 6] = ["count", "percentile", "quantile", "p50", "mean", "median"];
-/// Further such words, which may also name a column beside whole legs.
+/// More words that suggest a summary. Such a column is ignored if every leg has its own column.
 const LIKELY_SUMMARIES: [&str; 12] = [
     "p95",
     "p99",
@@ -26,11 +26,11 @@ const LIKELY_SUMMARIES: [&str; 12] = [
     "counts",
 ];
 
-/// One column: the legs that it is for, the unit that its name has, and its delays.
+/// One column: its legs, the unit in its name, and its delays.
 pub(super) struct Column {
-    /// Empty for a column without a name, whose cells must be empty too, and for one that is left out.
+    /// Empty if the column is left out, or if it has no name. An unnamed column must have no values.
     pub(super) legs: &'static [char],
-    /// The name of a column that is left out, because it is for no leg.
+    /// The column's name, if the column is left out because it is not for a leg.
     pub(super) left_out: Option<String>,
     pub(super) unit: Option<Unit>,
     pub(super) values_ms: Vec<f64>,
@@ -72,7 +72,7 @@ pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
     }
 }
 
-/// Returns the refusal of a column that sums delays up.
+/// Returns the error message for a summary column.
 fn of_summary(cell: &str) -> String {
     text!(
         "{cell} is a summary column, but a prediction needs each measured delay, one per line",
@@ -80,17 +80,17 @@ fn of_summary(cell: &str) -> String {
     )
 }
 
-/// Whether the name of a column says that it sums times up.
+/// Whether a column's name says that it has summary statistics.
 pub(in crate::latencies) fn is_summary(name: &str) -> bool {
     has_word(name, &SUMMARIES) || has_word(name, &LIKELY_SUMMARIES)
 }
 
-/// Whether the name of a column says that its times are those of one direction.
+/// Whether a column's name says that it has one-way delays.
 pub(in crate::latencies) fn is_one_way(name: &str) -> bool {
     has_word(name, &["oneway", "owd"]) || (has_word(name, &["one"]) && has_word(name, &["way"]))
 }
 
-/// Whether the name of a column says that it has one-way delays, and is more than a unit.
+/// Whether a column's name says "one way", or names specific legs. A bare unit does not count.
 pub(in crate::latencies) fn is_leg(name: &str) -> bool {
     is_one_way(name)
         || column(name).is_some_and(|column| (1..LEGS.len()).contains(&column.legs.len()))
@@ -119,7 +119,7 @@ fn column(cell: &str) -> Option<Column> {
     words.next().is_none().then(|| Column::new(legs, unit))
 }
 
-/// Returns the columns of a table without a header, by its first row.
+/// Infers the columns of a table without a header from its first row.
 pub(super) fn headless(row: &Row) -> Result<Vec<Column>, String> {
     let filled = row.filled().last().map_or(0, |(last, _)| last + 1);
     match (row.width(), filled) {

@@ -23,10 +23,10 @@ use super::{Format, Latencies, Note, Options, Setting, Unit, Unread};
 use columns::{Column, LEGS, headless, named};
 pub(super) use columns::{is_leg, is_one_way, is_summary};
 
-/// The most delays of a table, over all of its columns.
+/// The maximum number of delays in a table, over all of its columns.
 const DELAYS_MAX: u32 = 4_000_000;
 
-/// Whether a header is that of such a table.
+/// Whether these column names are the header of a table of delays.
 pub(super) fn is_header(names: &[String]) -> bool {
     named(names).is_ok()
 }
@@ -35,7 +35,7 @@ pub(super) fn is_header(names: &[String]) -> bool {
 ///
 /// # Errors
 ///
-/// Names the first line at fault, from 1, with the problem; the last line if something is missing.
+/// Names the first invalid line and its problem, or the last line if something is missing.
 pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread> {
     let (mut columns, above) = columns(sheet)?;
     let body = || sheet.rows().skip(above);
@@ -97,7 +97,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread
     Ok(Latencies::of_legs(found, legs, notes))
 }
 
-/// Returns a doubt about four whole delays in each row, since two with decimal commas look the same.
+/// Returns a warning if each row has four integers, because two numbers with decimal commas look the same.
 fn doubt(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
     let is_whole = |row: Row| row.filled().all(|(_, cell)| !cell.contains('.'));
     let is_unclear =
@@ -147,7 +147,7 @@ fn column<'a>(
     }
 }
 
-/// Returns the legs with the delays of the columns.
+/// Builds the four legs from the delays in the columns.
 fn legs(columns: Vec<Column>) -> Result<Legs, String> {
     let mut tables = LEGS.map(|_| Vec::new());
     for column in columns {

@@ -19,20 +19,21 @@ use super::selection::Selection;
 use super::series::{self, Series, What};
 use super::{Format, Latencies, Options, Unit, Unread};
 
-/// A year in seconds. Times so much before the start of a log are offsets from it, as in the Java reader.
+/// A year in seconds. As in the Java reader, a timestamp more than a year before the log's start is an offset.
 const YEAR_S: f64 = 365.0 * 86_400.0;
-/// The comment with which YCSB names the operation of a log in microseconds.
+/// The comment with which YCSB names a log's operation. YCSB records microseconds.
 const YCSB: &str = "[Logging for: ";
-/// The comment of cassandra-stress, which has nanoseconds. scylla-bench writes it too, in any unit.
+/// The comment that cassandra-stress writes. It records nanoseconds. scylla-bench writes the same comment, with any
+/// unit.
 const STRESS: &str = "Logging op latencies for Cassandra Stress";
-/// The comment of jHiccup, which has nanoseconds.
+/// The comment that jHiccup writes. It records nanoseconds.
 const JHICCUP: &str = "[Logged with jHiccup";
-/// The tag that chooses the intervals without one.
+/// The tag that selects the intervals that have no tag.
 const UNTAGGED: &str = "untagged";
-/// The marks between the fields of an interval, also after a spreadsheet has saved it.
+/// The separators between an interval's fields, including those that a spreadsheet may have saved.
 const SEPARATORS: [char; 4] = [',', ' ', ';', '\t'];
 
-/// Whether a line is one of such a log.
+/// Whether a line belongs to an `HdrHistogram` log.
 pub(super) fn is_line(line: &str) -> bool {
     let known = ["[StartTime:", "[BaseTime:", "[Histogram log format", YCSB, STRESS, JHICCUP];
     let is_known = |comment: &str| known.iter().any(|it| comment.starts_with(it));
@@ -61,7 +62,7 @@ struct Interval<'text> {
 impl<'text> Interval<'text> {
     fn read(line: &'text str) -> Option<Self> {
         let mut rest = line.trim().trim_end_matches(SEPARATORS);
-        // Between semicolons or tabs, a comma is a decimal mark.
+        // If the separator is a semicolon or a tab, a comma is a decimal mark.
         let head = rest.find("HIST").map_or(rest, |end| &rest[..end]);
         let separator = [';', '\t'].into_iter().find(|it| head.contains(*it));
         let mut field = || {
@@ -108,14 +109,15 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
 struct Log<'text> {
     options: &'text Options,
     selection: Selection<'text>,
-    /// The start of the log and the time that its intervals count from, in seconds since 1970.
+    /// The start of the log, in seconds since 1970.
     start_s: Option<f64>,
+    /// The time that the intervals' timestamps count from, in seconds since 1970.
     base_s: Option<f64>,
     /// The end of the latest interval, in seconds after the start.
     end_s: f64,
-    /// The comment by which its program is known.
+    /// The comment that identifies the program that wrote the log.
     program: Option<&'static str>,
-    /// The operation of the intervals without a tag. Several logs in one file each name their own.
+    /// The operation of the intervals without a tag. If a file contains several logs, each log names its own operation.
     operation: Option<&'text str>,
     tagged: Vec<Tagged<'text>>,
     /// The index of each tag in `tagged`.
@@ -123,10 +125,10 @@ struct Log<'text> {
     has_tags: bool,
 }
 
-/// The intervals of one tag, or those without one.
+/// The histograms of one tag, or of all intervals without a tag.
 struct Tagged<'text> {
     tag: &'text str,
-    /// The number of each histogram's line, and the histogram.
+    /// Each encoded histogram with its line number.
     histograms: Vec<(u32, &'text str)>,
 }
 
@@ -146,14 +148,14 @@ impl<'text> Log<'text> {
         }
     }
 
-    /// Reads a line, but not its histogram.
+    /// Parses a line, and stores its histogram without decoding it.
     fn read(&mut self, number: u32, line: &'text str) -> Result<(), String> {
         if let Some(comment) = comment(line) {
             self.read_comment(comment);
             return Ok(());
         }
         let Some(Interval { tag, time_s, length_s, histogram }) = Interval::read(line) else {
-            // Words may stand around a log.
+            // A log may be surrounded by other text, which is skipped.
             let start = line.trim_start_matches([' ', '"']);
             let is_begun =
                 start.starts_with("Tag=") || start.starts_with(|it: char| it.is_ascii_digit());
@@ -190,24 +192,24 @@ impl<'text> Log<'text> {
         if let Some(operation) = operation(comment)
             && self.operation.replace(operation).is_some()
         {
-            // The next log has times of its own.
+            // Another log begins here, with its own start time.
             self.start_s = None;
             self.base_s = None;
         }
     }
 
-    /// Whether an interval begins in the chosen part of the log.
+    /// Whether an interval begins in the time range that the user selected. Also updates the log's start and end.
     fn is_chosen(&mut self, time_s: f64, length_s: f64) -> bool {
         let start_s = *self.start_s.get_or_insert(time_s);
         let is_offset = time_s < start_s - YEAR_S;
         let base_s = *self.base_s.get_or_insert(if is_offset { start_s } else { 0.0 });
-        // Logs have milliseconds, which sums of such large numbers miss by a little.
+        // Round to the log's resolution of milliseconds, because adding such large numbers loses precision.
         let offset_s = ((time_s + base_s - start_s) * 1e3).round() / 1e3;
         self.end_s = self.end_s.max(offset_s + length_s);
         self.options.has(offset_s)
     }
 
-    /// Returns the latencies of all tags, by the sums of their histograms.
+    /// Builds the latencies of all tags. `sums` has the summed histograms of each tag.
     fn latencies(self, file: &str, sums: &[Vec<Counts>]) -> Result<Latencies, Unread> {
         let Some(intervals) = self.tagged.iter().map(|it| it.histograms.len() as u64).max() else {
             let end_s = self.end_s;
@@ -258,8 +260,8 @@ impl<'text> Log<'text> {
         Ok(Latencies { is_cassandra, ..reading.measured(&found, file, series, self.options)? })
     }
 
-    /// Whether a tag of cassandra-stress is for the response times (`-rt`) or the waiting times (`-wt`) of operations
-    /// whose service times (`-st`) are there as well. scylla-bench calls them `co-fixed` and `raw`.
+    /// Whether a tag has the response times (`-rt`) or waiting times (`-wt`) of a cassandra-stress operation whose
+    /// service times (`-st`) are also in the log. In scylla-bench, the corresponding tags are `co-fixed` and `raw`.
     fn is_repeated(&self, tag: &str) -> bool {
         let stem = tag.strip_suffix("-rt").or_else(|| tag.strip_suffix("-wt"));
         let service = stem.map(|it| format!("{it}-st"));

@@ -1,4 +1,4 @@
-//! The decoding of a log's histograms in parts, because it takes nearly all of the time of reading a log.
+//! Decodes a log's histograms in parallel batches, because decoding takes nearly all the time of reading a log.
 
 use std::num::NonZero;
 use std::panic::resume_unwind;
@@ -6,24 +6,23 @@ use std::thread::{self, ScopedJoinHandle};
 
 use crate::latencies::hdr_histogram::{Counts, Decoder, join};
 
-/// The most parts of the histograms of a tag, and the fewest histograms of a part.
 const PARTS: usize = 16;
 const LEAST: usize = 1_000;
 
-/// Some histograms of a log. They are decoded independently of the other parts.
+/// A batch of histograms with the same tag. Batches are decoded independently.
 #[derive(Debug)]
 pub(super) struct Part<'text> {
     /// The index of their tag.
     tag: usize,
-    /// The number of each histogram's line, and the histogram.
+    /// Each encoded histogram with its line number.
     histograms: &'text [(u32, &'text str)],
 }
 
-/// The decoded histograms of a part.
+/// The decoded histograms of a batch.
 #[derive(Debug)]
 pub(super) struct Decoded {
     tag: usize,
-    /// The sums, or the first line at fault with the reason.
+    /// The sums, or the number of the first invalid line with the reason.
     sums: Result<Vec<Counts>, (u32, String)>,
 }
 
@@ -39,7 +38,7 @@ impl Part<'_> {
     }
 }
 
-/// Cuts the histograms of all tags into parts.
+/// Splits the histograms of all tags into batches.
 pub(super) fn parts<'text>(
     tags: impl Iterator<Item = &'text [(u32, &'text str)]>,
 ) -> Vec<Part<'text>> {
@@ -50,7 +49,7 @@ pub(super) fn parts<'text>(
     tags.enumerate().flat_map(cut).collect()
 }
 
-/// Decodes the parts of a log, on all cores if the program has threads.
+/// Decodes the batches of a log, on all cores if threads are available.
 pub(super) fn decode(parts: &[Part<'_>]) -> Vec<Decoded> {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     if cores == 1 {
@@ -66,7 +65,7 @@ pub(super) fn decode(parts: &[Part<'_>]) -> Vec<Decoded> {
     })
 }
 
-/// Adds up the parts of each of some tags. Returns the first line at fault if there is one.
+/// Adds up the batches of each tag. Fails with the first invalid line if there is one.
 pub(super) fn sums(tags: usize, decoded: Vec<Decoded>) -> Result<Vec<Vec<Counts>>, (u32, String)> {
     let mut sums: Vec<Vec<Counts>> = (0..tags).map(|_| Vec::new()).collect();
     let mut fault: Option<(u32, String)> = None;

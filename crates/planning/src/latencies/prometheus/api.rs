@@ -1,4 +1,4 @@
-//! Answers of Prometheus's HTTP API to a query for histograms.
+//! Responses of Prometheus's HTTP API to a query for histograms.
 //!
 //! ```text
 //! {"status": "success", "data": {"resultType": "vector", "result": [
@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::{Histogram, Histograms, Latencies, Options, Reading, Unread, latencies, take_quantile};
 use crate::latencies::Bucket;
 
-/// Whether a JSON value is such an answer, its data, or the list of its results.
+/// Whether a JSON value is an API response, its `data` object, or its list of results.
 pub(in crate::latencies) fn is_answer(json: &Value) -> bool {
     json.get("status").is_some() || results(json).is_some_and(|it| !it.is_empty())
 }
@@ -24,8 +24,8 @@ fn results(json: &Value) -> Option<&Vec<Value>> {
     results.iter().all(|it| it.get("metric").is_some()).then_some(results)
 }
 
-/// Reads all histograms of an answer. Of a range of times, the rates of all steps are added up. Counters and
-/// quantiles are those of the last step.
+/// Reads all histograms in a response. For a range query, rates are summed over all steps, while counters and quantiles
+/// are taken from the last step.
 pub(in crate::latencies) fn read(
     file: &str,
     json: &Value,
@@ -99,14 +99,14 @@ fn labels(metric: &Value) -> Vec<(String, String)> {
         .collect()
 }
 
-/// Adds the samples of a result to its histogram, or returns `None` if they are no part of one.
+/// Adds the samples of a result to its histogram. Returns `None` if they are not histogram samples.
 fn add(histogram: &mut Histogram, bound: Option<&str>, samples: &[&Value]) -> Option<()> {
     if samples.first()?.is_object() {
         for sample in samples {
             // A step without operations has no buckets.
             for bucket in sample["buckets"].as_array().into_iter().flatten() {
                 let [from_ms, to_ms, weight] = [1, 2, 3].map(|at| number(&bucket[at]));
-                // The bucket of zero reaches below it.
+                // The zero bucket extends below zero.
                 histogram.native.push(Bucket {
                     from_ms: from_ms?.max(0.0),
                     to_ms: to_ms?.max(0.0),
@@ -133,7 +133,7 @@ fn samples(result: &Value) -> Vec<&Value> {
         .collect()
 }
 
-/// Reads a number, which the API writes as a text.
+/// Parses a number, which the API writes as a string.
 fn number(json: &Value) -> Option<f64> {
     json.as_str()?.parse::<f64>().ok().filter(|number| !number.is_nan())
 }

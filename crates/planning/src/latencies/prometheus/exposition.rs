@@ -13,7 +13,7 @@ use super::{
     Histograms, Labels, Latencies, Options, Reading, Unit, Unread, latencies, take_quantile,
 };
 
-/// The end of the names of buckets.
+/// The suffix of a bucket's metric name.
 const BUCKET: &str = "_bucket";
 
 /// Whether a line is one of this format.
@@ -67,7 +67,8 @@ pub(in crate::latencies) fn read(
     latencies(file, &histograms, true, Reading::default(), options)
 }
 
-/// Reads the rest of a sample's line. Returns its summary, its share and its time, or `None` if it is no quantile.
+/// Parses the part of a sample's line after the metric name. Returns the summary's name and labels, and the quantile's
+/// share and time. Returns `None` if the sample is not a quantile.
 fn quantile(metric: &str, rest: &str) -> Option<((String, Labels), (f64, f64))> {
     let (mut labels, rest) = labels(rest).unwrap_or((Vec::new(), rest));
     let (summary, share) = take_quantile(metric, &mut labels)?;

@@ -1,4 +1,4 @@
-//! Histograms of Prometheus: classic ones, whose buckets are metrics of their own, and native ones; and quantiles.
+//! Reads Prometheus metrics: classic histograms, in which each bucket is a series, native histograms, and summaries.
 
 mod api;
 mod exposition;
@@ -31,15 +31,15 @@ const OPERATIONS: [&str; 11] = [
     "request",
     "verb",
 ];
-/// Words in the names of metrics that are no times of operations.
+/// Words in the name of a metric that does not measure the latency of operations.
 const NO_TIMES: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "cells", "batch"];
 
-/// The label by which `ScyllaDB` tells the requests of clients from its own work, and the beginnings of its values for the
-/// former.
+/// The label by which `ScyllaDB` distinguishes client requests from its own background work.
 const GROUP: &str = "scheduling_group_name";
+/// The prefixes of that label's values for client requests.
 const CLIENT_GROUPS: [&str; 3] = ["statement", "sl:", "service_level"];
 
-/// The relative error of a sum of rates.
+/// The tolerance for rounding errors in a sum of rates.
 const ROUNDING: f64 = 1e-9;
 
 /// The labels of a metric, each with its value.
@@ -50,13 +50,13 @@ type Histograms = BTreeMap<(String, Labels), Histogram>;
 /// One histogram: a metric with one set of labels.
 #[derive(Debug, Default)]
 struct Histogram {
-    /// The upper bounds of classic buckets, each with the number of all times up to it.
+    /// The upper bound and the cumulative count of each classic bucket.
     classic: Vec<(f64, f64)>,
     /// Native buckets, whose bounds are in the unit of the file.
     native: Vec<Bucket>,
     /// The quantiles of a summary.
     quantiles: Percentiles,
-    /// The unit that a comment names.
+    /// The unit from the metric's `# UNIT` comment.
     unit: Option<Unit>,
 }
 
@@ -90,8 +90,8 @@ impl Histogram {
     }
 }
 
-/// Takes the share of a quantile from a sample: from its label `quantile`, or from the end of its name or of its label `name`,
-/// where exporters of JMX write `99thpercentile`. Returns it with the name of its summary.
+/// Extracts a sample's quantile from its `quantile` label, or from the end of its name or `name` label, where JMX
+/// exporters write `99thpercentile`. Removes that label, and returns the summary's name and the quantile from 0 to 1.
 fn take_quantile(metric: &str, labels: &mut Labels) -> Option<(String, f64)> {
     if let Some(at) = labels.iter().position(|(label, _)| label == "quantile") {
         let share = labels.remove(at).1.parse().ok().filter(|it| (0.0..=1.0).contains(it))?;
@@ -105,13 +105,13 @@ fn take_quantile(metric: &str, labels: &mut Labels) -> Option<(String, f64)> {
     named.map_or_else(|| split(metric), |at| split(&labels.remove(at).1))
 }
 
-/// A histogram of times, with what it is of.
+/// A histogram that may be used, with the kind of operation that it measures.
 struct Found<'a> {
     metric: &'a str,
     labels: &'a Labels,
     histogram: &'a Histogram,
     what: What,
-    /// Whether it is of one consistency level, as `Read-QUORUM` is.
+    /// Whether the histogram covers only one consistency level, such as `Read-QUORUM`.
     is_of_level: bool,
 }
 
@@ -139,7 +139,7 @@ impl<'a> Found<'a> {
     }
 
     fn is_of_times(&self) -> bool {
-        // The exporter of JMX may leave the name of a metric in a label.
+        // The JMX exporter may put a metric's name in a label.
         let in_labels =
             self.labels.iter().filter(|(label, _)| label == "name").map(|(_, value)| &**value);
         let mut names = in_labels.chain([self.metric]).map(str::to_lowercase);
@@ -167,7 +167,7 @@ fn latencies(
     let mut found: Vec<Found<'_>> =
         selected.map(|(it, _)| Found::new(it)).filter(Found::is_of_times).collect();
     let count = count!(found.len() as u64, "# histogram", "# histograms");
-    // The same operations may be there several times: buckets say more than quantiles, and all levels more than one.
+    // Several histograms may cover the same operations. Drop those with each drawback in turn, unless all have it.
     let worse: [fn(&Found<'_>) -> bool; 5] = [
         |one| one.what == What::Unknown,
         |one| one.is_summary(),
@@ -181,7 +181,7 @@ fn latencies(
             left_out.extend(found.extract_if(.., |one| is_worse(one)));
         }
     }
-    // Those that are closest to what is used come first.
+    // List first the histograms that were dropped last, because they came closest to being used.
     reading.left_out.extend(left_out.iter().rev().map(|one| distinguished(one, &found)));
     let is_cassandra =
         found.iter().any(|one| has_word(one.metric, &["cassandra", "scylla", "mcac"]));
@@ -191,7 +191,7 @@ fn latencies(
     }
     let mut series = Vec::new();
     for (what, group) in groups {
-        // Two metrics of one kind may count the same operations at two places.
+        // Two metrics of the same kind may count the same operations at different points, so they cannot be summed.
         if group.iter().any(|it| it.metric != group[0].metric) {
             return Err(selection::choose(group.iter().map(|it| it.metric)));
         }
@@ -200,7 +200,7 @@ fn latencies(
         let stated = histogram.unit.or_else(|| Unit::in_name(metric));
         let unit = match stated {
             None if metric.starts_with("scylla_") => options.unit_or(Unit::Microseconds, None)?,
-            // The last letters of a name may be a region, so the user knows better.
+            // A suffix such as `us` may be a region, so the user's unit takes precedence.
             Some(unit) if words(metric).last() == Some(unit.symbol()) => {
                 options.unit_or(unit, None)?
             }
@@ -227,7 +227,7 @@ fn latencies(
     Ok(Latencies { is_cassandra, ..reading.measured(&format, file, series, options)? })
 }
 
-/// Lists the labels in which some histograms differ.
+/// Lists the labels whose values differ within a group of histograms.
 fn differing_labels(group: &[Found<'_>]) -> Vec<String> {
     let mut counts: BTreeMap<&(String, String), usize> = BTreeMap::new();
     for label in group.iter().flat_map(|one| one.labels) {
@@ -237,7 +237,7 @@ fn differing_labels(group: &[Found<'_>]) -> Vec<String> {
     selection::distinct(differing.map(|((label, _), _)| &**label))
 }
 
-/// Names a histogram that is left out: by its metric, or by its own labels if that metric is used too.
+/// Names a histogram that is left out: by its metric, or by its distinguishing labels if that metric is also used.
 fn distinguished(left_out: &Found<'_>, used: &[Found<'_>]) -> String {
     let Some(near) = used.iter().find(|one| one.metric == left_out.metric) else {
         return left_out.metric.to_owned();
@@ -250,7 +250,7 @@ fn distinguished(left_out: &Found<'_>, used: &[Found<'_>]) -> String {
     full("", &own.cloned().collect::<Vec<_>>())
 }
 
-/// Returns the sum of some histograms of one metric, or the only one of its summaries that has times.
+/// Sums a group of histograms of one metric. Summaries cannot be summed, so at most one summary may have data.
 fn distribution(
     group: &[Found<'_>],
     unit_ms: f64,
@@ -273,7 +273,7 @@ fn distribution(
         summaries.extend(summary.map_err(Unread::new)?.map(|it| (found.labels, it)));
     }
     if summaries.len() > 1 {
-        // Quantiles can't be added. Each summary is named by the labels in which they differ.
+        // Quantiles cannot be added, so ask the user to choose. Name each summary by the labels that differ.
         let differs = differing_labels(group);
         let name = |labels: &Labels| {
             let labels = labels.iter().filter(|it| differs.contains(&it.0));

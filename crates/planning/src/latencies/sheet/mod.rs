@@ -11,16 +11,16 @@ use super::{Unit, Unread};
 pub(super) use number::DecimalMark;
 use number::{delay_ms, own_unit};
 
-/// The number of rows among which the header is.
+/// The number of rows at the top of a table that are searched for its header.
 const HEAD: usize = 30;
-/// The beginnings of errors in the cells of spreadsheets, which are no comments.
+/// Spreadsheet error values. They begin with `#`, but are not comments.
 const SHEET_ERRORS: [&str; 7] =
     ["#DIV/0!", "#N/A", "#NAME?", "#NULL!", "#NUM!", "#REF!", "#VALUE!"];
 
 /// A table without its empty lines and comments.
 pub(super) struct Sheet {
     table: String,
-    /// The number of each line in the file.
+    /// For each line of `table`, its line number in the file.
     lines: Vec<u32>,
     pub(super) separator: u8,
     /// The number of the file's last line.
@@ -34,16 +34,16 @@ pub(super) struct Row {
     cells: StringRecord,
 }
 
-/// The names of a table's columns, each with its unit if that stands in a row of its own.
+/// The names of a table's columns. If the units are in a separate row, each unit is appended to its column's name.
 pub(super) struct Header {
     pub(super) line: u32,
     pub(super) names: Vec<String>,
-    /// The number of rows above the first one with numbers.
+    /// The number of rows above the first data row.
     pub(super) rows: usize,
 }
 
 impl Sheet {
-    /// Prepares the first lines of a text. Cells are separated by commas, semicolons, tabs, bars or spaces.
+    /// Prepares up to `most_lines` lines of a text. Cells may be separated by commas, semicolons, tabs, bars or spaces.
     pub(super) fn new(text: &str, most_lines: usize) -> Self {
         let mut filled = (1..)
             .zip(text.lines())
@@ -54,7 +54,7 @@ impl Sheet {
                 (!line.is_empty() && !is_rule && !is_comment(line)).then_some((number, line))
             })
             .peekable();
-        // Excel writes the separator above the table.
+        // Excel may declare the separator in a line such as `sep=;` above the table.
         let named = filled.next_if(|(_, line)| line.len() == 5 && line.starts_with("sep="));
         let head: Vec<&str> = filled.clone().take(HEAD).map(|(_, line)| line).collect();
         let separator =
@@ -77,7 +77,7 @@ impl Sheet {
     pub(super) fn rows(&self) -> impl Iterator<Item = Row> {
         let mut reader = ReaderBuilder::new();
         reader.has_headers(false).flexible(true).delimiter(self.separator);
-        // A text in memory has no errors if rows may differ in length.
+        // Reading cannot fail, because the text is in memory and rows may differ in length.
         let records = reader.from_reader(self.table.as_bytes()).into_records().flatten();
         let row = |cells: StringRecord| {
             let index = cells.position().map_or(0, |position| position.line() - 1);
@@ -86,8 +86,8 @@ impl Sheet {
         records.map(row).filter(|row| row.filled().next().is_some())
     }
 
-    /// Finds a header that a format knows: a row of words above one with numbers. Titles may stand above it, and units
-    /// below it.
+    /// Finds a header that `is_known` accepts. A header is a row of words above a row with numbers. It may have titles
+    /// above it, and a row of units below it.
     pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<Header> {
         let head: Vec<Row> = self.rows().take(HEAD).collect();
         let above = head.iter().take_while(|row| !row.is_numbers()).count();
@@ -106,7 +106,7 @@ impl Sheet {
                 let all = head[names].cells.iter().map(bare).enumerate().map(name);
                 Header { line: head[names].line, names: all.collect(), rows: at + 1 }
             });
-            // The first rows of the table may have no number, because their times are empty.
+            // The first data rows may have empty times and so look like text. The real header is then further up.
             let width = head[at + 1].width();
             let run = (0..at).rev().take_while(|above| !has_number(*above));
             let is_header = |above: &usize| {
@@ -119,36 +119,36 @@ impl Sheet {
                 .map(|above| head[above].to_header(above + 1));
             with_units.into_iter().chain(above).chain([head[at].to_header(at + 1)])
         });
-        // A table may have no rows, or a fault in its first one.
+        // Fall back to the first row, because a table may have no data rows, or an invalid first data row.
         let is_first =
             |row: &&Row| !has_number(0) && head.get(1).is_none_or(|it| it.width() == row.width());
         let first = head.first().filter(is_first).map(|row| row.to_header(1));
         headers.chain(first).find(|header| is_known(&header.names))
     }
 
-    /// Finds a header that a format knows, or else any.
+    /// Finds a header that `is_known` accepts, or else any header.
     pub(super) fn best_header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<Header> {
         self.header(is_known).or_else(|| self.header(|_| true))
     }
 }
 
 impl Row {
-    /// Returns a cell, which is empty behind the end of the row.
+    /// Returns a cell, or an empty string if the row has no such column.
     pub(super) fn cell(&self, column: usize) -> &str {
         self.cells.get(column).map_or("", bare)
     }
 
-    /// The number of cells, the empty ones too.
+    /// Returns the number of cells, including empty cells.
     pub(super) fn width(&self) -> usize {
         self.cells.len()
     }
 
-    /// The cells that are not empty, each with its column.
+    /// Returns the non-empty cells, each with its column index.
     pub(super) fn filled(&self) -> impl Iterator<Item = (usize, &str)> {
         self.cells.iter().map(bare).enumerate().filter(|(_, cell)| !cell.is_empty())
     }
 
-    /// Whether it has nothing but times.
+    /// Whether every non-empty cell is a time.
     pub(super) fn is_numbers(&self) -> bool {
         self.filled().all(|(_, cell)| is_number(cell))
     }
@@ -161,7 +161,8 @@ impl Row {
         }
     }
 
-    /// Reads a time in milliseconds. One without a unit of its own is in `unit`, or is returned as it stands there.
+    /// Parses a cell as a time in milliseconds. A cell without its own unit is in `unit`. If `unit` is `None` too, the
+    /// number is returned unscaled.
     pub(super) fn time_ms(
         &self,
         cell: &str,
@@ -185,21 +186,21 @@ pub(super) fn is_number(cell: &str) -> bool {
         .any(|mark| delay_ms(cell, mark, 1e-6).is_ok())
 }
 
-/// Returns the unit that a cell has behind its number.
+/// Returns the unit that follows the number in a cell.
 pub(super) fn unit_of(cell: &str) -> Option<Unit> {
     own_unit(cell).map(|(_, unit)| unit)
 }
 
-/// Returns the decimal mark of a table: the one with which every cell is a time in the columns that have times.
+/// Detects a table's decimal mark: the mark with which every cell in the latency columns can be parsed.
 pub(super) fn decimal_mark(
     rows: impl Iterator<Item = Row>,
     has_times: impl Fn(usize) -> bool,
 ) -> Result<DecimalMark, Unread> {
-    // The first cells that have no meaning with a point, with a comma, and that have another one with each.
+    // The first cell that parses only with a comma, only with a point, and differently with each.
     let [mut no_point, mut no_comma, mut either] = [const { None }; 3];
     for row in rows {
         for (_, cell) in row.filled().filter(|(column, _)| has_times(*column)) {
-            // Another cell with points alone would tell nothing new, and most tables have only such.
+            // Skip cells that cannot change the result. In most tables, that is nearly every cell.
             if !cell.contains(',')
                 && (no_comma.is_some() && cell.matches('.').count() < 2 || !cell.contains('.'))
             {
@@ -213,7 +214,7 @@ pub(super) fn decimal_mark(
                 [Ok(one), Ok(other)] if one.total_cmp(&other).is_ne() && cell.contains(',') => {
                     &mut either
                 }
-                // A cell without any meaning is refused with its line later.
+                // A cell that parses with neither mark is reported later, with its line.
                 _ => continue,
             };
             first.get_or_insert_with(|| (row.line, quoted(cell)));
@@ -239,14 +240,14 @@ pub(super) fn decimal_mark(
     }
 }
 
-/// Returns a cell without spaces, and without quotes that a space kept from being read as such.
+/// Trims spaces from a cell, and any quotes that the CSV reader kept because a space came before them.
 fn bare(cell: &str) -> &str {
     let cell = cell.trim();
     let quoted = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     quoted.unwrap_or(cell).trim()
 }
 
-/// Returns the refusal of a cell whose column has no name.
+/// Returns the error message for a cell in a column without a name.
 pub(super) fn unnamed(cell: &str) -> String {
     text!("{cell} is in a column without a name: name or remove the column", cell = quoted(cell))
 }

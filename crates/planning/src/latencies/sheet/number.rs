@@ -5,7 +5,7 @@ use ringside_staleness::pbs::Delay;
 
 use crate::latencies::Unit;
 
-/// The mark between the whole number and its fraction. The other one of the two groups thousands.
+/// The decimal separator. The other mark is then the thousands separator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::latencies) enum DecimalMark {
     Point,
@@ -19,7 +19,7 @@ impl DecimalMark {
     }
 }
 
-/// The reason why a cell holds no delay.
+/// The reason why a cell is not a valid delay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NoDelay {
     NoNumber,
@@ -28,7 +28,7 @@ pub(super) enum NoDelay {
 }
 
 impl NoDelay {
-    /// Returns the reason with its cure, as a sentence about the cell.
+    /// Describes the error in `cell`, and how to fix it.
     pub(super) fn words(self, cell: &str) -> String {
         match self {
             Self::NoNumber => {
@@ -50,7 +50,7 @@ pub(super) fn own_unit(cell: &str) -> Option<(&str, Unit)> {
     Some((number, Unit::find(&letters.to_lowercase())?))
 }
 
-/// Reads a delay in milliseconds. `ms` is the length of the unit that a cell without a unit is in.
+/// Parses a delay into milliseconds. `ms` is the unit of a cell that does not have its own.
 pub(super) fn delay_ms(cell: &str, mark: DecimalMark, ms: f64) -> Result<f64, NoDelay> {
     let (text, ms) = own_unit(cell).map_or((cell, ms), |(number, unit)| (number, unit.ms()));
     let value = number(text.trim(), mark).ok_or(NoDelay::NoNumber)? * ms;
@@ -84,9 +84,9 @@ fn number(text: &str, mark: DecimalMark) -> Option<f64> {
         }
     }
     let text = format!("{}.{fraction}", groups.concat());
-    // An exponent stands behind the fraction, or behind the whole number if there is none.
+    // An exponent follows the fraction, or the whole number if there is no fraction.
     let text = if fraction.is_empty() { groups.concat() } else { text };
-    // `inf` and `nan` are numbers for the parser.
+    // Rust's parser would also accept `inf` and `nan`.
     let is_number = text.bytes().all(|it| it.is_ascii_digit() || b".eE+-".contains(&it));
     if is_number { text.parse().ok() } else { None }
 }

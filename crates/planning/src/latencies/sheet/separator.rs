@@ -2,9 +2,9 @@
 
 use crate::latencies::Unit;
 
-/// Finds the separator by the first lines of a table: by its first row with numbers, and the header above it.
+/// Detects the separator from a table's first row with numbers, and the header above that row.
 ///
-/// A comma separates only if the header has one too: behind the name of a single column it is a decimal mark.
+/// A comma is the separator only if the header has a comma too. Below a single column name, it is a decimal mark.
 pub(super) fn find(lines: &[&str]) -> u8 {
     let is_words =
         |line: &str| line.trim_start_matches(['"', ' ', '(', '[']).starts_with(char::is_alphabetic);
@@ -29,13 +29,13 @@ pub(super) fn find(lines: &[&str]) -> u8 {
     })
 }
 
-/// Returns the cells of a line that has spaces between them. A unit belongs to the cell before it, as does `latency`.
+/// Splits a line at spaces. A unit, or the word `latency`, stays with the cell before it.
 pub(super) fn cells(line: &str) -> Vec<String> {
     let mut cells: Vec<String> = Vec::new();
     for word in line.split([' ', '\t']).filter(|word| !word.is_empty()) {
         let lower = word.trim_matches(['(', ')', '[', ']']).to_lowercase();
         let is_unit = |word: &str| Unit::find(word.trim_matches(['(', ')', '[', ']'])).is_some();
-        // The last of the legs is called `s`.
+        // After a single letter, `s` is the name of the last leg, and not the unit.
         let is_leg = |last: &str| {
             lower == "s" && last.len() == 1 && !last.starts_with(|it: char| it.is_ascii_digit())
         };

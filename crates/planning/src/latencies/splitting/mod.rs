@@ -12,8 +12,8 @@ use super::model::{Model, RoundTrips};
 use super::parts::{half, mean, rest};
 use super::{Setting, Unread};
 
-/// Returns the four legs under every assumption that the times of whole round trips and of the replicas' own work allow.
-/// `rtt` is the time of a round trip in the network, if it is known.
+/// Returns one model for each assumption that fits the measurements. `whole` has the times of whole round trips,
+/// `local` has the times of the replicas' local work, and `rtt` is the network's round-trip time.
 ///
 /// The sum of two legs, drawn independently, has the distribution of the measured round trips.
 pub(super) fn models(
@@ -54,7 +54,7 @@ pub(super) fn models(
     let (answer, way) = (Delay::Table(answer_ms.clone()), Delay::Table(half(&writes_ms)));
     let halves = Legs { r: answer.clone(), s: answer.clone(), ..Legs::all(way) };
     all.push(model(text!("W takes as long as A, and R as long as S"), halves));
-    // Writes that are faster than an answer leave no rest, and few times may have none that fits.
+    // Nothing remains for W if writes are faster than an answer, and a small sample may have no solution.
     let is_longer = mean(&writes_ms) > mean(&answer_ms);
     let rest_ms = if is_longer { rest(&writes_ms, &answer_ms) } else { Vec::new() };
     if !rest_ms.is_empty() {
@@ -65,8 +65,8 @@ pub(super) fn models(
     Ok(all)
 }
 
-/// Returns the model in which the network takes half of its round trip in each direction. The rest is the work of a replica:
-/// before a write is acknowledged, and after a read has met the version that it returns.
+/// Returns the model in which the network takes half of `rtt` in each direction. The remaining time is the replica's
+/// work, which comes before a write becomes visible, and after a read has picked its version.
 fn around_network(whole: RoundTrips, rtt: Duration) -> Model {
     let ms = rtt.as_ms() / 2.0;
     let [w, s] = [&whole.writes, &whole.reads].map(|it| Delay::Table(it.shifted(-ms).table()));
