@@ -1,4 +1,4 @@
-//! The search through all states, breadth first.
+//! The breadth-first search through all states.
 
 use std::collections::VecDeque;
 
@@ -10,15 +10,15 @@ use crate::plan::operation_of;
 use crate::state::{Space, State, Step};
 use crate::{MOST_OPERATIONS, Move, Plan, Run, Sent};
 
-/// The bytes that a state takes in the table of all, with the room in which the table grows.
+/// The estimated bytes per state in the table of states, including the table's spare capacity.
 const STATE_BYTES: u64 = 200;
 
-/// The limits of a search. It ends at the first that it reaches.
+/// The limits of a search. The search stops as soon as it reaches either limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The number of states.
+    /// The maximum number of states.
     pub states: u32,
-    /// The memory, as it is estimated from the numbers of states and nodes.
+    /// The maximum memory, estimated from the numbers of states and nodes.
     pub megabytes: u32,
 }
 
@@ -28,53 +28,54 @@ impl Default for Limits {
     }
 }
 
-/// The result of a slice of a search.
+/// The result of one call of [`Explorer::advance`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// There is no news.
+    /// The search is not finished, and has no new outcome to report.
     Searching,
-    /// A new outcome. No later one has a shorter run.
+    /// A shortest run to a new outcome. Outcomes are returned in order of the lengths of their runs.
     Outcome(Run),
-    /// Every state was tried, and every outcome returned.
+    /// Every state has been explored, and every outcome has been returned.
     Exhausted,
-    /// A limit is reached. The outcomes of all runs of up to this many moves were returned.
+    /// The search has reached a limit. The outcomes of all runs with up to this many steps have been returned.
     Stopped(u32),
 }
 
-/// The way to a state.
+/// The parent state and the step by which the search first reached a state.
 #[derive(Debug)]
 struct Origin {
     parent: u32,
     step: Step,
-    /// The set of the places of its messages that need not be delivered next, because another state does that.
+    /// The sleep set, as a bit mask over the state's messages in flight. These messages need not be delivered next,
+    /// because an equivalent interleaving already delivers them.
     asleep: u32,
 }
 
-/// What the clients have seen, and what the disks hold if they are watched.
+/// The observable result of a run: the clients' history, and the contents of the disks if the plan watches them.
 #[derive(Debug, PartialEq, Eq, Hash)]
 struct Outcome {
     history: u32,
-    /// The different copies on the disks, each with whether it is a replica's.
+    /// The IDs of the distinct disk contents, each with whether the disk belongs to a replica of the key.
     copies: SmallVec<[(bool, u32); 4]>,
-    /// Whether the last step has ended an operation. Whether a write is lost depends on the copies at that moment.
+    /// Whether the last step ended an operation. Whether a write is lost depends on the disks at that moment.
     is_at_end: bool,
 }
 
-/// A search through all orders of a plan, in slices.
+/// An incremental search through all interleavings of a plan.
 #[derive(Debug)]
 pub struct Explorer {
     space: Space,
     limits: Limits,
-    /// The states in the order in which they were found, which is that of their depths.
+    /// The states in order of discovery, which is also the order of their depths.
     states: HashTable<State, Origin>,
-    /// The first state whose steps have not been tried.
+    /// The index of the first state that has not been expanded.
     next: usize,
-    /// The number of moves to that state.
+    /// The number of steps from the initial state to `next`.
     depth: u32,
-    /// The first state that lies deeper.
+    /// The index of the first state at the next depth.
     deeper: usize,
     outcomes: HashTable<Outcome, ()>,
-    /// The outcomes that are yet to be returned, each as a state and the step from it.
+    /// The outcomes that have not been returned yet, each as a state and the step from it that reaches the outcome.
     news: VecDeque<(usize, Step)>,
     moves: u64,
 }
@@ -84,7 +85,7 @@ impl Explorer {
     ///
     /// # Panics
     ///
-    /// Panics if the plan has more operations or nodes than it may have, or no node.
+    /// Panics if the plan has more than [`MOST_OPERATIONS`] operations, no nodes, or more than 32 nodes.
     pub fn new(plan: Plan, limits: Limits) -> Self {
         assert!(plan.operations.len() <= MOST_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
         let (space, first) = Space::new(plan);
@@ -94,17 +95,17 @@ impl Explorer {
         Self { space, limits, states, next: 0, depth: 0, deeper: 1, outcomes, news, moves: 0 }
     }
 
-    /// The number of different states so far.
+    /// Returns the number of distinct states found so far.
     pub fn states(&self) -> u32 {
         self.states.len() as u32
     }
 
-    /// The number of moves that were tried so far.
+    /// Returns the number of steps tried so far.
     pub const fn moves(&self) -> u64 {
         self.moves
     }
 
-    /// The length up to which the outcomes of all runs were returned.
+    /// Returns the current depth. The outcomes of all runs with up to this many steps have been returned.
     pub const fn depth(&self) -> u32 {
         self.depth
     }
@@ -114,7 +115,7 @@ impl Explorer {
         u64::from(self.states()) * STATE_BYTES + self.space.parts.bytes()
     }
 
-    /// Searches on until there is news or the depth grows, but in no more than `most` states.
+    /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `most` states.
     pub fn advance(&mut self, most: u32) -> Progress {
         for _ in 0..most {
             if let Some((state, step)) = self.news.pop_front() {
@@ -139,14 +140,14 @@ impl Explorer {
         Progress::Searching
     }
 
-    /// Tries the steps of the next state.
+    /// Tries each step that can follow the next state in the queue.
     fn try_steps(&mut self) {
         let Some((state, &Origin { asleep, .. })) = self.states.get_index(self.next) else {
             return;
         };
         let state = state.clone();
         let places = state.letters.iter().zip(0..32).filter(|(_, place)| asleep >> place & 1 == 1);
-        // The deliveries that no client notices, and that were tried before, here or on the way here.
+        // The deliveries that are invisible to clients and were already tried, in this state or in an ancestor.
         let mut tried: SmallVec<[u32; 8]> = places.map(|(letter, _)| *letter).collect();
         for step in self.space.steps(&state) {
             let letter = if let Step::Deliver(letter) = step { Some(letter) } else { None };
@@ -172,7 +173,7 @@ impl Explorer {
         self.space.parts.letter(letter).to
     }
 
-    /// Takes in the state that a step has led to.
+    /// Adds the state that a step has led to, and records its outcome if that is new.
     fn reach(&mut self, before: &State, state: State, origin: Origin) {
         let ended = self.space.histories.clients(state.history).ended;
         let is_at_end = ended != self.space.histories.clients(before.history).ended;
@@ -180,7 +181,7 @@ impl Explorer {
             self.note_outcome(&state, &origin, true);
         }
         if let Some((index, _, known)) = self.states.get_full_mut(&state) {
-            // A shortest run passes each state at its least depth, so a longer way to it wakes nothing.
+            // A shortest run passes each state at its minimum depth, so a longer path need not shrink the sleep set.
             if index >= self.deeper {
                 known.asleep &= origin.asleep;
             }
@@ -209,7 +210,7 @@ impl Explorer {
         }
     }
 
-    /// Returns the run to a state, with one more step.
+    /// Reconstructs the run that leads to the state at `index` and then takes the step `last`.
     fn run_to(&mut self, mut index: usize, last: Step) -> Run {
         let mut way = vec![(index, last)];
         while index > 0 {
@@ -218,7 +219,7 @@ impl Explorer {
             index = parent as usize;
         }
         let (mut moves, mut history) = (Vec::new(), 0);
-        // Each message so far, with its number as long as it is on its way.
+        // Every message sent so far, with its ID while it is still in flight.
         let mut messages: Vec<(Option<u32>, Sent)> = Vec::new();
         for (parent, step) in way.into_iter().rev() {
             let mut find = |letter: u32, stays: bool| {

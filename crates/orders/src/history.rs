@@ -1,4 +1,4 @@
-//! Histories: the requests and answers that the clients have seen, each kept once and named by a number.
+//! Histories: the requests and answers that the clients have seen. Each history is stored once and has a numeric ID.
 
 use ringside_store::HashTable;
 use ringside_store::version::Context;
@@ -8,9 +8,9 @@ use crate::{Answer, Plan};
 /// The state of the clients after a history.
 #[derive(Clone, Debug)]
 pub(crate) struct Clients {
-    /// The set of the operations that have begun.
+    /// The operations that have begun, as a bit mask.
     pub(crate) begun: u8,
-    /// The set of those that have ended.
+    /// The operations that have ended, as a bit mask.
     pub(crate) ended: u8,
     pub(crate) contexts: Vec<Context>,
     pub(crate) answers: Vec<Option<Answer>>,
@@ -24,7 +24,7 @@ struct Last {
     answer: Option<Answer>,
 }
 
-/// All histories so far. Number zero is the empty one.
+/// All histories found so far. The empty history has ID 0.
 #[derive(Debug)]
 pub(crate) struct Histories(HashTable<Option<Last>, Clients>);
 
@@ -38,7 +38,8 @@ impl Histories {
         &self.0[history as usize]
     }
 
-    /// Returns the history in which an operation begins after another history, or ends with an answer.
+    /// Returns the ID of the history that extends `before` by one event: `operation` ends with `answer`, or begins if
+    /// `answer` is `None`.
     pub(crate) fn after(
         &mut self,
         plan: &Plan,

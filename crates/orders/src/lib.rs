@@ -9,7 +9,7 @@
 //!
 //! # What is left out, and why nothing is lost
 //!
-//! - States that differ only in what [`Node::fingerprint`](ringside_store::Node::fingerprint) leaves out are one state.
+//! - Differences that [`Node::fingerprint`](ringside_store::Node::fingerprint) ignores do not make states distinct.
 //! - Two deliveries to different nodes that no client notices commute: only one of their orders is tried (sleep sets;
 //!   Godefroid, 1996).
 //! - An answer to an operation that its coordinator has already ended has no effect, and is dropped.

@@ -1,6 +1,6 @@
-//! Interns the parts of states (nodes and messages), and caches what a node does with each input.
+//! Interns nodes and messages, so that a state holds only their IDs, and caches each node's response to each input.
 //!
-//! Equal fingerprints are compared byte by byte, so no collision of hashes can merge two states.
+//! Fingerprints are compared byte by byte, so a hash collision cannot merge two states.
 
 use std::hash::{Hash, Hasher};
 
@@ -11,7 +11,7 @@ use smallvec::SmallVec;
 use crate::plan::{operation_of, request_of};
 use crate::{Answer, Plan};
 
-/// The bytes of a fingerprint.
+/// All bytes that a value writes to a hasher. Two values are treated as equal if these bytes are equal.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Fingerprint(Vec<u8>);
 
@@ -33,17 +33,17 @@ impl Hash for Fingerprint {
     }
 }
 
-/// A state of a node.
+/// One distinct state of a node.
 #[derive(Debug)]
 struct Known {
     node: Node,
-    /// The set of the operations that it coordinates.
+    /// The operations that the node is coordinating, as a bit mask.
     open: u8,
-    /// The number of what its disk has of the key.
+    /// The ID of the disk's contents for the key: its versions and hints.
     copy: u32,
 }
 
-/// A message with its ends.
+/// A message with its sender and receiver.
 #[derive(Debug)]
 pub(crate) struct Letter {
     pub(crate) from: NodeId,
@@ -51,11 +51,12 @@ pub(crate) struct Letter {
     pub(crate) message: Message,
 }
 
-/// Something that happens to a node.
+/// An event that a node handles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Input {
-    /// The request of an operation, after a history.
+    /// A client's request: the index of the operation, and the ID of the history so far.
     Request(u8, u32),
+    /// The arrival of the message with this ID.
     Message(u32),
     /// A crash, and whether the disk is lost.
     Crash(bool),
@@ -65,16 +66,17 @@ pub(crate) enum Input {
 /// The effect of an input on a node.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Effect {
-    /// The node afterwards.
+    /// The ID of the node's new state.
     pub(crate) node: u32,
+    /// The IDs of the messages that the node sent.
     pub(crate) sent: SmallVec<[u32; 4]>,
     /// The operations that end, with their answers.
     pub(crate) answers: Vec<(u8, Answer)>,
-    /// Whether a version was written whose time the store compares.
+    /// Whether the node wrote a version whose timestamp the store compares. The clock must then advance.
     pub(crate) takes_time: bool,
 }
 
-/// The nodes and messages of all states so far. The store runs once for each node, input and time.
+/// The nodes and messages of all states found so far. The store's code runs once for each node state, input and time.
 #[derive(Debug, Default)]
 pub(crate) struct Parts {
     nodes: HashTable<Fingerprint, Known>,
@@ -84,7 +86,7 @@ pub(crate) struct Parts {
 }
 
 impl Parts {
-    /// Returns the number of a node.
+    /// Interns a node's state, and returns its ID.
     pub(crate) fn add_node(&mut self, plan: &Plan, node: Node) -> u32 {
         let mut print = Fingerprint(Vec::with_capacity(512));
         node.fingerprint(&plan.key, &mut print);
@@ -105,7 +107,7 @@ impl Parts {
         &self.letters[number as usize]
     }
 
-    /// The number of what a node's disk has of the key.
+    /// Returns the ID of the contents of a node's disk for the key.
     pub(crate) fn copy(&self, node: u32) -> u32 {
         self.nodes[node as usize].copy
     }
@@ -115,7 +117,8 @@ impl Parts {
         self.nodes[node as usize].open != 0
     }
 
-    /// Whether a message answers an operation that its receiver, one of `nodes`, has ended.
+    /// Whether a message answers an operation that its receiver has already ended. `nodes` has the state ID of each
+    /// node.
     pub(crate) fn is_idle(&self, letter: u32, nodes: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
         let Letter { to, message, .. } = self.letter(letter);
@@ -128,7 +131,8 @@ impl Parts {
         self.nodes.len() as u64 * 4_000 + self.effects.len() as u64 * 150
     }
 
-    /// Returns what a node does with an input, some microseconds after the plan's beginning. `contexts` are the clients'.
+    /// Returns the effect of an input on a node, from the cache if possible. `cause` is the node's state ID, the input,
+    /// and the microseconds since the plan began. `contexts` has the context of each client.
     pub(crate) fn effect(
         &mut self,
         plan: &Plan,
@@ -161,13 +165,13 @@ impl Parts {
                 node.handle_message(now, *from, message.clone());
             }
             Input::Crash(is_wiped) => node = node.restarted(now, is_wiped),
-            // Deadlines are no part of a fingerprint: this node may have been found first at any time of any run.
+            // A fingerprint omits deadlines, so this node's deadlines may come from any run. Pass all of them.
             Input::Timeout => {
                 let all = plan.patience.as_us() * (u64::from(plan.faults.timeouts) + 1);
                 node.handle_timeout(plan.now + Duration::from_us(all));
             }
         }
-        // A register's put is named when it begins to read, and again when it writes.
+        // In a register, a put is assigned a dot when its read phase begins, and again when it writes.
         let (mut effect, mut names_write, mut writes) = (Effect::default(), false, false);
         while let Some(output) = node.poll_output() {
             match output {
@@ -189,7 +193,7 @@ impl Parts {
         Effect { node: self.add_node(plan, node), takes_time, ..effect }
     }
 
-    /// Returns the number of a message, or `None` for one of a background task, which never arrives.
+    /// Interns a message, and returns its ID. Returns `None` for a background task's message, which is never delivered.
     fn add_letter(&mut self, letter: Letter) -> Option<u32> {
         let mut print = Fingerprint(Vec::with_capacity(128));
         (letter.from, letter.to).hash(&mut print);

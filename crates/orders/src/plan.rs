@@ -4,31 +4,31 @@ use ringside_store::version::Context;
 use ringside_store::{Duration, Instant, Key, Node, NodeId, Operation, Request, RequestId, Value};
 use serde::{Deserialize, Serialize};
 
-/// The most operations of a plan.
+/// The maximum number of operations in a plan.
 pub const MOST_OPERATIONS: usize = 8;
 
-/// The cluster, the operations and the faults whose orders are tried.
+/// The cluster, the operations and the faults whose interleavings are checked.
 #[derive(Clone, Debug)]
 pub struct Plan {
     /// The nodes by number, at most 32, with no operation in progress.
     pub nodes: Vec<Node>,
-    /// The time at which they are.
+    /// The current time of the nodes.
     pub now: Instant,
     /// The key of all operations.
     pub key: Key,
     /// The replicas of the key.
     pub replicas: Vec<NodeId>,
-    /// What each client has seen of the key.
+    /// Each client's context for the key: the versions that the client has seen.
     pub contexts: Vec<Context>,
-    /// The operations, at most [`MOST_OPERATIONS`]. A client makes its own in this order, one after the other.
+    /// The operations, at most [`MOST_OPERATIONS`]. Each client runs its operations in this order, one at a time.
     pub operations: Vec<Planned>,
     /// The faults that may happen.
     pub faults: Faults,
     /// The time after which coordinators and clients have given up.
     pub patience: Duration,
-    /// The class of each node. The nodes of one class differ in nothing but their names.
+    /// The symmetry class of each node. Nodes of the same class differ only in their names.
     pub classes: Vec<usize>,
-    /// Whether the copies on the disks are part of an outcome. A crash may then lose a disk.
+    /// Whether the contents of the disks are part of an outcome. If so, a crash may also lose a disk.
     pub watches_disks: bool,
 }
 
@@ -52,13 +52,13 @@ pub struct Planned {
 pub enum Through {
     /// Every node.
     Any,
-    /// Every node that has coordinated none so far, if there is one.
+    /// Every node that has not coordinated yet, or every node if all have.
     Another,
     /// This node.
     Node(NodeId),
 }
 
-/// The most faults of each kind in one run.
+/// The maximum number of faults of each kind in one run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Faults {
     /// Messages between nodes that are lost.
@@ -67,7 +67,7 @@ pub struct Faults {
     pub duplicates: u8,
     /// Crashes of a node, each with a restart.
     pub crashes: u8,
-    /// Silences after which every operation in progress has timed out.
+    /// Pauses that are long enough for every operation in progress to time out.
     pub timeouts: u8,
 }
 
@@ -83,17 +83,18 @@ impl Plan {
         }
     }
 
-    /// Returns the set of the operations that must have ended before one begins.
+    /// Returns the operations that must end before `operation` begins, as a bit mask.
     pub(crate) fn before(&self, operation: usize) -> u8 {
         let own = &self.operations[operation];
         let counts = |earlier: &usize| own.waits || self.operations[*earlier].client == own.client;
         (0..operation).filter(counts).fold(0, |set, earlier| set | 1 << earlier)
     }
 
-    /// Lists the nodes that may coordinate an operation, given the set of those that have coordinated.
+    /// Lists the nodes that may coordinate an operation. `used` is the bit mask of the nodes that have already
+    /// coordinated.
     pub(crate) fn coordinators(&self, operation: usize, used: u32) -> impl Iterator<Item = NodeId> {
         let unused = || (0..self.nodes.len()).filter(|node| used >> node & 1 == 0);
-        // The first unused node of a class stands for the others.
+        // The first unused node of a class represents the whole class.
         let is_first = |node: &usize| {
             unused().find(|other| self.classes[*other] == self.classes[*node]) == Some(*node)
         };
@@ -107,12 +108,12 @@ impl Plan {
     }
 }
 
-/// Returns the request of an operation, which no earlier request of the nodes has had.
+/// Returns the request ID for an operation. The ID is too large to clash with the nodes' earlier requests.
 pub(crate) const fn request_of(operation: u8) -> RequestId {
     RequestId(1 << 40 | operation as u64)
 }
 
-/// Returns the operation of a request.
+/// Returns the index of the operation that has this request ID.
 pub(crate) const fn operation_of(request: RequestId) -> u8 {
     request.0 as u8
 }

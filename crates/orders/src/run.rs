@@ -8,9 +8,9 @@ use ringside_store::{MessageKind, NodeId, Response};
 /// A shortest run to an outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The moves.
+    /// The steps, in order.
     pub moves: Vec<Move>,
-    /// The answer to each operation of the plan after them, or `None` if it has none yet.
+    /// The answer to each operation of the plan after the last step, or `None` if the operation has not ended.
     pub answers: Vec<Option<Answer>>,
 }
 
@@ -26,7 +26,7 @@ pub enum Move {
     },
     /// A message arrives.
     Deliver(Sent),
-    /// A copy of a message arrives, and the message stays on its way.
+    /// A duplicate of a message arrives, and the original stays in flight.
     Duplicate(Sent),
     /// A message is lost.
     Lose(Sent),
@@ -52,16 +52,16 @@ pub struct Sent {
     pub kind: MessageKind,
     /// The index of its operation.
     pub operation: usize,
-    /// The number of earlier messages of the run that equal it in all of these.
+    /// The number of earlier messages in the run with the same sender, receiver, kind and operation.
     pub earlier: usize,
 }
 
-/// What a client learns from an operation.
+/// The result of an operation, as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// The versions that it read, or the one that it wrote.
+    /// The versions that the operation read, or the version that it wrote.
     Versions(Siblings),
-    /// The operation has failed, or the client has given it up.
+    /// The operation failed, or the client timed out.
     Failed,
 }
 

@@ -9,18 +9,18 @@ use crate::history::Histories;
 use crate::parts::{Input, Parts};
 use crate::{Answer, Faults, Plan};
 
-/// A state, in numbers of its parts.
+/// A state of the cluster and its clients. The history, the nodes and the messages are stored as interned IDs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct State {
     pub(crate) history: u32,
     /// The faults that may still happen.
     faults: Faults,
-    /// The set of the nodes that have coordinated.
+    /// The nodes that have coordinated an operation, as a bit mask.
     used: u32,
     /// The microseconds since the plan's beginning.
     pub(crate) time: u64,
     pub(crate) nodes: SmallVec<[u32; 4]>,
-    /// The messages on their way, ascending.
+    /// The IDs of the messages in flight, sorted.
     pub(crate) letters: SmallVec<[u32; 8]>,
 }
 
@@ -31,7 +31,7 @@ impl Hash for State {
     }
 }
 
-/// A move, in numbers of parts.
+/// The compact form of a [`Move`](crate::Move), which refers to a message by its interned ID.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Step {
     Begin(u8, NodeId),
@@ -42,7 +42,7 @@ pub(crate) enum Step {
     Timeout,
 }
 
-/// A plan with the parts of its states.
+/// The state space of a plan, with the interned nodes, messages and histories that its states refer to.
 #[derive(Debug)]
 pub(crate) struct Space {
     pub(crate) plan: Plan,
@@ -53,7 +53,7 @@ pub(crate) struct Space {
 }
 
 impl Space {
-    /// Returns the space of a plan, and its first state.
+    /// Returns the state space of a plan, and its initial state.
     pub(crate) fn new(plan: Plan) -> (Self, State) {
         let mut parts = Parts::default();
         let nodes = plan.nodes.iter().map(|node| parts.add_node(&plan, node.clone())).collect();
@@ -121,7 +121,7 @@ impl Space {
         next
     }
 
-    /// Lets every coordinator give up, and then every client whose coordinator has crashed.
+    /// Times out every coordinator, and then every client whose coordinator has crashed.
     fn time_out(&mut self, state: &mut State) {
         state.faults.timeouts -= 1;
         state.time += self.plan.patience.as_us();

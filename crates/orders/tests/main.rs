@@ -56,7 +56,7 @@ fn plan(quorum: Quorum, settings: &Settings, operations: &[&str], faults: Faults
     }
 }
 
-/// Returns the explorer's outcomes, each run of which the naive one has repeated to the same answers.
+/// Returns the explorer's outcomes, after checking that the naive explorer replays each run with the same answers.
 fn explored(plan: &Plan) -> Outcomes {
     let (mut explorer, mut outcomes) =
         (Explorer::new(plan.clone(), Limits::default()), BTreeMap::new());
@@ -87,7 +87,7 @@ fn quorums(most: u16) -> impl Iterator<Item = Quorum> {
     (1..=most).flat_map(sizes)
 }
 
-/// Compares the two for every N, R and W up to some N, with and without a loss.
+/// Compares the two explorers for every N, R and W up to a maximum N, with and without a lost message.
 fn agree_up_to(n: u16, operations: &[&str], watches_disks: bool) {
     for (quorum, losses) in quorums(n).flat_map(|it| [(it, 0), (it, 1)]) {
         let plan =

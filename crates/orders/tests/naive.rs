@@ -8,7 +8,7 @@ use ringside_orders::{Answer, Move, Plan, Sent};
 use ringside_store::version::{Context, Siblings};
 use ringside_store::{Duration, Event, Instant, Message, Node, NodeId, Output, RequestId};
 
-/// The fewest moves to each outcome, which is written without the names of nodes.
+/// The minimum number of steps to each outcome. An outcome is written without the names of nodes.
 pub(crate) type Outcomes = BTreeMap<String, usize>;
 
 /// A state.
@@ -16,7 +16,7 @@ pub(crate) type Outcomes = BTreeMap<String, usize>;
 pub(crate) struct Naive {
     nodes: Vec<Rc<Node>>,
     now: Instant,
-    /// Every message so far, with its content while it is on its way.
+    /// Every message sent so far, with its content while it is in flight.
     messages: Vec<(Sent, Option<Rc<Message>>)>,
     contexts: Vec<Context>,
     /// The operations as they begin and end.
