@@ -24,7 +24,8 @@ pub use sorting::{sort_by, sort_by_key, sort_few, sort_few_by_key};
 
 use std::ops::{Bound, Range, RangeBounds};
 
-/// Returns the indices whose keys lie within `bounds`, given the partition point of a condition on keys.
+/// Returns the range of indices whose keys lie within `bounds`. `partition_point` returns the index of the first key
+/// that does not satisfy a predicate.
 fn indices<Q: Ord + ?Sized>(
     bounds: &impl RangeBounds<Q>,
     length: usize,

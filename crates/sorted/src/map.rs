@@ -10,7 +10,7 @@ use serde::{Serialize, Serializer};
 
 use crate::indices;
 
-/// A map whose entries stand in a vector, in the order of their keys.
+/// A map that stores its entries in a vector, sorted by key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SortedMap<K, V> {
     entries: Vec<(K, V)>,
@@ -19,7 +19,7 @@ pub struct SortedMap<K, V> {
 /// An iterator over the entries of a map.
 pub type Iter<'a, K, V> = Map<slice::Iter<'a, (K, V)>, fn(&'a (K, V)) -> (&'a K, &'a V)>;
 
-/// An iterator over the entries of a map, whose values can be changed.
+/// An iterator over the entries of a map, with mutable references to the values.
 pub type IterMut<'a, K, V> =
     Map<slice::IterMut<'a, (K, V)>, fn(&'a mut (K, V)) -> (&'a K, &'a mut V)>;
 
@@ -49,7 +49,7 @@ impl<K, V> SortedMap<K, V> {
         self.entries.iter().map(|(key, value)| (key, value))
     }
 
-    /// Iterates over the entries, whose values can be changed.
+    /// Iterates over the entries, with mutable references to the values.
     pub fn iter_mut(&mut self) -> IterMut<'_, K, V> {
         self.entries.iter_mut().map(|(key, value)| (&*key, value))
     }
@@ -64,7 +64,7 @@ impl<K, V> SortedMap<K, V> {
         self.entries.iter().map(|(_, value)| value)
     }
 
-    /// Iterates over the values, which can be changed.
+    /// Iterates over mutable references to the values.
     pub fn values_mut(&mut self) -> impl DoubleEndedIterator<Item = &mut V> + ExactSizeIterator {
         self.entries.iter_mut().map(|(_, value)| value)
     }
@@ -79,22 +79,22 @@ impl<K, V> SortedMap<K, V> {
         self.entries.into_iter().map(|(_, value)| value)
     }
 
-    /// Returns the entry of the least key.
+    /// Returns the entry with the smallest key.
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
         self.entries.first().map(|(key, value)| (key, value))
     }
 
-    /// Returns the entry of the greatest key.
+    /// Returns the entry with the largest key.
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
         self.entries.last().map(|(key, value)| (key, value))
     }
 
-    /// Removes and returns the entry of the least key.
+    /// Removes and returns the entry with the smallest key.
     pub fn pop_first(&mut self) -> Option<(K, V)> {
         (!self.is_empty()).then(|| self.entries.remove(0))
     }
 
-    /// Removes and returns the entry of the greatest key.
+    /// Removes and returns the entry with the largest key.
     pub fn pop_last(&mut self) -> Option<(K, V)> {
         self.entries.pop()
     }
@@ -106,7 +106,7 @@ impl<K, V> SortedMap<K, V> {
 }
 
 impl<K: Ord, V> SortedMap<K, V> {
-    /// Returns the index of a key, or of the place to insert it at.
+    /// Returns `Ok` with the index of a key, or `Err` with the index at which to insert the key.
     fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
@@ -123,7 +123,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         Some(&self.entries[index].1)
     }
 
-    /// Returns the value of a key, which can be changed.
+    /// Returns a mutable reference to the value of a key.
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
@@ -132,7 +132,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         Some(&mut self.entries[index].1)
     }
 
-    /// Whether the map has a key.
+    /// Whether the map contains this key.
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
@@ -140,7 +140,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         self.find(key).is_ok()
     }
 
-    /// Sets the value of a key, and returns the previous one.
+    /// Sets the value of a key, and returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.find(&key) {
             Ok(index) => Some(std::mem::replace(&mut self.entries[index].1, value)),
@@ -168,7 +168,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         Some(self.entries.remove(index))
     }
 
-    /// Returns the place of a key, to read, change or insert its value.
+    /// Returns the entry for a key, through which its value can be read, changed or inserted.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         Entry { found: self.find(&key), key, map: self }
     }
@@ -181,7 +181,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         self.entries[self.within(&bounds)].iter().map(|(key, value)| (key, value))
     }
 
-    /// Iterates over the entries whose keys lie within bounds. Their values can be changed.
+    /// Iterates over the entries whose keys lie within bounds, with mutable references to the values.
     pub fn range_mut<Q: Ord + ?Sized>(
         &mut self,
         bounds: impl RangeBounds<Q>,
@@ -205,7 +205,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     }
 }
 
-/// The place of a key in a map.
+/// An occupied or vacant entry of a map.
 #[derive(Debug)]
 pub struct Entry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
@@ -214,7 +214,7 @@ pub struct Entry<'a, K, V> {
 }
 
 impl<'a, K, V> Entry<'a, K, V> {
-    /// Returns the value, after inserting that of `default` if there is none.
+    /// Returns the value. If the entry is vacant, first inserts the result of `default`.
     pub fn or_insert_with(self, default: impl FnOnce() -> V) -> &'a mut V {
         let (Ok(index) | Err(index)) = self.found;
         if self.found.is_err() {
@@ -223,12 +223,12 @@ impl<'a, K, V> Entry<'a, K, V> {
         &mut self.map.entries[index].1
     }
 
-    /// Returns the value, after inserting `default` if there is none.
+    /// Returns the value. If the entry is vacant, first inserts `default`.
     pub fn or_insert(self, default: V) -> &'a mut V {
         self.or_insert_with(|| default)
     }
 
-    /// Returns the value, after inserting the default one if there is none.
+    /// Returns the value. If the entry is vacant, first inserts the default value.
     pub fn or_default(self) -> &'a mut V
     where
         V: Default,

@@ -8,7 +8,7 @@ use serde::{Serialize, Serializer};
 
 use crate::indices;
 
-/// A set whose items stand in a vector, in order.
+/// A set that stores its items in a sorted vector.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SortedSet<T> {
     items: Vec<T>,
@@ -40,17 +40,17 @@ impl<T> SortedSet<T> {
         self.items.iter()
     }
 
-    /// Returns the least item.
+    /// Returns the smallest item.
     pub fn first(&self) -> Option<&T> {
         self.items.first()
     }
 
-    /// Returns the greatest item.
+    /// Returns the largest item.
     pub fn last(&self) -> Option<&T> {
         self.items.last()
     }
 
-    /// Removes and returns the least item.
+    /// Removes and returns the smallest item.
     pub fn pop_first(&mut self) -> Option<T> {
         (!self.is_empty()).then(|| self.items.remove(0))
     }
@@ -62,7 +62,7 @@ impl<T> SortedSet<T> {
 }
 
 impl<T: Ord> SortedSet<T> {
-    /// Creates a set from any number of items, by one sort. `collect` inserts them one by one.
+    /// Creates a set with a single sort. For many items this is faster than `collect`, which inserts them one by one.
     pub fn of_many(items: impl IntoIterator<Item = T>) -> Self {
         let mut items: Vec<T> = items.into_iter().collect();
         crate::sort_by(&mut items, Ord::cmp);
@@ -70,7 +70,7 @@ impl<T: Ord> SortedSet<T> {
         Self { items }
     }
 
-    /// Whether the set has an item.
+    /// Whether the set contains this item.
     pub fn contains<Q: Ord + ?Sized>(&self, item: &Q) -> bool
     where
         T: Borrow<Q>,

@@ -21,7 +21,7 @@ pub fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 pub fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     let mut order = order(items.len(), &|one, other| compare(&items[one], &items[other]));
     for place in 0..items.len() {
-        // An item that was swapped away is where the one of its place came from.
+        // If an earlier swap moved the item away, follow the chain of swaps to its current index.
         let mut from = order[place];
         while from < place {
             from = order[from];
