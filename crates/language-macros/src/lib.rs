@@ -10,7 +10,7 @@ use syn::{Expr, Ident, LitStr, Token, parse_macro_input};
 
 use template::{Name, Place};
 
-/// Returns a text in the language of the page: `text!("Copy link")`, `text!("{node} is down")`.
+/// Returns a text in the reader's language: `text!("Copy link")`, `text!("{node} is down")`.
 #[proc_macro]
 pub fn text(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
     expanded(parse_macro_input!(input as Text).expand())
@@ -32,7 +32,7 @@ fn expanded(tokens: syn::Result<TokenStream>) -> proc_macro::TokenStream {
     tokens.unwrap_or_else(syn::Error::into_compile_error).into()
 }
 
-/// A text of the catalogue: `"text"`, or `"text" in "context"`.
+/// An entry of the translation catalogue: `"text"`, or `"text" in "context"`.
 struct Entry {
     english: LitStr,
     context: Option<LitStr>,
@@ -47,7 +47,7 @@ impl Parse for Entry {
 }
 
 impl Entry {
-    /// The name of the text in the files of the languages.
+    /// Returns the key of the text in the translation files.
     fn key(&self) -> String {
         let text = self.english.value();
         self.context.as_ref().map_or_else(|| text.clone(), |it| format!("{text} [{}]", it.value()))
@@ -124,7 +124,7 @@ impl Count {
     }
 }
 
-/// Arguments as those of `format!`: first those without a name.
+/// Arguments as in `format!`: positional arguments first, then named arguments.
 struct Arguments {
     given: Vec<(Option<Ident>, Expr)>,
 }
@@ -154,7 +154,7 @@ impl Parse for Arguments {
 }
 
 impl Arguments {
-    /// Returns the values of the places of a text, in their order.
+    /// Returns the expression that fills each placeholder of a text, in the order of the placeholders.
     fn values(&self, places: &[Place], text: &LitStr) -> syn::Result<Vec<TokenStream>> {
         let mut unnamed =
             self.given.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);

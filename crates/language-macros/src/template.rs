@@ -2,16 +2,16 @@
 
 use syn::LitStr;
 
-/// A place for a value.
+/// A placeholder, such as `{}` or `{age:.1}`.
 #[derive(Debug, PartialEq)]
 pub(crate) struct Place {
-    /// The value.
+    /// The argument that fills the placeholder.
     pub(crate) name: Name,
     /// The format after the colon, if any.
     pub(crate) format: Option<String>,
 }
 
-/// The value of a place.
+/// The way in which a placeholder refers to its argument.
 #[derive(Debug, PartialEq)]
 pub(crate) enum Name {
     /// The next argument without a name: `{}`.
@@ -20,7 +20,7 @@ pub(crate) enum Name {
     Named(String),
 }
 
-/// Reads the places of a text, in their order.
+/// Parses the placeholders of a text, in order.
 pub(crate) fn read(text: &LitStr) -> syn::Result<Vec<Place>> {
     let refused = |problem| syn::Error::new(text.span(), problem);
     let mut places = Vec::new();

@@ -43,11 +43,11 @@ thread_local! {
 /// A language other than the built-in English.
 #[derive(Debug)]
 pub struct Language {
-    /// The translations, by the English texts.
+    /// The translation of each English text.
     pub texts: SortedMap<&'static str, &'static str>,
     /// The decimal separator.
     pub decimal: String,
-    /// The separator of groups of three digits.
+    /// The thousands separator.
     pub group: String,
     /// Returns the plural category of a number, by its name in Unicode's rules: `one`, `few`, `other`.
     pub category: fn(u64) -> String,
@@ -55,11 +55,12 @@ pub struct Language {
 
 /// Sets the language of all texts. Only the first call has an effect.
 pub fn choose(language: Language) {
-    // The texts that were read before would otherwise stay in another language.
+    // A second call is ignored, because texts that were already read would stay in the first language.
     let _ = LANGUAGE.set(language);
 }
 
-/// Calls a function whose texts are English in any language, such as those of a journal or of an exported file.
+/// Calls a function with translation turned off, for texts that are always English, such as a journal or an exported
+/// file.
 pub fn in_english<T>(call: impl FnOnce() -> T) -> T {
     let before = IS_ENGLISH.replace(true);
     let result = call();
@@ -67,7 +68,7 @@ pub fn in_english<T>(call: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Returns the language of the texts that are read now, or `None` for English.
+/// Returns the current language, or `None` for English.
 #[inline(never)]
 fn language() -> Option<&'static Language> {
     LANGUAGE.get().filter(|_| !IS_ENGLISH.get())
@@ -79,14 +80,14 @@ pub fn translated(text: &str) -> &str {
     language().and_then(|language| language.texts.get(text)).copied().unwrap_or(text)
 }
 
-/// Returns the translation of a text that has several; `key` is the text with its context.
+/// Returns the translation of a text whose meaning depends on its context. `key` is the text with its context.
 #[doc(hidden)]
 #[inline(never)]
 pub fn in_context(key: &'static str, text: &'static str) -> &'static str {
     language().and_then(|language| language.texts.get(key)).copied().unwrap_or(text)
 }
 
-/// A constant text.
+/// A text that can be stored in a constant, and is translated when it is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Label {
     key: &'static str,
@@ -110,7 +111,8 @@ impl Label {
     }
 }
 
-/// Writes values into a translation of an English text, whose places they belong to in their order.
+/// Fills the placeholders of a translation. `values` are in the order of the placeholders in the English text, and the
+/// translation may use them in another order.
 #[doc(hidden)]
 #[inline(never)]
 pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String {
@@ -140,13 +142,13 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
     text
 }
 
-/// The names of a text's places.
+/// Returns the name of each placeholder in a text. A positional placeholder has an empty name.
 fn names(text: &str) -> impl Iterator<Item = &str> {
     text.split('{').skip(1).map(|place| place.split(['}', ':']).next().unwrap_or_default())
 }
 
-/// Returns the singular or the plural of an English text or of its translation, with the number and the values. `key` is
-/// the plural with its context.
+/// Chooses the singular or plural of a text for `number`, translates it, and fills in the number and the values. `key`
+/// is the English plural with its context.
 #[doc(hidden)]
 #[inline(never)]
 pub fn counted(
@@ -164,7 +166,7 @@ pub fn counted(
     fill(many, &translation.replace('#', &grouped(number)), values)
 }
 
-/// Formats a whole number in groups of three digits, between which English has a narrow no-break space.
+/// Formats a whole number with thousands separators. In English, the separator is a narrow no-break space.
 #[inline(never)]
 pub fn grouped(number: u64) -> String {
     let group = language().map_or("\u{202f}", |language| &language.group);
@@ -179,7 +181,7 @@ pub fn grouped(number: u64) -> String {
     text
 }
 
-/// Writes the digits of a number, such as `2.5`, with the decimal separator of the language.
+/// Replaces the point in a formatted number, such as `2.5`, with the decimal separator of the current language.
 #[inline(never)]
 pub fn number(digits: &str) -> String {
     match language() {
