@@ -5,7 +5,7 @@
 use anyhow::{Result, ensure};
 use walrus::ModuleConfig;
 
-/// The beginning of the names that wasm-bindgen gives to the functions of the browser.
+/// The prefix of the names that wasm-bindgen generates for imported browser functions.
 const GENERATED: &str = "__wbg_";
 
 /// Returns the module and its script with short names.

@@ -25,10 +25,10 @@ use wasm_split_cli_support::{Options, transform};
 
 use packs::Pack;
 
-/// The name of the files with which the page starts.
+/// The base name of the files that start the app.
 const MAIN: &str = "main";
 
-/// The script that loads the parts, without its list of them.
+/// The script that loads the parts. The list of parts is appended to it.
 const LOADER: &str = include_str!("loader.js");
 
 fn main() -> Result<()> {
@@ -40,7 +40,7 @@ fn main() -> Result<()> {
     }
 }
 
-/// Splits the page, and writes all parts into a folder.
+/// Splits the app, and writes all parts into a folder.
 fn split(page: &Path, folder: &Path) -> Result<()> {
     let compiled = fs::read(page).with_context(|| format!("{} can't be read", page.display()))?;
     fs::create_dir_all(folder)?;
@@ -67,10 +67,10 @@ fn split(page: &Path, folder: &Path) -> Result<()> {
     Ok(fs::write(loader, script)?)
 }
 
-/// The names of the files that each part needs, without the ending.
+/// For each part, the names of the files that it needs, without their extension.
 type Needs = BTreeMap<String, Vec<String>>;
 
-/// Replaces the files of shared modules by packs, and returns what each part needs then.
+/// Replaces the files of shared modules with packs, and returns the updated list of files for each part.
 fn pack_shared_modules(mut needs: Needs, folder: &Path) -> Result<Needs> {
     let mut shared: BTreeMap<String, Pack> = BTreeMap::new();
     for (part, files) in &mut needs {
@@ -94,14 +94,14 @@ fn pack_shared_modules(mut needs: Needs, folder: &Path) -> Result<Needs> {
     Ok(needs)
 }
 
-/// Makes the JavaScript of a program, and writes both into a folder.
+/// Generates the JavaScript bindings of a program, and writes the program and its bindings into a folder.
 fn bind(program: &Path, folder: &Path) -> Result<()> {
     Bindgen::new()
         .input_path(program)
         .out_name(MAIN)
         .web(true)?
         .typescript(false)
-        // The parts refer to them.
+        // The other parts refer to these exports.
         .keep_lld_exports(true)
         .demangle(false)
         .remove_name_section(true)
@@ -109,8 +109,8 @@ fn bind(program: &Path, folder: &Path) -> Result<()> {
         .generate(folder)
 }
 
-/// Writes a part again without names, without the stubs, types and padded numbers that splitting leaves in it, and in an order
-/// that compresses well.
+/// Rewrites a part to make it smaller. Removes the names, stubs, unused types and padded numbers that splitting leaves
+/// behind, and reorders the functions so that they compress well.
 fn shrink(part: &Path) -> Result<()> {
     let mut config = ModuleConfig::new();
     config.generate_name_section(false).generate_producers_section(false);

@@ -13,10 +13,10 @@ use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Payload, Type
 /// The length of the byte sequences by which functions are compared.
 const SEQUENCE: usize = 8;
 
-/// A sequence that is in more functions than this says nothing about their likeness.
+/// A sequence that occurs in this many functions or more is too common to show that they are similar.
 const MOST_HOLDERS: usize = 200;
 
-/// The factor by which the likeness to a function fades with each function that follows it.
+/// The factor by which a function's influence on the order decays with each function that is placed after it.
 const FADING: f64 = 0.92;
 
 /// Returns the same module with similar functions next to each other.
@@ -54,14 +54,14 @@ pub(crate) fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
     }
     occurrences.sort_unstable();
     occurrences.dedup();
-    // For each body, the holders of each of its sequences.
+    // For each body and each of its sequences, all bodies that share the sequence.
     let mut shared = vec![Vec::new(); bodies.len()];
     for holders in occurrences.chunk_by(|one, other| one.0 == other.0) {
         if (2..MOST_HOLDERS).contains(&holders.len()) {
             holders.iter().for_each(|(_, index)| shared[*index].push(holders));
         }
     }
-    // A long body shares more by chance.
+    // A long body shares more sequences by chance, so its score is scaled down.
     let scales: Vec<f64> = bodies.iter().map(|body| (body.len() as f64).sqrt().recip()).collect();
     let mut likeness = vec![0.0_f64; bodies.len()];
     let mut left: Vec<usize> = (0..bodies.len()).collect();
@@ -81,11 +81,11 @@ pub(crate) fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
     order
 }
 
-/// Writes a module again with its functions in another order.
+/// Re-encodes a module with its functions in a new order.
 struct Reordering {
     /// The old positions of the module's own functions, in their new order.
     order: Vec<usize>,
-    /// The new index of each function by its old one. Imported functions come first, and keep theirs.
+    /// Maps each function's old index to its new index. Imported functions come first, and keep their indices.
     new_indices: Vec<u32>,
 }
 

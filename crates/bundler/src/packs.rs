@@ -7,13 +7,13 @@ use std::collections::BTreeSet;
 
 use crate::order::by_likeness;
 
-/// The size in bytes below which a pack is merged into another one.
+/// A pack with fewer bytes than this is merged into another pack.
 const SMALLEST_PACK: usize = 100_000;
 
 /// The parts that nearly every visit loads.
 const COMMON_PARTS: [&str; 2] = ["input", "prover"];
 
-/// How much more it matters if a common part loads a byte that it does not need.
+/// The weight of an unneeded byte if a common part has to load it. For other parts the weight is 1.
 const COMMON_WEIGHT: usize = 100;
 
 /// Modules that are loaded together.
@@ -29,14 +29,15 @@ impl Pack {
         self.modules.iter().map(Vec::len).sum()
     }
 
-    /// Returns the bytes of this pack that the parts of another pack would load in vain if the two were merged.
+    /// Returns the weighted number of this pack's bytes that the parts of `other` would load needlessly after a merge.
     fn waste_for(&self, other: &Self) -> usize {
         let weight =
             |part: &String| if COMMON_PARTS.contains(&part.as_str()) { COMMON_WEIGHT } else { 1 };
         self.size() * other.parts.difference(&self.parts).map(weight).sum::<usize>()
     }
 
-    /// Returns a WebAssembly file that has each module as a custom section named `module`, similar modules next to each other.
+    /// Returns a WebAssembly file that contains each module as a custom section named `module`. Similar modules are
+    /// placed next to each other.
     pub(crate) fn into_file(self) -> Vec<u8> {
         let mut config = walrus::ModuleConfig::new();
         config.generate_name_section(false).generate_producers_section(false);
@@ -50,7 +51,7 @@ impl Pack {
     }
 }
 
-/// Merges the smallest pack into the one with which it wastes least, until no pack is small.
+/// Repeatedly merges the smallest pack into the pack where it wastes the fewest bytes, until no pack is too small.
 pub(crate) fn merge_small(mut packs: Vec<Pack>) -> Vec<Pack> {
     loop {
         packs.sort_by_cached_key(Pack::size);

@@ -1,14 +1,14 @@
 //! Removes the stubs through which a part calls the functions of other parts.
 //!
-//! A stub has another index in each module. The slot in the function table that it calls is the same everywhere, so a call
-//! of the slot compresses better.
+//! A stub has a different index in each module, but the function table slot that it calls is the same everywhere. So
+//! calling the slot directly compresses better.
 
 use std::collections::BTreeMap;
 
 use walrus::ir::{Instr, InstrSeq, VisitorMut, dfs_pre_order_mut};
 use walrus::{FunctionId, LocalFunction, Module};
 
-/// Replaces each call of a stub by what the stub does. The stubs are then unused.
+/// Replaces each call of a stub with the stub's body. The stubs are then unused.
 pub(crate) fn inline(module: &mut Module) {
     let stubs =
         module.funcs.iter_local().filter_map(|(id, function)| Some((id, call_of_stub(function)?)));
@@ -19,7 +19,8 @@ pub(crate) fn inline(module: &mut Module) {
     }
 }
 
-/// Returns the two instructions that call a slot, if a function does nothing but pass its arguments on to it.
+/// If a function is a stub that only forwards its arguments to a table slot, returns the two instructions that call the
+/// slot.
 fn call_of_stub(function: &LocalFunction) -> Option<[Instr; 2]> {
     let body = &function.block(function.entry_block()).instrs;
     let [gets @ .., (slot @ Instr::Const(_), _), (call @ Instr::CallIndirect(indirect), _)] =

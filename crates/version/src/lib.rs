@@ -6,13 +6,14 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The number of digits of a commit. Git would choose one for each clone, and equal programs would have different names.
+/// The length of the abbreviated commit hash. Git's own choice differs between clones, which would give identical
+/// builds different versions.
 const DIGITS: usize = 10;
 
 /// Returns the version, such as `0.1.0 (6b02414c3f 2026-12-23)` with the last commit and its date.
 ///
-/// `root` is the folder of the workspace. If it is not that of a git checkout, as after `git archive`, or if there is no git,
-/// the version has no commit. Changes that are not committed are not detected.
+/// `root` is the workspace folder. If it is not the root of a git checkout, as after `git archive`, or if git is not
+/// installed, the version has no commit. Uncommitted changes are not detected.
 pub fn version(root: &Path) -> String {
     let version = env!("CARGO_PKG_VERSION");
     match commit(root) {
@@ -25,12 +26,12 @@ pub fn version(root: &Path) -> String {
 pub fn changing_files(root: &Path) -> Vec<PathBuf> {
     let names = ["HEAD", "logs/HEAD"].into_iter();
     let files = names.filter_map(|name| git(root, &["rev-parse", "--git-path", name]));
-    // Cargo would take a file that does not exist for one that always changes.
+    // Cargo treats a missing file as always changed.
     files.map(|file| root.join(file)).filter(|file| file.exists()).collect()
 }
 
 fn commit(root: &Path) -> Option<String> {
-    // Unpacked inside a checkout of something else, the sources have no commit of their own.
+    // If the sources were unpacked inside another project's checkout, that project's commit does not apply.
     if !git(root, &["rev-parse", "--show-prefix"])?.is_empty() {
         return None;
     }
@@ -39,7 +40,7 @@ fn commit(root: &Path) -> Option<String> {
     Some(format!("{} {date}", commit.get(..DIGITS)?))
 }
 
-/// Returns what a git command prints, or `None` if it fails.
+/// Returns the output of a git command, or `None` if it fails.
 fn git(root: &Path, arguments: &[&str]) -> Option<String> {
     let output = Command::new("git").arg("-C").arg(root).args(arguments).output().ok()?;
     let text = String::from_utf8(output.stdout).ok()?;
