@@ -15,19 +15,20 @@ pub(crate) const GROUP: &str = "checking";
 
 const PEER: &str = "todc-utils 0.1.1";
 const ROUNDS: u32 = 5;
-/// The keys of the history of many keys, and the operations on each.
+/// The number of keys in the many-key history.
 const KEYS: u32 = 16;
-const OF_A_KEY: usize = 64;
+const OPERATIONS_PER_KEY: usize = 64;
 
 /// Creates the comparisons.
 pub(crate) fn comparisons() -> Vec<Comparison> {
     let unique = |operations, processes| {
-        of_run("unique values", Values::Unique, operations, processes, Method::Best)
+        compare_on_run("unique values", Values::Unique, operations, processes, Method::Best)
     };
     let repeated = |operations, processes| {
-        of_run("repeated values and cas", Values::Few, operations, processes, Method::Best)
+        compare_on_run("repeated values and cas", Values::Few, operations, processes, Method::Best)
     };
-    let by_search = of_run("unique values, by search", Values::Unique, 1_000, 4, Method::Search);
+    let by_search =
+        compare_on_run("unique values, by search", Values::Unique, 1_000, 4, Method::Search);
     let rows = [
         unique(100, 4),
         unique(200, 8),
@@ -52,7 +53,7 @@ enum Method {
 }
 
 impl Method {
-    fn judge(self, history: &History<u32, u32>) -> bool {
+    fn check(self, history: &History<u32, u32>) -> bool {
         let check = match self {
             Self::Best => register::check,
             Self::Search => register::check_by_search,
@@ -63,8 +64,8 @@ impl Method {
 }
 
 /// Compares on a history of a simulated register, and on the same history with one stale read.
-fn of_run(
-    words: &str,
+fn compare_on_run(
+    description: &str,
     values: Values,
     operations: usize,
     processes: usize,
@@ -74,16 +75,16 @@ fn of_run(
     let broken = sound.with_stale_read();
     [(sound, true), (broken, false)].map(|(run, verdict)| {
         let (ours, theirs) = (run.ours(1), run.theirs());
-        assert_eq!(method.judge(&ours), verdict);
+        assert_eq!(method.check(&ours), verdict);
         assert_eq!(WGLChecker::<Register>::is_linearizable(theirs.clone()), verdict);
-        let judged = if verdict { "" } else { ", one stale read" };
-        let what = format!("one of {operations} by {processes} processes, {words}{judged}");
+        let suffix = if verdict { "" } else { ", one stale read" };
+        let what = format!("one of {operations} by {processes} processes, {description}{suffix}");
         Comparison::new(GROUP, what, ROUNDS, move || {
-            black_box(method.judge(black_box(&ours)));
+            black_box(method.check(black_box(&ours)));
             operations as u64
         })
         .against(PEER, move || {
-            black_box(judge_theirs(&theirs));
+            black_box(check_with_peer(&theirs));
             operations as u64
         })
     })
@@ -92,23 +93,23 @@ fn of_run(
 /// Compares on a history of many keys: Ringside's checker partitions it, and the peer gets one history
 /// per key.
 fn many_keys() -> Comparison {
-    let run = RegisterRun::simulate(Values::Few, OF_A_KEY, 4);
+    let run = RegisterRun::simulate(Values::Few, OPERATIONS_PER_KEY, 4);
     let (ours, theirs) = (run.ours(KEYS), vec![run.theirs(); KEYS as usize]);
-    let operations = u64::from(KEYS) * OF_A_KEY as u64;
-    assert!(Method::Best.judge(&ours) && theirs.iter().all(judge_theirs));
+    let operations = u64::from(KEYS) * OPERATIONS_PER_KEY as u64;
+    assert!(Method::Best.check(&ours) && theirs.iter().all(check_with_peer));
     let what = format!("one of {operations} on {KEYS} keys, repeated values and cas");
     Comparison::new(GROUP, what, ROUNDS, move || {
-        black_box(Method::Best.judge(black_box(&ours)));
+        black_box(Method::Best.check(black_box(&ours)));
         operations
     })
     .against(PEER, move || {
-        black_box(theirs.iter().all(judge_theirs));
+        black_box(theirs.iter().all(check_with_peer));
         operations
     })
 }
 
-/// Checks a history with the peer, which consumes it, so that it is copied.
-fn judge_theirs(history: &PeerHistory<RegisterOp>) -> bool {
+/// Checks a history with the peer, which consumes its argument and therefore gets a clone.
+fn check_with_peer(history: &PeerHistory<RegisterOp>) -> bool {
     WGLChecker::<Register>::is_linearizable(black_box(history).clone())
 }
 

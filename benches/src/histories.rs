@@ -8,7 +8,7 @@ use crate::rng::Rng;
 /// The initial value of a register.
 pub(crate) const INITIAL: u32 = 0;
 /// The number of values of [`Values::Few`].
-const FEW: u64 = 8;
+const FEW_VALUE_COUNT: u64 = 8;
 
 /// The values that operations write.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -87,7 +87,7 @@ impl RegisterRun {
     /// no order of the operations explains.
     pub(crate) fn with_stale_read(&self) -> Self {
         let reads = (0..self.operations.len()).rev();
-        let reads = reads.filter(|&it| matches!(self.operations[it].1, RegisterOp::Read(_)));
+        let reads = reads.filter(|&index| matches!(self.operations[index].1, RegisterOp::Read(_)));
         let broken = reads.flat_map(|read| {
             let earlier = self.operations[..read].iter().rev();
             earlier.filter_map(|(_, op)| op.written()).map(move |value| (read, value)).take(64)
@@ -111,11 +111,11 @@ impl RegisterRun {
         for &operation in &self.events {
             let (process, op) = self.operations[operation];
             for key in 0..keys {
-                let place = operation * keys as usize + key as usize;
-                match (ids[place], op) {
+                let index = operation * keys as usize + key as usize;
+                match (ids[index], op) {
                     (None, op) => {
                         let process = u64::from(key) * 1_000 + process as u64;
-                        ids[place] = Some(history.invoke(process, key, op.call()));
+                        ids[index] = Some(history.invoke(process, key, op.call()));
                     }
                     (Some(id), RegisterOp::Read(value)) => history.ok_read(id, value),
                     (Some(id), _) => history.ok(id),
@@ -139,12 +139,12 @@ impl RegisterRun {
 
 /// Draws the operation that takes effect now.
 fn draw_op(values: Values, register: u32, written: u32, bits: u64) -> RegisterOp {
-    let few = (bits >> 8) % FEW;
+    let value = (bits >> 8) % FEW_VALUE_COUNT;
     match (values, bits % 6) {
         (_, 0..=2) => RegisterOp::Read(register),
         (Values::Unique, _) => RegisterOp::Write(written),
-        (Values::Few, 3..=4) => RegisterOp::Write(few as u32),
-        (Values::Few, _) => RegisterOp::Cas(register, few as u32),
+        (Values::Few, 3..=4) => RegisterOp::Write(value as u32),
+        (Values::Few, _) => RegisterOp::Cas(register, value as u32),
     }
 }
 

@@ -10,11 +10,11 @@ use crate::comparison::Comparison;
 pub(crate) const GROUP: &str = "instruments";
 
 const ROUNDS: u32 = 5;
-/// The load in operations per second, and the seconds that it runs.
+/// The workload's operations per second.
 const RATE: f64 = 20_000.0;
 const SECONDS: u64 = 5;
 
-/// Creates the comparison: the plain path with and without instruments.
+/// Creates the comparison: the same workload with and without the observers.
 pub(crate) fn comparisons() -> Vec<Comparison> {
     assert_eq!(observed(), unobserved(), "instruments change nothing");
     vec![
@@ -23,14 +23,14 @@ pub(crate) fn comparisons() -> Vec<Comparison> {
     ]
 }
 
-/// Runs it in the lab, like the page.
+/// Runs the workload in the lab, as the app does.
 fn observed() -> u64 {
     let mut lab = Lab::open(throughput::scenario(RATE)).expect("the scenario is possible");
     lab.advance_to(Instant::from_us(SECONDS * 1_000_000));
     lab.cluster().handled()
 }
 
-/// Runs it without observers.
+/// Runs the workload without observers.
 fn unobserved() -> u64 {
     throughput::run(&mut throughput::cluster(RATE), SECONDS)
 }

@@ -59,8 +59,8 @@ const GROUPS: [Group; 8] = [
 
 fn main() {
     let arguments = Arguments::parse();
-    let wanted = |group: &str| arguments.only.as_deref().is_none_or(|only| only == group);
-    let groups = GROUPS.iter().filter(|(group, _)| wanted(group));
+    let is_selected = |group: &str| arguments.only.as_deref().is_none_or(|only| only == group);
+    let groups = GROUPS.iter().filter(|(group, _)| is_selected(group));
     let comparisons = groups.flat_map(|(_, comparisons)| comparisons(&arguments));
     let rows: Vec<_> = comparisons.flat_map(Comparison::run).collect();
     if arguments.json {

@@ -40,7 +40,7 @@ fn leaves(depth: u8) -> Vec<[u8; 8]> {
     entries(depth).into_iter().map(|(_, entry)| entry.to_le_bytes()).collect()
 }
 
-/// Compares building the tree over all entries; the time is that of one leaf.
+/// Compares building the tree over all entries; the reported time is per leaf.
 fn build(depth: u8) -> Comparison {
     let what = format!("a leaf of 2^{depth}, the tree built whole");
     let count = 1 << depth;
@@ -84,9 +84,9 @@ fn update(depth: u8) -> Comparison {
         let mut tree = Tree::build(WHOLE, depth, entries.iter().copied());
         move || {
             for _ in 0..UPDATES {
-                let (place, old) = &mut entries[(rng.bits() % count) as usize];
+                let (position, old) = &mut entries[(rng.bits() % count) as usize];
                 let new = rng.bits();
-                tree.toggle(*place, *old ^ new);
+                tree.toggle(*position, *old ^ new);
                 *old = new;
                 black_box(tree.root());
             }
@@ -96,7 +96,7 @@ fn update(depth: u8) -> Comparison {
     .against("rs_merkle 1.5.0, xxh3", {
         let (mut leaves, mut rng) = (leaves(depth), Rng(1));
         move || {
-            // Leaves can be added and not replaced, so that the tree is built again.
+            // `rs_merkle` cannot replace a leaf, so the tree is rebuilt.
             leaves[(rng.bits() % count) as usize] = rng.bits().to_le_bytes();
             black_box(MerkleTree::<Xxh3>::from_leaves(&leaves).root());
             1
@@ -108,8 +108,8 @@ fn update(depth: u8) -> Comparison {
         tree.root_hash();
         move || {
             for _ in 0..UPDATES {
-                let (place, _) = entries[(rng.bits() % count) as usize];
-                tree.upsert(place.to_be_bytes(), &rng.bits());
+                let (position, _) = entries[(rng.bits() % count) as usize];
+                tree.upsert(position.to_be_bytes(), &rng.bits());
                 black_box(tree.root_hash());
             }
             UPDATES
@@ -157,8 +157,8 @@ type SearchTree = MerkleSearchTree<[u8; 8], u64, IdentityHasher, 8>;
 
 fn search_tree(entries: &[Entry]) -> SearchTree {
     let mut tree = Builder::default().with_hasher(IdentityHasher).build();
-    for (place, entry) in entries {
-        tree.upsert(place.to_be_bytes(), entry);
+    for (position, entry) in entries {
+        tree.upsert(position.to_be_bytes(), entry);
     }
     tree
 }

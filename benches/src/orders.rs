@@ -30,10 +30,10 @@ pub(crate) fn comparisons() -> Vec<Comparison> {
             1
         }
     };
-    let all = || Question::ALL.into_iter().for_each(|it| _ = ask(2, 2, it));
+    let ask_all = || Question::ALL.into_iter().for_each(|question| _ = ask(2, 2, question));
     let mut cluster = throughput::cluster(100.0);
     throughput::run(&mut cluster, 1);
-    let node = cluster.nodes().find_map(|it| it.node.cloned()).expect("a node is up");
+    let node = cluster.nodes().find_map(|status| status.node.cloned()).expect("a node is up");
     let key = node.disk().iter().next().map_or_else(|| Key::new("k0"), |(key, _)| key.clone());
     let copied = node.clone();
     let fingerprint = move || {
@@ -43,15 +43,15 @@ pub(crate) fn comparisons() -> Vec<Comparison> {
         1
     };
     vec![
-        Comparison::new(GROUP, "a move", ROUNDS, our_moves).against(PEER, peer_moves),
+        Comparison::new(GROUP, "a move", ROUNDS, our_steps).against(PEER, peer_steps),
         Comparison::new(
             GROUP,
             "backward_read, R = 3, W = 1",
             ROUNDS,
             once(|| _ = ask(3, 1, Question::BackwardRead)),
         )
-        .against(PEER, once(|| _ = peer_moves())),
-        Comparison::new(GROUP, "all five questions, R = W = 2", ROUNDS, once(all))
+        .against(PEER, once(|| _ = peer_steps())),
+        Comparison::new(GROUP, "all five questions, R = W = 2", ROUNDS, once(ask_all))
             .against("stale_read alone", once(|| _ = ask(2, 2, Question::StaleRead))),
         Comparison::new(GROUP, "the fingerprint of a node", ROUNDS, fingerprint).against(
             "a copy of the node",
@@ -71,14 +71,14 @@ fn ask(r: u16, w: u16, question: Question) -> Option<bool> {
     Inquiry::new(&setting(r, w), question, Limits::default()).finish().is_possible()
 }
 
-/// Searches all orders, with the replay of each outcome, and returns the number of moves.
-fn our_moves() -> u64 {
+/// Explores all interleavings, replays each outcome, and returns the number of steps.
+fn our_steps() -> u64 {
     let mut outcomes =
         Outcomes::new(&setting(3, 1), Question::BackwardRead.script(), Limits::default());
     while !matches!(outcomes.advance(u32::MAX).expect("each run repeats"), Next::Exhausted) {}
     outcomes.moves()
 }
 
-fn peer_moves() -> u64 {
+fn peer_steps() -> u64 {
     Quorums(3, 1).checker().spawn_bfs().join().state_count() as u64
 }

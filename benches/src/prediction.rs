@@ -34,9 +34,9 @@ pub(crate) fn comparisons(python: Option<&Path>) -> Vec<Comparison> {
         eprintln!("{GROUP}: left out, because --python names no Python that has numpy");
         return Vec::new();
     };
-    let peers = IMPLEMENTATIONS.map(|(name, words)| {
+    let peers = IMPLEMENTATIONS.map(|(name, description)| {
         let peer = Peer::start(python, name);
-        (format!("numpy {}, {words}", peer.version), Rc::new(RefCell::new(peer)))
+        (format!("numpy {}, {description}", peer.version), Rc::new(RefCell::new(peer)))
     });
     let exponential = Legs::all(Delay::Exponential { mean_ms: 10.0 });
     let cases = [
@@ -49,14 +49,14 @@ pub(crate) fn comparisons(python: Option<&Path>) -> Vec<Comparison> {
         let wars = Wars::new(n, r, w, ReadsTo::All, legs).expect("they are possible");
         let ours = report(&wars);
         let what = format!("a trial, {name}, N = {n}, R = {r}, W = {w}");
-        let begun = Comparison::new(GROUP, what, ROUNDS, {
+        let ours_only = Comparison::new(GROUP, what, ROUNDS, {
             let wars = wars.clone();
             move || {
                 black_box(report(black_box(&wars)));
                 u64::from(TRIALS)
             }
         });
-        peers.iter().fold(begun, |comparison, (name, peer)| {
+        peers.iter().fold(ours_only, |comparison, (name, peer)| {
             peer.borrow_mut().predict(&wars).assert_agrees(&ours);
             let (peer, wars) = (Rc::clone(peer), wars.clone());
             comparison.against(name, move || {
@@ -75,8 +75,8 @@ fn report(wars: &Wars) -> PredictionReport {
     prediction.report()
 }
 
-/// The running program of the peer, which has imported numpy and waits for work. It ends when its input
-/// is closed, which is when this is dropped.
+/// The peer's running process, which has imported numpy and waits for work. Dropping this value closes the process's
+/// input, which ends the process.
 struct Peer {
     version: String,
     input: ChildStdin,
@@ -111,8 +111,8 @@ impl Peer {
 
     /// Makes a whole prediction with the peer.
     fn predict(&mut self, wars: &Wars) -> PeerPrediction {
-        let asked = json!({ "wars": wars, "trials": TRIALS, "times_ms": TIMES_MS });
-        writeln!(self.input, "{asked}").expect("it reads");
+        let request = json!({ "wars": wars, "trials": TRIALS, "times_ms": TIMES_MS });
+        writeln!(self.input, "{request}").expect("it reads");
         serde_json::from_str(&read_line(&mut self.output)).expect("it answers in JSON")
     }
 }

@@ -9,10 +9,10 @@ const N: u8 = 3;
 const OPERATIONS: usize = 3;
 const PUT: u8 = 0;
 
-/// The model, by its R and W.
+/// The model. Its fields are R and W.
 pub(crate) struct Quorums(pub(crate) u32, pub(crate) u32);
 
-/// The content of a message. A copy is `true` if it is the new value.
+/// The content of a message. An answer is `true` if the replica has the new value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Content {
     Write,
@@ -29,9 +29,9 @@ type Message = (u8, u8, Content);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Coordination {
     node: u8,
-    /// The set of the replicas that have answered.
+    /// The replicas that have answered, as a bit mask.
     answered: u8,
-    /// The set of those that have the new value, or were sent it.
+    /// The replicas that have the new value or were sent it, as a bit mask.
     new: u8,
     has_replied: bool,
 }
@@ -39,14 +39,14 @@ struct Coordination {
 /// A state of the model.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct State {
-    copies: [bool; N as usize],
+    has_new_value: [bool; N as usize],
     operations: [Option<Coordination>; OPERATIONS],
     messages: Vec<Message>,
     /// The operations as they begin, and as they end with a value.
     history: Vec<(u8, Option<bool>)>,
 }
 
-/// A move of the model.
+/// A step of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Action {
     Begin(u8, u8),
@@ -55,23 +55,27 @@ pub(crate) enum Action {
 
 impl Quorums {
     fn receive(&self, state: &mut State, (operation, replica, content): Message) {
-        let copy = &mut state.copies[usize::from(replica)];
-        *copy |= matches!(content, Content::Write | Content::Repair);
-        match (content, *copy) {
+        let is_new = &mut state.has_new_value[usize::from(replica)];
+        *is_new |= matches!(content, Content::Write | Content::Repair);
+        match (content, *is_new) {
             (Content::Write, _) => self.send(state, (operation, replica, Content::Ack)),
-            (Content::Read, copy) => self.send(state, (operation, replica, Content::Answer(copy))),
+            (Content::Read, is_new) => {
+                self.send(state, (operation, replica, Content::Answer(is_new)));
+            }
             (Content::Ack, _) => self.count(state, operation, replica, true),
             (Content::Answer(is_new), _) => self.count(state, operation, replica, is_new),
             (Content::Repair, _) => {}
         }
     }
 
-    /// Sends a message. A coordinator handles its own at once.
+    /// Sends a message. A coordinator handles a message to itself at once.
     fn send(&self, state: &mut State, message: Message) {
-        if state.operations[usize::from(message.0)].is_some_and(|it| it.node == message.1) {
+        if state.operations[usize::from(message.0)].is_some_and(|open| open.node == message.1) {
             self.receive(state, message);
         } else {
-            state.messages.insert(state.messages.partition_point(|it| *it < message), message);
+            state
+                .messages
+                .insert(state.messages.partition_point(|other| *other < message), message);
         }
     }
 
@@ -85,7 +89,7 @@ impl Quorums {
         }
         let behind = if open.has_replied && open.new != 0 { open.answered & !open.new } else { 0 };
         open.new |= behind;
-        for replica in (0..N).filter(|it| behind >> it & 1 == 1) {
+        for replica in (0..N).filter(|replica| behind >> replica & 1 == 1) {
             self.send(state, (operation, replica, Content::Repair));
         }
     }
@@ -100,14 +104,14 @@ impl Model for Quorums {
     }
 
     fn actions(&self, state: &State, actions: &mut Vec<Action>) {
-        let has_ended = |index: usize| state.operations[index].is_some_and(|it| it.has_replied);
+        let has_ended = |index: usize| state.operations[index].is_some_and(|open| open.has_replied);
         if (0..OPERATIONS).all(has_ended) {
             return;
         }
         // As in our explorer: the nodes that have coordinated, and the first of the others.
         let nodes =
-            state.operations.iter().flatten().map(|it| it.node + 2).max().unwrap_or(1).min(N);
-        for operation in (0..OPERATIONS).filter(|it| state.operations[*it].is_none()) {
+            state.operations.iter().flatten().map(|open| open.node + 2).max().unwrap_or(1).min(N);
+        for operation in (0..OPERATIONS).filter(|index| state.operations[*index].is_none()) {
             if operation < 2 || has_ended(1) {
                 actions.extend((0..nodes).map(|node| Action::Begin(operation as u8, node)));
             }
@@ -134,9 +138,9 @@ impl Model for Quorums {
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        let goes_on = |_: &Self, it: &State| {
-            !(it.history.contains(&(1, Some(true))) && it.history.contains(&(2, Some(false))))
+        let reads_are_monotonic = |_: &Self, state: &State| {
+            !(state.history.contains(&(1, Some(true))) && state.history.contains(&(2, Some(false))))
         };
-        vec![Property::always("no read goes back", goes_on)]
+        vec![Property::always("no read goes back", reads_are_monotonic)]
     }
 }

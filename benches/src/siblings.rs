@@ -13,7 +13,7 @@ use crate::comparison::Comparison;
 /// The name of this group in the table.
 pub(crate) const GROUP: &str = "siblings";
 
-/// Creates the comparisons. Each is with the same work at a smaller size, so a ratio near 1 means linear time.
+/// Creates the comparisons. Each compares with the same work at a smaller size, so a ratio near 1 means linear time.
 pub(crate) fn comparisons() -> Vec<Comparison> {
     vec![
         Comparison::new(GROUP, "merge of two sets of 1,000, per sibling", 9, merge(1_000))

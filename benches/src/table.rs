@@ -4,7 +4,7 @@ use crate::comparison::Row;
 
 /// Returns the table, one line per row, with a heading for each group.
 pub(crate) fn table(rows: &[Row]) -> String {
-    let width = |of: fn(&Row) -> usize| rows.iter().map(of).max().unwrap_or(0);
+    let width = |length: fn(&Row) -> usize| rows.iter().map(length).max().unwrap_or(0);
     let (what, peer) = (width(|row| row.what.len()), width(|row| row.peer.len()));
     let line = |cells: [&str; 5]| {
         let [first, ours, name, theirs, ratio] = cells;
@@ -18,14 +18,14 @@ pub(crate) fn table(rows: &[Row]) -> String {
             text.extend(["\n", group, "\n"]);
             text.push_str(&line(["one operation", "ours, ns", "peer", "peer, ns", "peer / ours"]));
         }
-        let [ours, theirs] = [row.ours_ns, row.peer_ns].map(figure);
-        text.push_str(&line([&row.what, &ours, &row.peer, &theirs, &figure(row.ratio)]));
+        let [ours, theirs] = [row.ours_ns, row.peer_ns].map(format_number);
+        text.push_str(&line([&row.what, &ours, &row.peer, &theirs, &format_number(row.ratio)]));
     }
     text
 }
 
-/// A number with three significant digits, or as an integer with its thousands separated.
-fn figure(number: f64) -> String {
+/// Formats a number with three significant digits, or as an integer with its thousands separated.
+fn format_number(number: f64) -> String {
     if number < 10.0 {
         return format!("{number:.2}");
     }
@@ -34,8 +34,8 @@ fn figure(number: f64) -> String {
     }
     let digits = format!("{number:.0}");
     let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place) % 3 == 0 {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index) % 3 == 0 {
             text.push(',');
         }
         text.push(digit);
