@@ -11,7 +11,7 @@ use crate::workers::WorkerKind;
 pub enum Effect {
     /// Calls [`Viewer::tick`](crate::Viewer::tick) in the next animation frame.
     RequestFrame,
-    /// Paints what moves between two views: the messages in flight, and the canvas of the open lens.
+    /// Paints whatever moves between two view models: the messages in flight, and the canvas of the open view.
     Paint,
     /// Sends [`BrowserMessage::Timer`](crate::BrowserMessage::Timer) after so many milliseconds. It replaces an earlier
     /// timer of the same kind.
@@ -25,7 +25,7 @@ pub enum Effect {
     Reload,
     /// Stores a text.
     Store(StorageKey, String),
-    /// Copies a text to the clipboard, and shows one of two notices.
+    /// Puts a text on the clipboard, and shows one of two notices.
     Copy {
         /// The text to copy.
         text: String,
@@ -38,21 +38,21 @@ pub enum Effect {
     SendToWorker(WorkerKind, Vec<u8>),
     /// Ends a worker.
     StopWorker(WorkerKind),
-    /// Opens the second window at this address, and the channel to it.
+    /// Opens the second window at this URL, and the channel to it.
     OpenSecondWindow(String),
     /// Sends texts to the other window. The channel is opened if necessary.
     PostToWindow(Vec<String>),
 }
 
-/// A change of the tab's history. If the browser refuses an address, the runtime sends
+/// A change of the tab's history. If the browser refuses a URL, the runtime sends
 /// [`BrowserMessage::AddressRefused`](crate::BrowserMessage::AddressRefused).
 #[derive(Clone, Debug, PartialEq)]
 pub enum HistoryEffect {
-    /// Marks the current entry, and leaves its address as it is.
+    /// Marks the current entry, and leaves its URL as it is.
     Mark(HistoryEntry),
-    /// Replaces the current entry, with this fragment in its address.
+    /// Replaces the current entry, with this fragment in its URL.
     Replace(HistoryEntry, String),
-    /// Adds an entry after the current one, with this fragment in its address.
+    /// Adds an entry after the current one, with this fragment in its URL.
     Push(HistoryEntry, String),
     /// Goes back by one entry, as the browser's own button does.
     Back,
@@ -61,9 +61,9 @@ pub enum HistoryEffect {
 /// The purpose of a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// Writes the run into the address.
+    /// Writes the run into the URL.
     SaveAddress,
-    /// Builds a view that was postponed.
+    /// Builds a view model that was postponed.
     Refresh,
     /// Continues the background work of features while the run is paused.
     Work,

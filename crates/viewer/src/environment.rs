@@ -13,11 +13,11 @@ pub type Clock = Rc<dyn Fn() -> f64>;
 /// The state of the browser when the app starts. The default is a first visit.
 #[derive(Clone, Debug, Default)]
 pub struct Environment {
-    /// The app's address without parameters and fragment.
+    /// The app's URL without parameters and fragment.
     pub page: String,
-    /// The parameters of the address with their question mark, or an empty text.
+    /// The parameters of the URL with their question mark, or an empty text.
     pub parameters: String,
-    /// The fragment of the address without its `#`, or `None` if it is empty.
+    /// The fragment of the URL without its `#`, or `None` if it is empty.
     pub fragment: Option<String>,
     /// The history entry that the tab shows, or `None` if the app has not marked it.
     pub entry: Option<HistoryEntry>,
@@ -37,13 +37,13 @@ pub struct Environment {
 
 impl Environment {
     /// Returns the fragment whose run the app opens first, or `None` for the run of a first visit. After a reload, the
-    /// tab's storage is more recent than the address.
+    /// tab's storage is more recent than the URL.
     pub fn first_fragment(&self) -> Option<&str> {
         let stored = self.entry.and_then(|entry| self.storage.fragment_of(entry));
         stored.or(self.fragment.as_deref())
     }
 
-    /// Returns the language that the app should be in: that of the address, or else the one that was chosen last.
+    /// Returns the language that the app should be in: that of the URL, or else the one that was chosen last.
     pub fn wanted_language(&self) -> Language {
         let of_address = self.first_fragment().and_then(Language::of_address);
         let chosen = self.storage.get(StorageKey::Language).and_then(Language::find);

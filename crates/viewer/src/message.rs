@@ -1,4 +1,4 @@
-//! Messages: everything that the user or the browser can tell the viewer.
+//! Messages: all inputs that the user or the browser can send to the viewer.
 
 use ringside_lab::instruments::Timescale;
 use ringside_lab::promises::{Evidence, Invariant};
@@ -35,32 +35,33 @@ use crate::state::time::Stride;
 use crate::workers::WorkerKind;
 use crate::{Part, Timer};
 
-/// An input of the viewer.
+/// An input to the viewer.
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// Sends the request of the form.
+    /// Sends the request in the form.
     Request(Verb),
-    /// Sends the request of the form through this coordinator.
+    /// Sends the request in the form through this coordinator.
     RequestThrough(Verb, NodeId),
-    /// Sends the request of the form as Ben, who is on the other side of a partition.
+    /// Sends the request in the form as Ben, who is on the other side of a partition.
     RequestAcross(Verb),
-    /// Executes a command. In the past, it starts a branch. At the automatic pace, time runs from then on.
+    /// Executes a command. If the run was rewound, the command starts a branch. At the automatic pace, it also starts
+    /// time.
     Command(Command),
     /// Partitions these nodes from the others, along the line that the user has drawn through two points of the ring.
     DrawPartition(Vec<NodeId>, [Point; 2]),
-    /// Executes a command after a delay, or at once if there is none.
+    /// Executes a command after a delay, or immediately if the delay is `None`.
     Plan(Command, Option<Duration>),
-    /// Switches a mechanism of the store on, with whatever it needs, or off.
+    /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     Switch(Mechanism, bool),
-    /// Lets a new node join, with whatever that needs.
+    /// Adds a node to the cluster. Outside a challenge, it first switches gossip on and adds keys, if necessary.
     AddNode,
-    /// Does what the caption offers.
+    /// Performs an action that the caption offers.
     Take(Offer),
-    /// Takes back the last action. If the run has none, it returns to the run before.
+    /// Undoes the last action. If the run has no action to undo, it returns to the previous run.
     Undo,
     /// Ends the tour. The run stays as it is.
     CloseTour,
-    /// Does what a key stands for.
+    /// Performs the action of a keyboard shortcut.
     Shortcut(Shortcut),
     /// Shows a notice.
     Notify(Notice),
@@ -80,7 +81,7 @@ pub enum Message {
     Browser(BrowserMessage),
     /// Delivers the answer of a worker.
     WorkerAnswer(WorkerKind, Vec<u8>),
-    /// Writes the address.
+    /// Saves the run in the URL.
     Address(AddressMessage),
     /// Opens another run.
     Run(RunMessage),
@@ -100,20 +101,20 @@ pub enum Message {
     Window(WindowMessage),
     /// Controls the diagram of all messages.
     Diagram(DiagramMessage),
-    /// Controls the Versions lens.
+    /// Controls the Versions view.
     Versions(VersionsMessage),
-    /// Controls the Merkle lens.
+    /// Controls the Merkle trees view.
     Merkle(MerkleMessage),
-    /// Controls the Gossip lens.
+    /// Controls the Gossip view.
     Gossip(GossipMessage),
-    /// Controls the Twins lens.
+    /// Controls the Twins view.
     Twins(TwinsMessage),
-    /// Controls the hash ring.
+    /// Controls the Hash ring view.
     HashRing(HashRingMessage),
 }
 
 impl Message {
-    /// Returns the part whose feature handles the message, or `None` if the session does.
+    /// Returns the part whose feature handles the message, or `None` if the session handles it.
     pub(crate) const fn part(&self) -> Option<Part> {
         Some(match self {
             Self::Request(_)
@@ -156,7 +157,7 @@ impl Message {
     }
 }
 
-/// Lets each group of messages be sent as a [`Message`].
+/// Implements `From` for each group of messages, so that it can be sent as a [`Message`].
 macro_rules! groups {
     ($($variant:ident($group:ty)),* $(,)?) => {$(
         impl From<$group> for Message {
@@ -194,7 +195,7 @@ groups!(
     HashRing(HashRingMessage),
 );
 
-/// A change of the request form.
+/// A change to the request form.
 #[derive(Clone, Debug)]
 pub enum FormMessage {
     /// Sets the text of the value field.
@@ -209,7 +210,7 @@ pub enum FormMessage {
     SetTtl(Option<Duration>),
 }
 
-/// A change of what is selected.
+/// A change to the selection.
 #[derive(Clone, Debug)]
 pub enum SelectionMessage {
     /// Selects a key.
@@ -218,7 +219,7 @@ pub enum SelectionMessage {
     SelectOperation(RequestId),
     /// Selects the user's own last operation.
     SelectOwnOperation,
-    /// Lets the view follow the run, or hold what it shows.
+    /// Sets whether the selection follows the run's latest operations, or stays as it is.
     SetFollowing(bool),
     /// Selects a message in flight, and shows it in the log panel.
     SelectMessage(MessageId),
@@ -232,18 +233,18 @@ pub enum SelectionMessage {
     Highlight(Vec<NodeId>),
 }
 
-/// A change of what is open, or of a preference.
+/// A change to the open view, panel or dialog, or to a preference.
 #[derive(Clone, Copy, Debug)]
 pub enum LayoutMessage {
-    /// Opens a lens.
+    /// Opens a view.
     ShowLens(Lens),
-    /// Opens a panel in place of the open one, or closes it.
+    /// Opens a panel instead of the panel that is open, or closes the panel for `None`.
     ShowPanel(Option<SidePanel>),
-    /// Opens a dialog, or closes it.
+    /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
     /// Shows one of the two lists of the log panel.
     ShowTab(Tab),
-    /// Shows or hides the advisor in the Compare lens.
+    /// Shows or hides the advisor in the Compare view.
     ShowAdvisor(bool),
     /// Opens or closes a disclosure.
     ToggleDisclosure(Disclosure),
@@ -251,7 +252,7 @@ pub enum LayoutMessage {
     ToggleFamily(Family),
     /// Enters or leaves Stage.
     ToggleStage,
-    /// Sets the colours.
+    /// Sets the colour theme.
     SetTheme(Theme),
     /// Sets which keyboard shortcuts are on.
     SetKeySettings(KeySettings),
@@ -290,7 +291,7 @@ pub enum TimeMessage {
     ToMark(Mark),
     /// Seeks to just after the journal entry with this number and time.
     ToEntry(u64, Instant),
-    /// Seeks to a column of the timeline and selects its operation, or seeks to the start.
+    /// Seeks to a column of the timeline and selects its operation, or seeks to the start for `None`.
     ToColumn(Option<Column>),
     /// Seeks to a moment and selects an operation there.
     ToOperation(Instant, RequestId),
@@ -298,9 +299,9 @@ pub enum TimeMessage {
     ToEvidence(Invariant, Evidence),
     /// Seeks to a mark and explains its operation there.
     ExplainAt(Mark),
-    /// Shows the branch with this index, at the moment at which it was left.
+    /// Shows the branch with this index, at the moment at which the user left it.
     SwitchBranch(usize),
-    /// Runs as fast as possible: to the end of a challenge, or else for a thousand reads.
+    /// Runs as fast as possible: to the end of the open challenge, or otherwise for a thousand reads.
     Measure,
     /// Chooses the kind of mark to jump to, or any kind.
     SetMarkKind(Option<MarkKind>),
@@ -315,19 +316,19 @@ pub enum TimeMessage {
 pub enum BrowserMessage {
     /// The user has moved the pointer or pressed a key for the first time.
     FirstInput,
-    /// A timer has run out.
+    /// A timer has expired.
     Timer(Timer),
-    /// The file of a part did not arrive.
+    /// The code of a part could not be downloaded.
     PartMissing(Part),
-    /// The user asks for the missing parts again.
+    /// The user asks to download the missing parts again.
     RetryParts,
-    /// The browser did not accept an address.
+    /// The browser has refused to change the URL.
     AddressRefused,
     /// The system's setting for reduced motion has changed.
     ReducedMotion(bool),
 }
 
-/// What a key does anywhere in the app, unless the focused element uses the key itself.
+/// The action of a keyboard shortcut. It works anywhere in the app, unless the focused element uses the key itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shortcut {
     /// Starts or stops time.
@@ -355,9 +356,9 @@ pub enum Shortcut {
     Faster,
     /// Slows time down.
     Slower,
-    /// Switches to a lens.
+    /// Switches to a view.
     ShowLens(Lens),
-    /// Sends the request of the form.
+    /// Sends the request in the form.
     Ask(Verb),
     /// Partitions the selected nodes from the others.
     Partition,
@@ -371,6 +372,6 @@ pub enum Shortcut {
     Stage,
     /// Tells the story of the scenario from its beginning.
     TellStory,
-    /// Shows the help on the keys.
+    /// Shows the list of keyboard shortcuts.
     Help,
 }

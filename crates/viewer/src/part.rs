@@ -7,7 +7,7 @@ use crate::state::lens::Lens;
 /// both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// Writing the run into the address.
+    /// Writing the run into the URL.
     Address,
     /// Opening other runs: links, scenarios, stories, and the browser's Back and Forward.
     Navigation,
@@ -35,7 +35,7 @@ pub enum Part {
     Dialog(Dialog),
     /// A panel.
     Panel(SidePanel),
-    /// A lens other than the ring.
+    /// A view other than the ring.
     Lens(Lens),
 }
 

@@ -1,4 +1,4 @@
-//! The view: everything that the app draws, as plain data.
+//! The view model: everything that the app draws, as plain data.
 
 use std::rc::Rc;
 
@@ -47,48 +47,48 @@ use crate::state::time::{Seeking, TimeState};
 use crate::state::timeline_position::TimelinePosition;
 use crate::state::tour::TourPlace;
 
-/// What the app shows. It is derived from the viewer's state, and nothing reads it back.
+/// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
 #[derive(Debug)]
 pub struct View {
-    /// The run at the present moment. During a seek, it is the last moment before the seek.
+    /// The run at the current moment. During a seek, it shows the last moment before the seek.
     pub snapshot: Rc<Snapshot>,
     /// The run's scenario.
     pub scenario: Rc<Scenario>,
     /// Where the run came from.
     pub origin: Origin,
-    /// Whether time runs.
+    /// Whether time is running.
     pub playing: bool,
     /// The chosen speed.
     pub speed: SpeedChoice,
     /// The progress of the seek, while there is one.
     pub seeking: Option<Seeking>,
-    /// The time controls.
+    /// The state of the time controls.
     pub time: TimeState,
-    /// What is selected.
+    /// The selected key, operation and nodes.
     pub selection: Selection,
-    /// Whether the view follows the run, or `None` while a story leads the view.
+    /// Whether the selection follows the run, or `None` while a story controls the selection.
     pub following: Option<bool>,
-    /// The next request.
+    /// The form for the next request.
     pub form: RequestForm,
-    /// What is open.
+    /// The open view, panel and dialog, and the display preferences.
     pub layout: Layout,
-    /// The place that the view is laid out for.
+    /// The kind of display that the app is laid out for.
     pub presentation: Presentation,
-    /// How another page contains the app, or `None` if none does.
+    /// How the app is embedded in another page, or `None` if it is not embedded.
     pub embedding: Option<Embedding>,
     /// The language of the texts.
     pub language: Language,
-    /// The story that is told, if any.
+    /// The open story, if any.
     pub story: Option<StoryState>,
-    /// The place in the tour, if it is open.
+    /// The position in the tour, if the tour is open.
     pub tour: Option<TourPlace>,
-    /// Whether there is an action to take back, or a run to return to.
+    /// Whether there is an action to undo, or a previous run to return to.
     pub can_undo: bool,
-    /// The place in the lesson, if one is open.
+    /// The position in the lesson, if a lesson is open.
     pub lesson: Option<LessonPlace>,
-    /// What the keys of a presenter's remote lead through, if anything.
+    /// The guided mode that the keys of a presenter's remote step through, if any.
     pub guide: Option<Guide>,
-    /// The question that takes the place of the caption, if any.
+    /// The question that replaces the caption, if any.
     pub slide: Option<Slide>,
     /// The tasks that the user has done in this visit.
     pub checklist: Checklist,
@@ -103,12 +103,12 @@ impl View {
         self.guide == Some(Guide::Lesson)
     }
 
-    /// Whether the run is shown. A lesson asks about arithmetic without it.
+    /// Whether the run is shown. It is hidden while a lesson asks an arithmetic question.
     pub fn has_picture(&self) -> bool {
         self.snapshot.lesson.as_ref().is_none_or(|lesson| lesson.has_picture)
     }
 
-    /// Whether the keys of a presenter's remote step even inside a field or on a page that scrolls.
+    /// Whether the keys of a presenter's remote work even inside a text field or in a document that scrolls.
     pub fn has_remote(&self) -> bool {
         self.guide.is_some() || self.presentation == Presentation::Stage
     }
@@ -118,7 +118,7 @@ impl View {
         part.needs().iter().chain([&part]).all(|part| self.parts.is_installed(*part))
     }
 
-    /// Whether the file of a part, or of a part that it needs, did not arrive.
+    /// Whether the code of a part, or of a part that it needs, could not be downloaded.
     pub fn is_missing(&self, part: Part) -> bool {
         part.needs()
             .iter()
@@ -127,7 +127,7 @@ impl View {
     }
 }
 
-/// Something that leads the user through the run, step by step.
+/// A mode that guides the user through the run, step by step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Guide {
     /// A story.
@@ -136,30 +136,30 @@ pub enum Guide {
     Lesson,
     /// A typed example.
     Example,
-    /// The first round of a first visit.
+    /// The scripted opening of a first visit.
     Opening,
-    /// The tour, at this place.
+    /// The tour, at this position.
     Tour(TourPlace),
 }
 
-/// The run at one moment. The fields from `log` on are filled by features, and are empty until those are loaded.
+/// The run at one moment. Features fill `log` and all later fields, which are empty until those features are loaded.
 #[derive(Debug)]
 pub struct Snapshot {
     /// The cluster, the selected key and the selected operation.
     pub frame: Frame,
-    /// The replicas of the selected key, as the ring shows them.
+    /// The holders of the selected key and the caption, as the Ring view shows them.
     pub copies: Rc<CopiesFrame>,
     /// Whether the cluster holds more than one key.
     pub has_several_keys: bool,
     /// For each node, the number of keys that it lacks and that are not on their way to it.
     pub overdue_keys: Vec<u32>,
-    /// The members of the ring, by number.
+    /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
-    /// The members clockwise from the top, each with the index of its side or else of its data centre.
+    /// The members clockwise from the top, each with the index of its partition side, or else of its data centre.
     pub places: Vec<(NodeId, usize)>,
     /// The sides of the partition: Ann's, Ben's, and any others. It is empty without a clean partition.
     pub sides: Vec<Vec<NodeId>>,
-    /// Two points on the line along which the user has drawn the partition, if she has.
+    /// Two points on the line that the user drew, if she drew the partition.
     pub drawn_line: Option<[Point; 2]>,
     /// The command of the button that partitions the network, or `None` if one side would be empty.
     pub partition: Option<Command>,
@@ -167,13 +167,13 @@ pub struct Snapshot {
     pub offers: Vec<Offer>,
     /// The shapes and colours of the values of the selected key.
     pub marks: Rc<ValueMarks>,
-    /// The stage of a first visit, until the user takes over.
+    /// The stage of a first visit's scripted opening, until the user takes over.
     pub opening: Option<OpeningStage>,
-    /// The numbers of stale reads and of all reads under the present N, R and W.
+    /// The numbers of stale reads and of all reads under the current N, R and W.
     pub reads: (u64, u64),
-    /// What the person who makes the next request has read of the selected key, while the form is open.
+    /// The versions of the selected key that the form's person has read, while the form is open.
     pub reader: Option<Reader>,
-    /// The messages that the user can act on: the held ones and, in a pause, the next to arrive.
+    /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
     pub flights: Vec<InFlight>,
     /// The number of messages that are in flight or held.
     pub flying: usize,
@@ -191,21 +191,21 @@ pub struct Snapshot {
     pub board: Rc<Board>,
     /// The checkers' verdict on the selected key.
     pub verdict: KeyVerdict,
-    /// The guarantees and what the run has shown of them, while their panel is open.
+    /// Each guarantee with its status in this run, while the Guarantees panel is open.
     pub invariants: Option<Rc<Vec<InvariantStatus>>>,
     /// The detailed measurements of staleness.
     pub readings: Rc<InstrumentReadings>,
     /// The predictions of PBS.
     pub predictions: Rc<Predictions>,
-    /// The results of model checking for the settings in force.
+    /// The results of model checking for the current settings.
     pub proofs: Rc<ProofAnswers>,
-    /// The data of the open lens.
+    /// The data of the open view.
     pub lens: LensFrame,
     /// The diagram of all messages with its settings, while the details of Messages are open.
     pub diagram: Option<(DiagramState, Rc<DiagramFrame>)>,
-    /// The sentence of the open lens, or `None` if the ring's sentence holds for it.
+    /// The caption of the open view, or `None` if the view uses the ring's caption.
     pub lens_sentence: Option<Sentence>,
-    /// A sentence that takes the place of those of the ring and the lens, if any.
+    /// A caption that overrides both the ring's caption and the open view's caption, if any.
     pub leading_sentence: Option<Sentence>,
     /// The editor of a typed example, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
@@ -213,14 +213,14 @@ pub struct Snapshot {
     pub lesson: Option<Rc<LessonFrame>>,
     /// The search for a run, while its dialog is open.
     pub find: Option<FindState>,
-    /// The advisor.
+    /// The state of the advisor, while it is open.
     pub advisor: Option<Rc<AdvisorState>>,
     /// Whether a second window shows the run.
     pub is_presented: bool,
 }
 
-/// A snapshot equals only itself. Components compare their properties at each rendering, and two snapshots hold too
-/// much for that.
+/// A snapshot equals only itself. Components compare their properties on every render, and a snapshot is too large to
+/// compare field by field.
 impl PartialEq for Snapshot {
     fn eq(&self, other: &Self) -> bool {
         std::ptr::eq(self, other)
@@ -234,21 +234,21 @@ pub enum LensFrame {
     Nothing,
     /// The messages of the selected operation.
     Messages(Rc<MessagesFrame>),
-    /// A typed history, in place of the messages.
+    /// A typed history, which is shown instead of the messages.
     History(Rc<HistoryFrame>),
     /// The versions of the selected key.
     Versions(Rc<VersionsFrame>),
-    /// Versions, for a counter or a set.
+    /// The states of a counter or a set, which are shown instead of the versions.
     States(Rc<StatesFrame>),
     /// The Merkle trees of two replicas.
     Merkle(Rc<MerkleFrame>),
-    /// The beliefs of the nodes.
+    /// The nodes' opinions of one node.
     Gossip(Rc<GossipFrame>),
     /// Two runs side by side.
     Twins(Rc<TwinsFrame>),
     /// The ranges of the ring.
     HashRing(Rc<HashRingFrame>),
-    /// A live chart of Staleness.
+    /// A live chart of the Staleness view.
     Strips(Rc<Strips>),
 }
 

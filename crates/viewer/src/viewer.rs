@@ -1,4 +1,4 @@
-//! The state machine: it routes messages, advances time frame by frame, and builds the view.
+//! The state machine: it routes messages, advances time frame by frame, and builds the view model.
 
 use std::any::Any;
 use std::rc::Rc;
@@ -17,22 +17,23 @@ use crate::{
     BrowserMessage, Clock, Effect, Environment, Feature, Message, Part, Session, Timer, View,
 };
 
-/// The budget of background work between two timers, in milliseconds.
+/// The real time that background work may use each time its timer expires, in milliseconds.
 const WORK_BUDGET_MS: f64 = 24.0;
 
-/// The work of a frame above which a snapshot gets a frame of its own, in milliseconds.
+/// If a frame's work takes longer than this, a snapshot is built in a separate frame, in milliseconds.
 const SHARED_FRAME_MS: f64 = 1.5;
 
-/// The least time between two paintings under reduced motion, in milliseconds.
+/// The minimum time between two repaints under reduced motion, in milliseconds.
 const REDUCED_MOTION_PAINT_MS: f64 = 400.0;
 
-/// The least time between two views of the second window, in milliseconds. That window gets a message in every frame.
+/// The minimum time between two view models in the second window, in milliseconds. That window gets a message in every
+/// frame.
 const SECOND_WINDOW_VIEW_MS: u32 = 100;
 
-/// The app without a browser.
+/// The whole app as a state machine, without a browser.
 ///
-/// After each call of [`Viewer::handle`], [`Viewer::tick`] or [`Viewer::install`], call [`Viewer::poll_effect`] until it
-/// returns `None`, and draw [`Viewer::view`] if it is a new one.
+/// After each call of [`Viewer::handle`], [`Viewer::tick`] or [`Viewer::install`], call [`Viewer::poll_effect`] until
+/// it returns `None`, and draw [`Viewer::view`] if it has changed.
 pub struct Viewer {
     session: Session,
     features: Vec<(Part, Box<dyn Feature>)>,
@@ -47,16 +48,16 @@ pub struct Viewer {
 struct Frames {
     is_requested: bool,
     snapshot_rate: SnapshotRate,
-    /// The running mean of the work of a frame without its snapshot, in milliseconds.
+    /// The moving average of a frame's work, not counting its snapshot, in milliseconds.
     work_ms: f64,
-    /// The time of the last painting, in milliseconds.
+    /// The time of the last repaint, in milliseconds.
     painted_ms: f64,
-    /// Whether the last frame brought a snapshot.
+    /// Whether the last frame built a snapshot.
     had_snapshot: bool,
 }
 
 impl Viewer {
-    /// Starts the app with the run of a first visit. If the address holds a run, that run is opened as soon as
+    /// Starts the app with the run of a first visit. If the URL holds a run, that run is opened as soon as
     /// [`Part::Navigation`] is installed.
     pub fn new(environment: Environment, clock: Clock) -> Self {
         let mut session = Session::new(environment, clock);
@@ -74,7 +75,7 @@ impl Viewer {
         viewer
     }
 
-    /// Handles a message, and builds one new view.
+    /// Handles a message, and builds one new view model.
     pub fn handle(&mut self, message: Message) {
         let timer = match message {
             Message::Browser(BrowserMessage::Timer(timer)) => Some(timer),
@@ -96,8 +97,8 @@ impl Viewer {
         self.request_work();
     }
 
-    /// Does the work of the animation frame at `now_ms`: advances the run, for about `budget_ms` of real time at most.
-    /// A few frames a second bring a new view. Call it once for each [`Effect::RequestFrame`].
+    /// Does the work of the animation frame at `now_ms`, advancing the run for at most about `budget_ms` of real time.
+    /// A few frames a second also build a new view model. Call it once for each [`Effect::RequestFrame`].
     pub fn tick(&mut self, now_ms: f64, budget_ms: f64) {
         self.frames.is_requested = false;
         if self.session.playback.is_paused() {
@@ -107,7 +108,7 @@ impl Viewer {
         let is_due =
             self.frames.snapshot_rate.is_due(now_ms, written, self.session.is_too_fast_to_follow());
         let needs_own_frame = self.session.is_playing() && self.frames.work_ms > SHARED_FRAME_MS;
-        // If the snapshot takes this frame, the run makes up for it in the next one.
+        // If the snapshot uses up this frame, the run catches up in the next frame.
         let advances = !(is_due && needs_own_frame);
         if advances {
             let began_ms = self.session.now_ms();
@@ -129,13 +130,13 @@ impl Viewer {
         self.request_work();
     }
 
-    /// Adds the time that the painting of a frame took, in milliseconds, to the work of that frame.
+    /// Adds the time spent painting a frame, in milliseconds, to the average work of a frame.
     pub fn note_paint_time(&mut self, paint_ms: f64) {
         self.frames.work_ms += paint_ms * 0.1;
     }
 
-    /// Installs a part whose code has arrived, with its feature if it has one. The feature gets the messages that have
-    /// waited for it.
+    /// Installs a part whose code has arrived, with its feature if it has one. The feature receives the messages that
+    /// were queued for it.
     pub fn install(&mut self, part: Part, feature: Option<Box<dyn Feature>>) {
         if self.session.parts.is_installed(part) {
             return;
@@ -155,22 +156,22 @@ impl Viewer {
         self.request_work();
     }
 
-    /// Returns the next thing that the browser has to do, or `None` if there is none.
+    /// Returns the next effect that the browser has to perform, or `None` if there is none.
     pub fn poll_effect(&mut self) -> Option<Effect> {
         self.session.effects.pop_front()
     }
 
-    /// Returns what the app shows. It is the same allocation until there is something new to draw.
+    /// Returns the view model. It is the same allocation until there is something new to draw.
     pub fn view(&self) -> Rc<View> {
         self.view.clone()
     }
 
-    /// Returns the run at the present moment, which can be ahead of the view by a few frames.
+    /// Returns the run at the current moment, which can be a few frames ahead of the view model.
     pub const fn lab(&self) -> &Lab {
         self.session.lab()
     }
 
-    /// Returns the messages that the ring shows now. Those that are too fast for the eye are left out.
+    /// Returns the messages that the ring shows now. Messages that are too fast to follow are left out.
     pub fn moving_messages(&self) -> Vec<ShownMessage> {
         self.session.moving_messages()
     }
@@ -223,7 +224,7 @@ impl Viewer {
         } else {
             if matches!(message, Message::Run(RunMessage::AddressChanged { .. })) {
                 self.session.address.is_changing = true;
-                // Runs that were asked for before would push history entries after the browser has moved on.
+                // Drop earlier requests to open a run, which would add history entries after the browser has navigated.
                 self.waiting.retain(|earlier| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
                     _ => true,
@@ -234,7 +235,7 @@ impl Viewer {
         }
     }
 
-    /// Drops whatever waits for a part that did not arrive, and tells the user so.
+    /// Drops the messages that wait for a part that could not be downloaded, and tells the user.
     fn drop_waiting(&mut self, part: Part) {
         let before = self.waiting.len();
         self.waiting.retain(|message| message.part() != Some(part));
@@ -244,7 +245,7 @@ impl Viewer {
         if is_story_waiting {
             self.session.close_story();
         }
-        // The user did not ask for the address, and the next change tries again.
+        // A failure to save the URL gets no notice: the user did not ask for it, and the next change tries again.
         if is_story_waiting || (self.waiting.len() < before && part != Part::Address) {
             let text =
                 text!("Part of the app could not be loaded. Check the network and try again.");
@@ -257,7 +258,7 @@ impl Viewer {
     }
 
     fn work(&mut self, budget_ms: f64) {
-        // The moments on the way of a seek are of no interest.
+        // Features skip the intermediate states of a seek.
         if !self.session.is_seeking() {
             self.dispatch();
             let deadline = self.session.deadline(budget_ms);
@@ -277,7 +278,7 @@ impl Viewer {
         }
     }
 
-    /// Builds a new view. During a seek it keeps the last snapshot, because the moments on the way would flash by.
+    /// Builds a new view model. During a seek it keeps the last snapshot, because intermediate states would flash by.
     fn refresh(&mut self) {
         if !self.session.is_seeking() {
             for (_, feature) in &mut self.features {
@@ -306,7 +307,7 @@ impl Viewer {
         if self.session.playback.is_paused() {
             return true;
         }
-        // Without moving messages, a picture changes only with a snapshot. It is painted in the frame after it, to spread
+        // While messages are hidden, the picture changes only with a snapshot. It is painted one frame later, to spread
         // the work.
         let has_changed = !self.session.are_messages_too_fast() || self.frames.had_snapshot;
         let has_waited = now_ms - self.frames.painted_ms >= REDUCED_MOTION_PAINT_MS;
@@ -319,7 +320,7 @@ impl Viewer {
         }
     }
 
-    /// Asks for a frame while the run moves, and otherwise for a timer while a feature has work to do.
+    /// Requests an animation frame while the run advances, and otherwise a timer while a feature has work to do.
     fn request_work(&mut self) {
         if self.session.playback.is_paused() {
             if self.is_busy() {

@@ -1,4 +1,4 @@
-//! Writing the run and its view into the address, so that a reload or a copied address opens them again.
+//! Writing the run and its view into the URL, so that a reload or a copied URL opens them again.
 
 use ringside_lab::LinkError;
 use ringside_language::text;
@@ -9,16 +9,16 @@ use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
 use crate::{Effect, Feature, HistoryEffect, Message, Session};
 
-/// The most addresses that are written within [`WINDOW_MS`]. Safari refuses the hundredth within that time.
+/// The maximum number of URL changes within [`WINDOW_MS`]. Safari refuses the hundredth change within that time.
 const MOST_WRITES: usize = 80;
 
-/// The real time within which addresses are counted, in milliseconds.
+/// The real time within which URLs are counted, in milliseconds.
 const WINDOW_MS: f64 = 30_000.0;
 
-/// A reason to write the address.
+/// A reason to write the URL.
 #[derive(Clone, Copy, Debug)]
 pub enum AddressMessage {
-    /// The timer for the next address has run out.
+    /// The timer for the next URL has run out.
     Save,
     /// The tab is being left or reloaded. The run is stored with the tab as it is now, and not as of its last pause.
     LeavePage,
@@ -26,7 +26,7 @@ pub enum AddressMessage {
     SetLanguage(Language),
 }
 
-/// The feature that writes the address.
+/// The feature that writes the URL.
 #[derive(Debug, Default)]
 pub struct AddressWriter;
 
@@ -45,7 +45,7 @@ impl Feature for AddressWriter {
 }
 
 impl Session {
-    /// Writes the address now. If that is not possible yet, the address stays outdated and the timer tries again.
+    /// Writes the URL now. If that is not possible yet, the URL stays outdated and the timer tries again.
     pub(crate) fn save_address(&mut self) {
         if !self.can_save() || !self.count_address() {
             return;
@@ -64,7 +64,7 @@ impl Session {
         }
     }
 
-    /// Whether the run has reached the moment that is shown, and differs from what an empty address opens.
+    /// Whether the run has reached the moment that is shown, and differs from what an empty URL opens.
     fn can_save(&self) -> bool {
         !self.address.is_changing
             && !self.is_seeking()
@@ -93,7 +93,7 @@ impl Session {
         Ok(view.behind(&self.run.timeline.whole_link()?))
     }
 
-    /// Counts an address that is about to be written. Returns `false` if the browser would refuse it.
+    /// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.
     pub(crate) fn count_address(&mut self) -> bool {
         let now_ms = self.now_ms();
         let written_ms = &mut self.address.written_ms;
@@ -122,7 +122,7 @@ impl Session {
         self.complete_seek();
         self.address.next_language = Some(language);
         self.store(StorageKey::Language, language.tag());
-        // The language in an address takes precedence over the stored one.
+        // The language in a URL takes precedence over the stored one.
         if let Some(fragment) = &self.address.fragment {
             self.replace_address(language.written_into(fragment));
         }

@@ -17,14 +17,14 @@ use crate::{Effect, Feature, Message, Session, Snapshot, format};
 /// The number of seeds that a search tries.
 pub const MOST_SEEDS: u32 = SEEDS;
 
-/// The state of the dialog.
+/// The state of the Find dialog.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FindState {
     /// The conditions to choose from.
     pub conditions: Vec<Moment>,
-    /// The index of the chosen one.
+    /// The index of the chosen condition.
     pub chosen: usize,
-    /// Whether only the selected key counts.
+    /// Whether the search is limited to the selected key.
     pub only_key: bool,
     /// The state of the search.
     pub phase: FindPhase,
@@ -33,28 +33,28 @@ pub struct FindState {
 /// The state of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FindPhase {
-    /// There was none yet.
+    /// No search has been started.
     Idle,
-    /// So many seeds have been tried.
+    /// The search is running, and has tried this number of seeds.
     Searching(u32),
     /// No run meets the condition.
     Nothing,
-    /// The search is impossible, for this reason.
+    /// The search cannot run, for this reason.
     Impossible(String),
 }
 
-/// An action in the dialog.
+/// An action in the Find dialog.
 #[derive(Clone, Copy, Debug)]
 pub enum FindMessage {
-    /// Opens the dialog. With an invariant, the condition that breaks it is chosen.
+    /// Opens the dialog. If an invariant is given, the condition that violates it is preselected.
     Open(Option<Invariant>),
     /// Chooses a condition by its index.
     Choose(usize),
-    /// Sets whether only the selected key counts.
+    /// Sets whether the search is limited to the selected key.
     OnlyKey(bool),
     /// Starts the search.
     Start,
-    /// Ends the search.
+    /// Cancels the search.
     Cancel,
 }
 
@@ -77,11 +77,11 @@ impl FindState {
     }
 }
 
-/// The feature of the dialog.
+/// The feature that handles the Find dialog and talks to its worker.
 #[derive(Debug)]
 pub struct Find {
     state: FindState,
-    /// The number of the latest search. An answer to an earlier one is dropped.
+    /// The number of the latest search. Answers to earlier searches are dropped.
     number: u32,
 }
 
@@ -92,7 +92,7 @@ impl Default for Find {
 }
 
 impl Find {
-    /// Starts to search the seeds of the run's scenario. The user's commands are a part of that scenario.
+    /// Starts a search over the seeds of the run's scenario. The user's commands are included in that scenario.
     fn start(&mut self, session: &mut Session) {
         session.complete_seek();
         self.state.phase = match session.run.timeline.link() {
@@ -111,7 +111,7 @@ impl Find {
         matches!(self.state.phase, FindPhase::Searching(_))
     }
 
-    /// Ends the search and its worker, which may hold much memory.
+    /// Stops the search and terminates its worker, which may hold a lot of memory.
     fn stop(&mut self, session: &mut Session) {
         if self.is_searching() {
             session.emit(Effect::StopWorker(WorkerKind::Finder));
@@ -136,7 +136,7 @@ impl Find {
             }
             FindAnswer::Found(found) => {
                 session.layout.dialog = None;
-                // The operation takes the place of the guarantees.
+                // Close the panel of guarantees to make room for the operation.
                 session.show_panel(None);
                 open_found(session, &found);
             }
@@ -179,7 +179,7 @@ impl Feature for Find {
     }
 }
 
-/// Opens a run that was found at its moment, with its operation selected.
+/// Opens a run that the search found, seeks to the match, and selects its operation.
 fn open_found(session: &mut Session, found: &Found) {
     let scenario = match Lab::open_link(&found.link) {
         Ok((lab, _)) => lab.scenario().clone(),

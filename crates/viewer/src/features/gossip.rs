@@ -1,4 +1,4 @@
-//! The Gossip view: one node, and whether each of the others suspects it.
+//! The Gossip view: one node, called the subject, and whether each other node suspects it.
 
 use std::rc::Rc;
 
@@ -15,7 +15,7 @@ use crate::{Change, Feature, LensFrame, Mechanism, Message, Session, Snapshot, f
 /// The virtual time for which a line shows that two nodes have gossiped.
 const RECENT: Duration = Duration::from_ms(200);
 
-/// A choice in the details of Gossip. It holds until they are closed.
+/// A choice in the details panel of the Gossip view. It lasts until the panel is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GossipMessage {
     /// Chooses the node that the picture is about.
@@ -24,25 +24,25 @@ pub enum GossipMessage {
     SetObserver(NodeId),
 }
 
-/// What one node believes of another.
+/// One node's opinion of the state of another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Opinion {
     /// The other node is up.
     Up,
-    /// The failure detector suspects it.
+    /// The failure detector suspects the other node.
     Down,
-    /// It is joining.
+    /// The other node is joining.
     Joining,
-    /// It is leaving.
+    /// The other node is leaving.
     Leaving,
-    /// It has left, or was removed.
+    /// The other node has left, or was removed.
     Gone,
-    /// Nothing was heard of it.
+    /// Nothing has been heard of the other node.
     Unknown,
 }
 
 impl Opinion {
-    /// Returns the opinion of a belief. A suspicion outranks what was heard.
+    /// Reduces a node's view of a peer to an opinion. Suspicion takes precedence over the gossiped status.
     pub const fn of(belief: &Belief) -> Self {
         match belief.standing {
             _ if belief.suspected => Self::Down,
@@ -54,7 +54,7 @@ impl Opinion {
         }
     }
 
-    /// The opinion in a word.
+    /// Returns the opinion as one word.
     pub fn word(self) -> &'static str {
         match self {
             Self::Up => text!("up"),
@@ -71,14 +71,14 @@ impl Opinion {
     }
 }
 
-/// The data of Gossip.
+/// The data that the Gossip view draws.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GossipFrame {
-    /// The beliefs of all nodes.
+    /// Each node's view of its peers, and the true state of each node.
     pub beliefs: Beliefs,
     /// The node that the picture is about.
     pub subject: NodeId,
-    /// The opinion of each other running member about that node.
+    /// The opinion of each other running member about the subject.
     pub opinions: Vec<(NodeId, Opinion)>,
     /// The senders and receivers of the latest gossip.
     pub recent: Vec<(NodeId, NodeId)>,
@@ -91,7 +91,7 @@ impl GossipFrame {
         self.opinions.iter().find(|(node, _)| *node == observer).map(|(_, opinion)| *opinion)
     }
 
-    /// Returns the opinion that the most nodes have.
+    /// Returns the most common opinion.
     pub(crate) fn majority(&self) -> Option<Opinion> {
         self.opinions
             .iter()
@@ -112,7 +112,7 @@ impl GossipFrame {
         self.beliefs.truths[self.subject.index()].answers()
     }
 
-    /// The true state of the subject in a word.
+    /// Returns the true state of the subject as one word.
     pub(crate) fn truth(&self) -> &'static str {
         let truth = self.beliefs.truths[self.subject.index()];
         if !truth.up {
@@ -125,17 +125,18 @@ impl GossipFrame {
     }
 }
 
-/// The feature of Gossip.
+/// The feature that builds the Gossip view.
 #[derive(Debug, Default)]
 pub struct Gossip {
     chosen_subject: Option<NodeId>,
     chosen_observer: Option<NodeId>,
-    /// The subject of the last picture. It stays until another node is in trouble.
+    /// The subject of the last picture. It stays the subject until another node is in trouble.
     subject: Option<NodeId>,
 }
 
 impl Gossip {
-    /// Chooses the subject: the node that the user or the story points at, or else a node in trouble.
+    /// Chooses the subject: the node that the user or the story has selected, or otherwise the node in the most
+    /// trouble.
     fn choose_subject(
         &self,
         session: &Session,
@@ -165,7 +166,7 @@ impl Gossip {
         members.iter().copied().max_by_key(trouble)
     }
 
-    /// Returns the observer and the subject whose suspicion the run has to record.
+    /// Returns the observer and the subject of the suspicion chart, or `None` if the chart is not shown.
     fn charted_pair(&self, session: &Session) -> Option<(NodeId, NodeId)> {
         let subject = self.chosen_subject.or(self.subject)?;
         if session.layout.lens != Lens::Gossip || !session.shows_details() {
@@ -192,7 +193,7 @@ impl Feature for Gossip {
         for node in [&mut self.chosen_subject, &mut self.subject] {
             node.take_if(|node| change == Change::Run || node.index() >= node_count);
         }
-        // The trace that was recorded on the way of a seek is only as long as the way.
+        // Record the trace again, because a trace recorded during a seek covers only the time that the seek replayed.
         let pair = self.charted_pair(session);
         session.run.timeline.watch_phi(pair);
     }

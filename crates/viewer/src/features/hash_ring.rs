@@ -1,4 +1,5 @@
-//! The hash ring: the walk of the selected key to its replicas, or the ranges that change hands in a join.
+//! The Hash ring view: the walk from the selected key to its replicas, or the ranges that move when a node joins or
+//! leaves.
 
 use std::rc::Rc;
 
@@ -13,24 +14,24 @@ use ringside_language::{count, text};
 use crate::state::lens::Lens;
 use crate::{Change, Feature, LensFrame, Message, Session, Snapshot, format};
 
-/// The most keys that are marked on the ring.
+/// The maximum number of keys that are marked on the ring.
 const MOST_KEYS: usize = 150;
 
-/// An action in the hash ring.
+/// An action in the Hash ring view.
 #[derive(Clone, Copy, Debug)]
 pub enum HashRingMessage {
-    /// Shows the last join or leave, or else the walk of the selected key.
+    /// Shows the last join or leave (`true`), or the walk from the selected key (`false`).
     ShowHandover(bool),
 }
 
 /// A range of the ring with its owner, the node whose token ends it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Range {
-    /// The beginning, as a fraction of the full turn.
+    /// The start, as a fraction of a full turn.
     pub start: f64,
-    /// The end. It is not below `start`, so it may be above 1.
+    /// The end, as a fraction of a full turn. It is never below `start`, so it exceeds 1 if the range wraps around.
     pub end: f64,
-    /// The owner.
+    /// The node that owns the range.
     pub owner: NodeId,
 }
 
@@ -44,46 +45,47 @@ impl Range {
     }
 }
 
-/// The data of the hash ring.
+/// The data that the Hash ring view draws.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HashRingFrame {
     /// The keys, the shares of the nodes, and the ranges that are being fetched.
     pub ring: RingFrame,
     /// The ranges, clockwise.
     pub ranges: Vec<Range>,
-    /// The ranges that the selected key passes on its walk, each with whether its owner becomes a replica.
+    /// The ranges on the clockwise walk from the selected key, each with whether its owner becomes a replica.
     pub walk: Vec<(Range, bool)>,
     /// The last join or leave of the run.
     pub last_change: Option<MemberChange>,
-    /// What that change does to the ring, while the picture shows it in place of the walk.
+    /// The ranges that the last change moves, while the picture shows them instead of the walk.
     pub handover: Option<Rc<Handover>>,
-    /// The keys of the node that joins.
+    /// The progress of the joining node in fetching its keys.
     pub join: Option<Join>,
-    /// The token of each node as a fraction of the full turn, if each has only one.
+    /// Each node's token as a fraction of a full turn. It is empty unless every node has exactly one token.
     pub single_tokens: Vec<(NodeId, f64)>,
-    /// The number of positions on the ring, if the scenario has placed the tokens.
+    /// The number of positions on the ring, if the scenario places the tokens explicitly.
     positions: Option<u32>,
 }
 
 impl HashRingFrame {
-    /// Converts a fraction of the full turn to a position as the scenario counts them, if it has placed the tokens.
+    /// Converts a fraction of a full turn to a position in the scenario's units. Returns `None` unless the scenario
+    /// places the tokens explicitly.
     pub(crate) fn position(&self, turn: f64) -> Option<u32> {
-        // A token must not come out one lower by rounding.
+        // The small addend keeps rounding errors from making a token's position one too low.
         self.positions.map(|positions| (turn.rem_euclid(1.0) * f64::from(positions) + 1e-6) as u32)
     }
 }
 
-/// The feature of the hash ring.
+/// The feature that builds the Hash ring view.
 #[derive(Debug, Default)]
 pub struct HashRing {
-    /// The user's choice of what is shown, with the last join or leave at the time of her choice.
+    /// The join or leave for which the user last made a choice, and whether she chose to see its handover.
     choice: Option<(MemberChange, bool)>,
     /// The latest handover, with the members that it was computed for.
     handover: Option<(Vec<NodeId>, Rc<Handover>)>,
 }
 
 impl HashRing {
-    /// Returns the handover to show. Unless the user has chosen, a change is shown until she makes a request.
+    /// Returns the handover to show. By default, a join or leave is shown until the user makes a request.
     fn handover(
         &mut self,
         session: &Session,
@@ -162,14 +164,15 @@ fn ranges(tokens: &[Token]) -> Vec<Range> {
     let previous = tokens.last().into_iter().chain(tokens);
     let range = |(index, (before, token)): (usize, (&Token, &Token))| Range {
         start: turn(before),
-        // The first range passes the top.
+        // The first range wraps around the top of the ring.
         end: turn(token) + if index == 0 { 1.0 } else { 0.0 },
         owner: token.node,
     };
     previous.zip(tokens).enumerate().map(range).collect()
 }
 
-/// Walks clockwise from a key until the store's preference list is complete.
+/// Walks clockwise from a key until all its replicas are found. Returns each range with whether its owner becomes a
+/// replica.
 fn walk(ranges: &[Range], key: &KeyFrame) -> Vec<(Range, bool)> {
     let first = ranges.iter().position(|range| range.contains(key.place)).unwrap_or_default();
     let mut missing: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();

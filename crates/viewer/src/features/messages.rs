@@ -1,4 +1,4 @@
-//! The Messages view: the selected operation, with those that explain it.
+//! The Messages view: the selected operation, together with the operations that explain its result.
 
 use std::rc::Rc;
 
@@ -14,24 +14,25 @@ use crate::state::lens::Lens;
 use crate::state::offer::Offer;
 use crate::{Change, Feature, LensFrame, Session, Snapshot, format};
 
-/// The data of Messages.
+/// The data that the Messages view draws.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessagesFrame {
     /// The operations with their messages. It is empty before the first request.
     pub sequence: Rc<Sequence>,
     /// The operation that the picture is about.
     pub selected: Option<RequestId>,
-    /// Whether that operation is a stale read.
+    /// Whether the selected operation is a stale read.
     pub is_stale: bool,
     /// The previous and the next operation.
     pub neighbours: [Option<RequestId>; 2],
-    /// The replicas of the selected key, which have lanes while no node takes part.
+    /// The replicas of the selected key. They get lanes in a typed example, and while no node has a message.
     pub replicas: Vec<NodeId>,
-    /// In a typed example: what the nodes hold of the key now, and the sides of any partition.
+    /// In a typed example: the versions of the key that the nodes hold now, and the sides of any partition.
     pub state: Option<(Holdings, Vec<Vec<NodeId>>)>,
 }
 
-/// What a sequence was built from. Anything else that happens in the run was foreseen in it.
+/// The inputs of a cached sequence. The sequence already includes future messages, so it is rebuilt only when one of
+/// these inputs changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Source {
     request: RequestId,
@@ -42,11 +43,11 @@ struct Source {
     hints: usize,
 }
 
-/// The feature of Messages.
+/// The feature that builds the Messages view.
 #[derive(Debug, Default)]
 pub struct Messages {
     built: Option<(Source, Rc<Sequence>)>,
-    /// The sequence of a typed example, with the place that it was built for.
+    /// The cached sequence of a typed example, with the position that it was built for.
     of_example: Option<(ExamplePlace, Rc<Sequence>)>,
 }
 
@@ -118,7 +119,7 @@ impl Feature for Messages {
         if operation.as_ref().map(|operation| &operation.key) == key.as_ref().map(|key| &key.key) {
             session.mark_values(snapshot, &values(&sequence));
         }
-        // The ring's caption explains an operation best, as long as it is about that operation.
+        // If the ring's caption is about an operation, it is the better explanation, so it is kept.
         if snapshot.copies.answer.is_none() {
             snapshot.lens_sentence = Some(caption(operation.as_ref()));
         }

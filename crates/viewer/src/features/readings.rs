@@ -28,13 +28,13 @@ const VERDICT_EVERY_MS: f64 = 1_000.0;
 pub enum KeyVerdict {
     /// No key is selected.
     NoKey,
-    /// The history of this key is being judged.
+    /// The history of this key is being checked.
     Judging(String),
     /// No client has asked for this key.
     Unused(String),
     /// The verdict of the present moment.
     Now(Rc<Verdict>),
-    /// The verdict of an earlier moment: the key has been used since, and is being judged again.
+    /// The verdict of an earlier moment: the key has been used since, and is being checked again.
     UpTo(Instant, Rc<Verdict>),
 }
 

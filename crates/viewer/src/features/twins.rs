@@ -1,4 +1,4 @@
-//! The Twins view: a second run that follows the shown one.
+//! The Twins view: a second run that advances in step with the run that is shown.
 
 use std::rc::Rc;
 
@@ -18,14 +18,16 @@ use crate::{
     Change, Deadline, Feature, LensFrame, Message, Session, Snapshot, TimeMessage, Viewer, format,
 };
 
-/// The least real time between two frames while time runs, in milliseconds. Each holds the metrics of two runs.
+/// The minimum real time between two frames while time runs, in milliseconds. Frames are costly, because each holds the
+/// metrics of two runs.
 const EVERY_MS: f64 = 200.0;
 
-/// The budget of the other run before a snapshot, in milliseconds.
+/// The real time that the other run may use to catch up before a snapshot, in milliseconds.
 const FOLLOW_BUDGET_MS: f64 = 12.0;
 
-/// The virtual time, and the number of journal entries of each run, within which the next difference is searched.
+/// The maximum virtual time that is searched for the next difference.
 const SEARCHED: Duration = Duration::from_ms(30_000);
+/// The maximum number of journal entries of the shown run that are searched for the next difference.
 const MOST_SEARCHED_ENTRIES: u64 = 100_000;
 
 /// The run to compare with.
@@ -33,7 +35,7 @@ const MOST_SEARCHED_ENTRIES: u64 = 100_000;
 pub enum CompareWith {
     /// A twin with one setting changed.
     Knob(Knob),
-    /// The run, or the branch, of this number.
+    /// The run or branch with this number.
     Run(u32),
     /// The run of the advisor's choice of N, R and W.
     Advised(Quorum),
@@ -45,51 +47,52 @@ impl CompareWith {
     }
 }
 
-/// An action in Twins.
+/// An action in the Twins view.
 #[derive(Clone, Debug)]
 pub enum TwinsMessage {
     /// Chooses the run to compare with.
     Compare(CompareWith),
-    /// Compares with a run of the advisor's choice, which stands at its beginning.
+    /// Compares with a new run of the advisor's choice of N, R and W.
     CompareAdvised(Quorum, Rc<Timeline>),
-    /// Goes to the next operation whose answers differ, or else to the first one.
+    /// Goes to the next operation whose answers differ, or to the first such operation if there is no later one.
     ToNextDifference,
 }
 
 /// One of the two runs at one moment.
 #[derive(Clone, Debug)]
 pub struct Side {
-    /// Its cluster and its selected key.
+    /// The run's cluster and selected key.
     pub frame: Frame,
-    /// The measurements of its nodes.
+    /// The measurements of the run's nodes.
     pub measured: Measured,
     /// The measurements of the operations that both runs have answered.
     pub answered: Answered,
     /// The replicas of the selected key, with the selected operation.
     pub copies: CopiesFrame,
-    /// Its members clockwise, each with the index of its side or else of its data centre.
+    /// The members in clockwise order, each with the index of its partition side, or else of its data centre.
     pub places: Vec<(NodeId, usize)>,
-    /// Whether its network is partitioned.
+    /// Whether the run's network is partitioned.
     pub is_partitioned: bool,
 }
 
-/// Two runs at one moment. Frames are compared by number, since they hold too much to be compared at every
-/// rendering.
+/// Two runs at one moment. Two frames are compared by number, because their contents are too large to compare on every
+/// render.
 #[derive(Clone, Debug, Default)]
 pub struct TwinsFrame {
     /// A number unique to this frame.
     pub number: u64,
-    /// The run compared with, or `None` before there is one.
+    /// The run to compare with, or `None` until the comparison has begun.
     pub versus: Option<CompareWith>,
-    /// The knob's value in the shown run, or `None` if it is no knob or has a value of its own.
+    /// The shown run's value of the compared setting. It is `None` if the other run is not a twin, or if the shown run
+    /// has a custom value.
     pub here: Option<Knob>,
     /// The reason why there is nothing to compare with.
     pub problem: Option<String>,
-    /// The share of the way that the other run has come, while it is behind.
+    /// The other run's progress in catching up, from 0 to 1, or `None` if it is not behind.
     pub part: Option<f64>,
-    /// The knobs, each with the values other than the shown run's.
+    /// The settings that a twin can change, each as a list of the values that the shown run does not have.
     pub knobs: Vec<Vec<Knob>>,
-    /// The shown run and the other one, when they last were at the same moment.
+    /// The shown run and the other run, as of the last time that both were at the same moment.
     pub sides: Option<[Side; 2]>,
     /// The earliest-invoked operation whose outcome or duration differs.
     pub first: Option<Difference>,
@@ -97,14 +100,14 @@ pub struct TwinsFrame {
     pub first_answer: Option<Difference>,
     /// The number of operations that ended in both runs, and how many of them differ.
     pub compared: (u64, u64),
-    /// The operations that ended in the shown run only, and in the other one only.
+    /// The operations that ended only in the shown run, and the operations that ended only in the other run.
     pub unpaired: [Unpaired; 2],
-    /// The moment up to which they were compared.
+    /// The time up to which the two runs were compared.
     pub until: Instant,
 }
 
 impl TwinsFrame {
-    /// Names the shown run and the other one, by the setting in which they differ if there is one.
+    /// Returns the names of the shown run and the other run. Twins are named after the setting in which they differ.
     pub fn names(&self) -> [String; 2] {
         let this_run = || text!("This run").to_owned();
         let setting = |knob: Knob| format!("{} {}", knob.title(), knob.shown_value());
@@ -129,31 +132,31 @@ impl PartialEq for TwinsFrame {
     }
 }
 
-/// The feature of Twins.
+/// The feature that builds the Twins view.
 #[derive(Debug, Default)]
 pub struct Twins {
     /// The run of the advisor's choice, at its beginning.
     advised: Option<Rc<Timeline>>,
-    /// The comparison, from the first time that the view is open with the present choice.
+    /// The comparison. It begins when the view is first open with the current choice of the other run.
     comparison: Option<Comparison>,
     frame: Rc<TwinsFrame>,
-    /// The real time of that frame in milliseconds, or `None` if it is of another comparison.
+    /// The real time at which `frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
     frame_ms: Option<f64>,
 }
 
 #[derive(Debug)]
 struct Comparison {
-    /// The user's choice that it was begun for.
+    /// The user's choice at the time the comparison began.
     chosen: Option<CompareWith>,
-    /// The run that it compares with: the user's choice, or a proposal.
+    /// The run to compare with: the user's choice, or a default.
     versus: CompareWith,
-    /// The other run, or the reason why there is none.
+    /// The other run, or the reason why it cannot be created.
     other: Result<Companion, String>,
-    /// Whether the other run is at the moment of the shown one.
+    /// Whether the other run has caught up with the shown run.
     is_in_step: bool,
 }
 
-/// Returns the other run while the view is open and that run is at the moment of the shown one.
+/// Returns the other run, if the Twins view is open and the other run has caught up with the shown run.
 pub fn other_run(viewer: &Viewer) -> Option<&Companion> {
     let comparison = viewer.feature::<Twins>()?.comparison.as_ref()?;
     let is_shown = viewer.session().layout.lens == Lens::Twins && comparison.is_in_step;
@@ -164,7 +167,7 @@ impl Twins {
     fn begin(&self, session: &Session) -> Comparison {
         let timeline = &session.run.timeline;
         let branches = &session.run.branches;
-        // A run is not compared with itself. It was chosen while another branch was shown.
+        // The user may have switched to the branch that she chose earlier. A run is not compared with itself.
         let chosen = session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
         let versus = chosen.unwrap_or_else(|| CompareWith::Knob(proposal(timeline)));
         let beside = |other: &Timeline| Companion::beside(other.clone(), timeline);
@@ -237,7 +240,7 @@ impl Twins {
         let mut pair = Pair::of(session.run.timeline.copy_ahead(), companion.copy_ahead());
         let until = session.lab().now() + SEARCHED;
         let stop = session.lab().written() + MOST_SEARCHED_ENTRIES;
-        // Both runs go on in short steps of time, so that neither gets far ahead of the other.
+        // Both runs advance in short steps, so that neither gets far ahead of the other.
         let mut moment = session.lab().now();
         while pair.first_answer().is_none() && moment < until && pair.sides()[0].written() < stop {
             moment = moment + Duration::from_ms(50);
@@ -286,7 +289,7 @@ impl Feature for Twins {
         }
     }
 
-    /// Lets the other run follow the shown one.
+    /// Advances the other run until it has caught up with the shown run, or until the deadline.
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
         if session.layout.lens != Lens::Twins {
             return;
@@ -362,7 +365,7 @@ fn caption(frame: &TwinsFrame) -> Sentence {
     }
 }
 
-/// Proposes a setting to compare with: another R if there is one.
+/// Returns the default setting to compare with: another R if there is one, and otherwise 5% message loss.
 fn proposal(timeline: &Timeline) -> Knob {
     let mut knobs = Knob::others(timeline.lab()).into_iter().flatten();
     knobs.find(|knob| matches!(knob, Knob::R(_))).unwrap_or(Knob::Loss(0.05))

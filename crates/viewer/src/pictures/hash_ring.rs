@@ -1,4 +1,4 @@
-//! The picture of the hash ring: its ranges as a band, with a key's walk or the ranges that change hands.
+//! The picture of the Hash ring view: the ranges as a circular band, with a key's walk or the ranges that move.
 
 use std::f64::consts::TAU;
 use std::fmt::Write as _;
@@ -16,14 +16,15 @@ use crate::features::hash_ring::{HashRingFrame, Range};
 use crate::{Snapshot, format};
 
 const BAND_WIDTH: f64 = 28.0;
-/// The most ranges that are told apart by gaps.
+/// The maximum number of ranges for which the band has gaps between the ranges.
 const MOST_RANGES: usize = 300;
-/// The most ranges of a join whose old owners are named.
+/// The maximum number of moved ranges that are labelled with their previous owner.
 const MOST_SOURCES: usize = 16;
-/// The least length of a range that is named.
+/// The minimum arc length of a range that is labelled with its owner.
 const LEAST_NAMED: f64 = 13.0;
 
-/// The band of ranges.
+/// The circular band that shows the ranges. Angles on it are in turns: fractions of the full circle, clockwise from the
+/// top.
 #[derive(Clone, Copy)]
 struct Band {
     centre: Point,
@@ -32,7 +33,7 @@ struct Band {
 
 pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    // A narrow picture has its figures below the ring.
+    // A narrow picture needs room for the percentages below the ring.
     let height = size.height - if size.is_narrow() { 44.0 } else { 0.0 };
     let centre = Point::new(size.width / 2.0, height / 2.0);
     let band = Band { centre, radius: size.width.min(height) / 2.0 - 42.0 };
@@ -73,13 +74,13 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
 }
 
 impl Band {
-    /// Returns the point at a turn, and at a distance outwards from the middle of the band.
+    /// Returns the point at the angle `turn`, `outwards` from the middle of the band.
     fn point(self, turn: f64, outwards: f64) -> Point {
         let offset = Point::polar(turn, self.radius + outwards);
         self.centre.moved(offset.x, offset.y)
     }
 
-    /// Returns the clockwise path from one turn to another.
+    /// Returns the SVG path of the clockwise arc from `start` to `end`.
     fn arc(self, start: f64, end: f64, outwards: f64) -> String {
         let [from, half, to] =
             [start, f64::midpoint(start, end), end].map(|turn| pair(self.point(turn, outwards)));
@@ -88,7 +89,7 @@ impl Band {
     }
 
     fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, marked: &[Range]) {
-        // A range of no visible length still gets a thin mark.
+        // A range that is too short to see still gets a thin mark.
         let least = 2.0 / (TAU * self.radius);
         let arcs = marked
             .iter()
@@ -120,7 +121,7 @@ impl Band {
         }
     }
 
-    /// Adds a text outside the band at a turn, if there is room. Returns whether there was.
+    /// Adds a label outside the band at the angle `turn`, if there is room. Returns whether the label was added.
     fn try_label(self, scene: &mut Scene, turn: f64, label: Text) -> bool {
         let outwards = Point::polar(turn, 1.0);
         let area = label.area();
@@ -133,7 +134,8 @@ impl Band {
     }
 }
 
-/// Lays out the nodes inside the band. With one token each, they stand at their tokens if there is room.
+/// Lays out the nodes inside the band. If each node has one token and there is room, the nodes are drawn at their
+/// tokens.
 fn inner_ring(
     frame: &HashRingFrame,
     snapshot: &Snapshot,
@@ -232,7 +234,7 @@ fn draw_nodes(
     }
 }
 
-/// Returns what stands beside a node: that it is down, or its rack, or its share if each key has only one replica.
+/// Returns the note beside a node: that it is down, or its rack, or its share of the ring if N is 1.
 fn note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<String> {
     match node.rack {
         _ if !node.up => Some(text!("down" in "on the ring").to_owned()),
@@ -244,7 +246,7 @@ fn note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<
     }
 }
 
-/// Draws the key's point, and its walk to the last of its replicas.
+/// Draws the key's position, and the walk from there to its last replica.
 fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Band) {
     const OUTWARDS: f64 = BAND_WIDTH / 2.0 + 10.0;
     let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
@@ -293,7 +295,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ban
     }
 }
 
-/// Draws where the ranges come from, how many keys have arrived, and the shares that move.
+/// Draws the share of the ring that moves, the number of keys that have arrived, and each range's previous owner.
 fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, band: Band) {
     let Size { width, height } = scene.size;
     let figures = [

@@ -36,7 +36,7 @@ pub enum Outline {
     House,
 }
 
-/// The names of colours, each with its mark. No two begin with the same letter.
+/// The names of colours, each with its mark. No two names begin with the same letter.
 const NAMED: [(&str, Hue, Outline); 8] = [
     ("blue", Blue, Outline::Circle),
     ("red", Red, Outline::Diamond),
@@ -48,7 +48,7 @@ const NAMED: [(&str, Hue, Outline); 8] = [
     ("teal", Teal, Outline::House),
 ];
 
-/// Other words for these colours. Their outlines are those of any other text.
+/// Other names for these colours. Their outlines come from a hash, as for any other text.
 const SYNONYMS: [(&str, Hue); 12] = [
     ("azure", Blue),
     ("navy", Blue),
@@ -64,20 +64,20 @@ const SYNONYMS: [(&str, Hue); 12] = [
     ("turquoise", Teal),
 ];
 
-/// The way in which a value is drawn.
+/// The colour and the shape with which a value is drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ValueMark {
-    /// Its colour.
+    /// The colour of the mark.
     pub hue: Hue,
-    /// Its shape.
+    /// The shape of the mark.
     pub outline: Outline,
 }
 
 impl Hue {
-    /// All values, in the order of their declaration.
+    /// All hues, in declaration order.
     pub const ALL: [Self; 8] = [Blue, Red, Green, Yellow, Orange, Violet, Pink, Teal];
 
-    /// Returns the class whose custom properties are the colour and the ink on it.
+    /// Returns the CSS class that sets this colour, and the colour of text on it.
     pub const fn class(self) -> &'static str {
         match self {
             Blue => "value-blue",
@@ -109,7 +109,7 @@ impl Outline {
 }
 
 impl ValueMark {
-    /// Returns the usual mark of a value.
+    /// Returns the default mark of a value.
     pub fn of(value: &str) -> Self {
         let lower = value.trim().to_lowercase();
         let word = without_number(&lower);
@@ -117,23 +117,23 @@ impl ValueMark {
             return Self { hue, outline };
         }
         let mixed = mix(&lower);
-        // Red warns, so only the word gets it.
+        // Red signals a warning, so a value is red only if its text names that colour.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
         let hue = named_hue(word).unwrap_or(hues[mixed % hues.len()]);
         Self { hue, outline: NAMED[mixed / 8 % 8].2 }
     }
 }
 
-/// The marks of the latest values of one key. No two of them have the same shape.
+/// The marks of the latest values of one key. No two of these marks have the same shape.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ValueMarks {
     key: String,
-    /// The values in the order of their first appearance.
+    /// The values with their marks, in the order of their first appearance.
     assigned: Vec<(String, ValueMark)>,
 }
 
 impl ValueMarks {
-    /// Returns the mark of a value: the assigned one, or else its usual one.
+    /// Returns the mark that was assigned to a value, or its default mark if none was assigned.
     pub fn of(&self, value: &str) -> ValueMark {
         self.find(value).cloned().unwrap_or_else(|| ValueMark::of(value))
     }
@@ -142,13 +142,13 @@ impl ValueMarks {
         self.assigned.iter().find(|(known, _)| known == value).map(|(_, mark)| mark)
     }
 
-    /// Whether these values of a key have their marks.
+    /// Whether all these values of a key have an assigned mark.
     pub(crate) fn has_all(&self, key: &str, values: &[&str]) -> bool {
         self.key == key && values.iter().all(|value| self.find(value).is_some())
     }
 
-    /// Gives a mark to each of the values that are shown now. A value keeps its mark until the shape is needed for a newer
-    /// value. Beyond the number of shapes, values have their usual marks.
+    /// Assigns a mark to each value that is shown now. A value keeps its mark until its shape is needed for a newer
+    /// value. If more values are shown than there are shapes, the remaining values use their default marks.
     pub(crate) fn assign(&mut self, key: &str, shown: &[&str]) {
         if self.key != key {
             *self = Self { key: key.to_owned(), assigned: Vec::new() };
@@ -168,13 +168,13 @@ impl ValueMarks {
         }
     }
 
-    /// Returns the usual mark of a value, with another shape or colour where an assigned mark has the same.
+    /// Returns the default mark of a value, with its shape or colour changed if an assigned mark already uses it.
     fn free_mark(&self, value: &str) -> ValueMark {
         let mut mark = ValueMark::of(value);
         let marks = || self.assigned.iter().map(|(_, mark)| mark);
         let word = value.trim().to_lowercase();
         let is_colour = NAMED.iter().any(|named| named.0 == word);
-        // The values that the form proposes can be written at any time, so their shapes are the last to be given away.
+        // The values that the form proposes can be written at any time, so other values take their shapes last.
         let is_reserved = |outline| {
             !is_colour && VALUES.iter().any(|value| ValueMark::of(value).outline == outline)
         };
@@ -190,29 +190,29 @@ impl ValueMarks {
     }
 }
 
-/// Returns the colour that a word in lower case names, or `None` if it names none.
+/// Returns the colour that a lower-case word names, or `None` if the word is not a colour.
 fn named_hue(word: &str) -> Option<Hue> {
     let named = NAMED.into_iter().map(|(name, hue, _)| (name, hue));
     named.chain(SYNONYMS).find(|(name, _)| *name == word).map(|(_, hue)| hue)
 }
 
-/// Returns the value that is proposed after another one.
+/// Returns the value that the form proposes after `value`.
 pub fn proposed_after(value: &str) -> String {
     let next = VALUES.iter().position(|other| *other == value).map_or(0, |place| place + 1);
     VALUES[next % VALUES.len()].to_owned()
 }
 
-/// Returns the value that is proposed first.
+/// Returns the value that the form proposes first.
 pub fn first_proposed() -> String {
     VALUES[0].to_owned()
 }
 
-/// Returns a text without the number that ends it.
+/// Removes the trailing digits from a text.
 fn without_number(text: &str) -> &str {
     text.trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end()
 }
 
-/// Returns a number that depends on every byte of a text (FNV-1a, with its high bits folded into the low ones).
+/// Hashes a text with FNV-1a, and folds the high bits into the low 16 bits.
 fn mix(text: &str) -> usize {
     let hash = text
         .bytes()

@@ -1,4 +1,5 @@
-//! The picture of Versions: a card for each version with its vector clock, from the ancestors to the current versions.
+//! The picture of the Versions view: a card with a vector clock for each version, from the ancestors to the current
+//! versions.
 
 use ringside_lab::settings::Order;
 use ringside_lab::versions::{Cell, Lineage};
@@ -13,24 +14,25 @@ use crate::features::versions::{VersionsFrame, value_name};
 use crate::format;
 
 const CARD_HEIGHT: f64 = 74.0;
-/// The width of one entry of a clock, and of a timestamp.
+/// The width of one entry of a clock.
 const ENTRY: f64 = 58.0;
 const TIMESTAMP: f64 = 150.0;
-/// The most entries of a clock that are drawn.
+/// The maximum number of clock entries that are drawn.
 const MOST_ENTRIES: usize = 4;
-/// The least room between two generations.
+/// The minimum gap between two generations.
 const GAP: f64 = 44.0;
 const BUTTON_WIDTH: f64 = 210.0;
-/// The most cards and buttons above each other in a narrow picture.
+/// The maximum number of rows, for cards and the button together, in a narrow picture.
 const MOST_ROWS: usize = 4;
 
-/// The versions that fit into the picture, with their places.
+/// The versions that fit into the picture, with their positions.
 struct Cards<'frame> {
     frame: &'frame VersionsFrame,
     /// The indices of the clock entries that are drawn.
     entries: Vec<usize>,
-    /// The widths of the part of a card that has the value, and of the part that has the clock.
+    /// The width of the part of a card that shows the value.
     value_width: f64,
+    /// The width of the part of a card that shows the clock.
     clock_width: f64,
     /// The index of each version in the lineage, and the centre of its card.
     places: Vec<(usize, Point)>,
@@ -85,7 +87,7 @@ impl<'frame> Cards<'frame> {
         self.value_width + self.clock_width
     }
 
-    /// Lets time run to the right. The oldest generations give way if there is no room.
+    /// Places each generation in a column, oldest on the left. The oldest generations are left out if there is no room.
     fn place_in_columns(&mut self, size: Size) {
         let button_room = if self.frame.can_merge { BUTTON_WIDTH + GAP } else { 0.0 };
         let room = size.width - 16.0 - button_room + GAP;
@@ -116,7 +118,7 @@ impl<'frame> Cards<'frame> {
         self.button = self.frame.can_merge.then_some(button);
     }
 
-    /// Lets time run downwards, with one card in each row.
+    /// Places each card in its own row, oldest at the top.
     fn place_in_rows(&mut self, size: Size) {
         self.value_width = self.value_width.min(size.width - 80.0 - self.clock_width);
         let versions: Vec<usize> = self.frame.generations.concat();
@@ -135,7 +137,7 @@ impl<'frame> Cards<'frame> {
         self.places.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
     }
 
-    /// Returns the distance from the centre of a card to that of a drawn entry of its clock.
+    /// Returns the horizontal distance from the centre of a card to the centre of a drawn clock entry.
     fn entry_offset(&self, index: usize) -> f64 {
         self.value_width - self.width() / 2.0 + (index as f64 + 0.5) * ENTRY
     }
@@ -215,7 +217,7 @@ impl<'frame> Cards<'frame> {
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
     }
 
-    /// Draws the entries of a clock, and returns them in words. A sibling's own entry is in ink.
+    /// Draws the entries of a clock, and returns their description. A sibling's own entry is highlighted.
     fn draw_clock(&self, scene: &mut Scene, index: usize) -> String {
         let lineage = &self.frame.lineage;
         let version = &lineage.versions[index];
@@ -240,7 +242,7 @@ impl<'frame> Cards<'frame> {
         text!("vector clock {entries}", entries = words.join(", "))
     }
 
-    /// Draws the timestamp of a version, and returns it in words.
+    /// Draws the timestamp of a version, and returns its description.
     fn draw_timestamp(&self, scene: &mut Scene, index: usize) -> String {
         let written = self.frame.lineage.versions[index].written;
         let at = written.map_or_else(|| "?".to_owned(), format::moment);
@@ -251,7 +253,7 @@ impl<'frame> Cards<'frame> {
         text!("timestamp {at}")
     }
 
-    /// Counts the living versions and the earlier ones that are not drawn.
+    /// Draws the numbers of newest versions and of earlier versions that did not fit into the picture.
     fn draw_counts(&self, scene: &mut Scene) {
         let VersionsFrame { lineage, hidden_living, .. } = self.frame;
         if let Some((_, last)) = self.places.last().filter(|_| *hidden_living > 0) {
@@ -278,7 +280,7 @@ impl<'frame> Cards<'frame> {
         }
     }
 
-    /// Compares the clocks of two siblings entry by entry, between their cards.
+    /// Draws an entry-by-entry comparison of two siblings' clocks between their cards.
     fn draw_comparison(&self, scene: &mut Scene, upper: usize, lower: usize) {
         let lineage = &self.frame.lineage;
         let (Some(top), Some(bottom)) = (self.centre(upper), self.centre(lower)) else { return };
@@ -316,8 +318,8 @@ impl<'frame> Cards<'frame> {
     }
 }
 
-/// Chooses the entries of the clocks to draw. Of too many, the living versions' own come first, and then those that
-/// differ.
+/// Chooses the clock entries to draw. If there are too many, it prefers the entries of the actors that wrote the newest
+/// versions, and then the entries that differ between versions.
 fn entries(frame: &VersionsFrame) -> Vec<usize> {
     let lineage = &frame.lineage;
     let drawn = || frame.generations.iter().flatten().map(|version| &lineage.versions[*version]);
@@ -337,7 +339,7 @@ fn entries(frame: &VersionsFrame) -> Vec<usize> {
     entries
 }
 
-/// Compares two entries by the writes that each of them covers.
+/// Returns the comparison sign for two clock entries, according to the writes that each entry covers.
 fn sign(one: &Cell, other: &Cell) -> &'static str {
     let covers = |high: &Cell, low: &Cell| {
         let has = |counter: &u64| *counter <= high.upto || high.beyond.contains(counter);
@@ -351,7 +353,7 @@ fn sign(one: &Cell, other: &Cell) -> &'static str {
     }
 }
 
-/// Lists by name the nodes that hold a version, as a replica or as a hint.
+/// Lists the nodes that hold a version, as a replica or as a hint, sorted by name.
 fn holders(lineage: &Lineage, version: usize) -> Vec<ringside_lab::NodeId> {
     let holding = lineage.holders.iter().filter(|holder| {
         holder.holds.contains(&version)

@@ -1,4 +1,4 @@
-//! What the address holds, and when it has to be written again. The feature `address` does the writing.
+//! The contents of the URL, and when it has to be written again. `AddressWriter` does the writing.
 
 use ringside_lab::Instant;
 
@@ -11,25 +11,25 @@ use crate::state::language::Language;
 use crate::state::view_params::ViewParams;
 use crate::{Effect, Environment, HistoryEffect, Timer};
 
-/// The time between a change and the address that holds it, in milliseconds. Changes in quick succession share one
-/// address, because browsers refuse a page that writes too many.
+/// The delay between a change and saving it in the URL, in milliseconds. Changes in quick succession share one write,
+/// because browsers limit how often an app may change its URL.
 const SAVE_AFTER_MS: u32 = 700;
 
-/// The state of the address and of the tab's history.
+/// The state of the URL and of the tab's history.
 pub(crate) struct Address {
     /// The history entry that shows the run.
     pub(crate) entry: HistoryEntry,
-    /// The fragment of the address, or `None` if it is empty.
+    /// The fragment of the URL, or `None` if it is empty.
     pub(crate) fragment: Option<String>,
     /// The language that the app is about to be reloaded in, if any.
     pub(crate) next_language: Option<Language>,
-    /// The view and the furthest moment that the address holds, or `None` if it lacks a command or has another run.
+    /// The view and the furthest moment that the URL holds, or `None` if it lacks a command or has another run.
     saved: Option<(ViewParams, Instant)>,
-    /// The real times of the latest addresses in milliseconds, oldest first.
+    /// The real times of the latest URLs in milliseconds, oldest first.
     pub(crate) written_ms: Vec<f64>,
     /// The run that was shown before this one.
     pub(crate) previous: Option<Box<PreviousRun>>,
-    /// Whether the user has been told that the run is too long for an address.
+    /// Whether the user has been told that the run is too long for a URL.
     pub(crate) is_too_long: bool,
     /// Whether the browser has moved to another entry, and the code that follows it has not arrived yet.
     pub(crate) is_changing: bool,
@@ -76,7 +76,7 @@ impl Address {
 }
 
 impl Session {
-    /// Returns the parameters that describe the view in an address, without the position.
+    /// Returns the parameters that describe the view in a URL, without the position.
     pub(crate) fn view_params(&self) -> ViewParams {
         let language = self.environment.language;
         ViewParams {
@@ -87,7 +87,7 @@ impl Session {
             operation: self.selection.operation,
             twin: match self.twin {
                 Some(CompareWith::Knob(knob)) => Some(knob),
-                // An address holds only one run.
+                // A URL holds only one run.
                 _ => None,
             },
             speed: Some(self.speed),
@@ -98,7 +98,7 @@ impl Session {
         }
     }
 
-    /// Shows the view that the parameters of an address describe.
+    /// Shows the view that the parameters of a URL describe.
     pub(crate) fn adopt(&mut self, params: ViewParams) {
         if params.key.is_some() || params.operation.is_some() {
             self.selection.stop_following();
@@ -135,18 +135,18 @@ impl Session {
         HistoryEntry { run: date_ms.max(self.address.entry.run + 1), origin }
     }
 
-    /// Notes that the address holds the run and the view as they are now.
+    /// Notes that the URL holds the run and the view as they are now.
     pub(crate) fn mark_address_saved(&mut self) {
         let view = ViewParams { position: Some(self.run.position()), ..self.view_params() };
         self.address.saved = Some((view, self.run.timeline.furthest()));
     }
 
-    /// Whether the address is empty, and opens this run as it is.
+    /// Whether the URL is empty, and opens this run as it is.
     pub(crate) fn is_in_empty_address(&self) -> bool {
         self.address.fragment.is_none() && self.is_untouched_opening()
     }
 
-    /// Whether the address has to be written again. The passing of time counts only once time has stopped.
+    /// Whether the URL has to be written again. The passing of time counts only once time has stopped.
     pub(crate) fn is_address_outdated(&self) -> bool {
         if self.is_in_empty_address() || self.embedding() == Some(Embedding::Screen) {
             return false;
@@ -158,7 +158,7 @@ impl Session {
             || (has_moved && self.playback.is_paused())
     }
 
-    /// Starts the timer for the next address, if the address is outdated.
+    /// Starts the timer for the next URL, if the URL is outdated.
     pub(crate) fn schedule_address(&mut self) {
         if self.is_address_outdated() {
             self.start_timer(Timer::SaveAddress, SAVE_AFTER_MS);

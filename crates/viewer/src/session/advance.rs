@@ -16,19 +16,19 @@ use crate::state::view_params::Position;
 /// The factor by which a frame's budget grows while nothing is animated: in a seek, a replay or a measurement.
 const UNANIMATED_BUDGET: f64 = 3.0;
 
-/// The number of journal entries between two readings of the clock.
+/// The number of journal entries between two deadline checks.
 const SLICE_ENTRIES: u64 = 200;
 
-/// The number of reads of a measurement.
+/// The number of reads after which a measurement ends.
 const MEASURED_READS: u64 = 1_000;
 
-/// The least real time for which an operation stays selected at a fixed speed, in milliseconds.
+/// The minimum real time for which an operation stays selected at a fixed speed, in milliseconds.
 const SELECTED_MS: f64 = 3_000.0;
 
-/// The mean real time in flight below which messages are too fast to follow, in milliseconds.
+/// Messages are too fast to follow if their mean real time in flight is below this, in milliseconds.
 const TOO_FAST_MS: f64 = 60.0;
 
-/// The factor by which messages must be slower than that before they are shown one by one again.
+/// Messages are shown again only once they are slower than that limit by this factor, so that they do not flicker.
 const SLOW_AGAIN: f64 = 1.3;
 
 /// The state of the conversion from real time to virtual time.
@@ -39,13 +39,13 @@ pub(super) struct Pacing {
     follower: Follower,
     watcher: Watcher,
     exchanges: ExchangeWatcher,
-    /// Whether the watcher runs too fast for any message to be seen.
+    /// Whether the automatic pace is fast-forwarding, so that no message can be seen.
     is_hurrying: bool,
     /// Whether time stops once the last action has had all its effects.
     pub(super) stops_at_rest: bool,
     /// The unfinished search for the next operation to follow.
     preview: Option<Box<Preview>>,
-    /// The position of the run at the end of the last frame at the automatic pace.
+    /// The position of the run at the end of the last frame that was played at the automatic pace.
     left_at: Option<Position>,
     /// The virtual and the real time at which an operation was last selected at a fixed speed.
     selected_at: Option<(Instant, f64)>,
@@ -54,7 +54,7 @@ pub(super) struct Pacing {
 }
 
 impl Pacing {
-    /// Notes that time has stopped or started, or that the speed has changed.
+    /// Resets the pacing after time has stopped or started, or the speed has changed.
     pub(super) fn restart(&mut self) {
         self.fixed.restart();
         self.automatic.pause();
@@ -62,7 +62,7 @@ impl Pacing {
         self.stops_at_rest = false;
     }
 
-    /// Notes an action of the user, whose caption is read before any time is skipped.
+    /// Resets the pacing after an action of the user, so that she can read its caption before any time is skipped.
     pub(super) fn note_action(&mut self) {
         self.automatic.forget_skip();
         self.watcher = Watcher::default();
@@ -78,7 +78,7 @@ impl Pacing {
 }
 
 impl Session {
-    /// Moves the run for the frame at `now_ms`. While `is_waiting`, no virtual time passes at the chosen speed.
+    /// Advances the run for the frame at `now_ms`. While `is_waiting` is set, playback lets no virtual time pass.
     pub(crate) fn advance(&mut self, now_ms: f64, budget_ms: f64, is_waiting: bool) {
         let is_animated = matches!(self.playback, Playback::Playing);
         let deadline = self.deadline(budget_ms * if is_animated { 1.0 } else { UNANIMATED_BUDGET });
@@ -138,8 +138,8 @@ impl Session {
         deadline.repeat(&mut || self.run.timeline.advance(until, SLICE_ENTRIES))
     }
 
-    /// Runs along a stretch of the automatic pace, and subtracts the real time for it from `left_ms`. Returns whether
-    /// the frame has time for another stretch.
+    /// Runs one stretch of the automatic pace, and subtracts its real duration from `left_ms`. Returns whether the
+    /// frame has time for another stretch.
     pub(super) fn run_along(
         &mut self,
         stretch: Stretch,
@@ -153,7 +153,7 @@ impl Session {
             && !deadline.has_passed()
     }
 
-    /// Whether the automatic pace shows only what becomes of the selected key, because nobody but the user acts.
+    /// Whether the automatic pace may skip idle time. It may if only the user acts and the view shows a single key.
     pub(super) fn can_skip_idle_time(&self) -> bool {
         self.speed.is_automatic
             && matches!(
@@ -164,7 +164,7 @@ impl Session {
             && !self.run.timeline.is_in_the_past()
     }
 
-    /// Whether time runs, and skips ahead to what the cluster will do by itself.
+    /// Whether time is running and skips idle periods.
     pub(super) fn skips_idle_time(&self) -> bool {
         matches!(self.playback, Playback::Playing) && self.can_skip_idle_time()
     }
@@ -173,7 +173,7 @@ impl Session {
         self.pacing.is_hurrying
     }
 
-    /// Plays for `left_ms` at the automatic pace of a run in which only the user acts.
+    /// Plays for `left_ms` at the automatic pace, in a run in which only the user acts.
     fn watch_key(&mut self, mut left_ms: f64, deadline: &Deadline) {
         let key = self.selection.shown_key().unwrap_or_default().to_owned();
         let request = self.shown_operation();
@@ -190,7 +190,7 @@ impl Session {
         }
     }
 
-    /// Plays for `left_ms` at the automatic pace of the Merkle trees.
+    /// Plays for `left_ms` at the automatic pace of the Merkle trees view.
     fn watch_exchanges(&mut self, mut left_ms: f64, deadline: &Deadline) {
         let mut has_time = true;
         while has_time {
@@ -201,17 +201,17 @@ impl Session {
         }
     }
 
-    /// Lets the Merkle trees show an exchange, until it is over and its result has been seen.
+    /// Makes the Merkle trees view follow an exchange, until the exchange is over and its result has been shown.
     pub(crate) const fn follow_exchange(&mut self, exchange: RequestId) {
         self.pacing.exchanges = ExchangeWatcher::following(exchange);
     }
 
-    /// The exchange that the Merkle trees follow, if any.
+    /// Returns the exchange that the Merkle trees view follows, if any.
     pub(crate) const fn followed_exchange(&self) -> Option<RequestId> {
         self.pacing.exchanges.followed()
     }
 
-    /// Forgets the exchange that the Merkle trees follow.
+    /// Stops following an exchange in the Merkle trees view.
     pub(crate) fn unfollow_exchange(&mut self) {
         self.pacing.exchanges = ExchangeWatcher::default();
     }
@@ -261,7 +261,8 @@ impl Session {
         is_done
     }
 
-    /// At a fixed speed, selects the latest operation of interest once the previous one has been shown long enough.
+    /// At a fixed speed, selects the latest interesting operation once the previous operation has been shown long
+    /// enough.
     fn follow_latest(&mut self, now_ms: f64) {
         let now = self.run.timeline.now();
         let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
@@ -278,7 +279,7 @@ impl Session {
         self.pacing.selected_at = Some((now, now_ms));
     }
 
-    /// Returns the latest operation of interest with its key, or `None` if there was none lately.
+    /// Returns the latest interesting operation with its key, or `None` if there was no recent operation.
     pub(super) fn latest_operation(&self, since: Instant) -> Option<(RequestId, String)> {
         let request = self.run.timeline.latest_operation(since)?;
         Some((request, self.run.key_of(request)?))
@@ -295,11 +296,12 @@ impl Session {
             }
             self.set_playback(Playback::playing_if(replay.then_play));
         }
-        // What the author of the link has done does not count for this visit.
+        // The tasks that the link's author has done do not count for this user's checklist.
         self.checklist.open_run(self.run.timeline.lab().tasks_done());
     }
 
-    /// Begins a measurement at the furthest moment of the run. It switches on a workload with reads if there is none.
+    /// Begins a measurement at the furthest moment of the run. Outside a challenge, it starts a workload with reads if
+    /// none is running.
     pub(crate) fn measure(&mut self) {
         self.stand_still();
         self.run.timeline.seek(self.run.timeline.furthest());
@@ -336,7 +338,7 @@ impl Session {
             if left == 0 || !has_reads(timeline.lab().load()) {
                 return true;
             }
-            // Each read writes at least one entry, so this never goes too far.
+            // Each read adds at least one journal entry, so this never runs past the last read.
             timeline.advance(timeline.now() + Duration::from_secs(1), left.min(SLICE_ENTRIES));
             false
         });
@@ -345,7 +347,7 @@ impl Session {
         }
     }
 
-    /// Whether the run plays too fast for the eye to follow a message. Words and counters then change less often.
+    /// Whether the run plays too fast for the eye to follow a message. Captions and counters then update less often.
     pub(crate) const fn is_too_fast_to_follow(&self) -> bool {
         self.pacing.is_too_fast
             && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
@@ -356,13 +358,13 @@ impl Session {
         self.is_too_fast_to_follow() && matches!(self.layout.lens, Lens::Ring | Lens::HashRing)
     }
 
-    /// Whether the automatic pace of the open view is real time. A chart, and a suspicion that grows for seconds, are
-    /// read best so.
+    /// Whether the open view's automatic pace is real time. Charts and slowly growing suspicion are easiest to read at
+    /// that speed.
     const fn has_real_time_pace(&self) -> bool {
         matches!(self.layout.lens, Lens::Staleness | Lens::Gossip)
     }
 
-    /// Decides whether messages are too fast for the eye. In the slow motion of the automatic pace they never are.
+    /// Updates whether messages are too fast to follow. They never are in the slow motion of the automatic pace.
     pub(super) fn check_message_speed(&mut self) {
         let real_time = (self.has_real_time_pace() && !self.is_story_leading()).then_some(1.0);
         self.pacing.is_too_fast = match self.speed.ratio().map(Speed::ratio).or(real_time) {
@@ -386,7 +388,8 @@ impl Session {
     }
 }
 
-/// Whether messages with this mean real time in flight are too fast to follow. Without messages, nothing changes.
+/// Whether messages with this mean real time in flight are too fast to follow. Without messages, it returns
+/// `was_too_fast`.
 fn is_too_fast(was_too_fast: bool, mean_ms: Option<f64>) -> bool {
     let limit_ms = if was_too_fast { TOO_FAST_MS * SLOW_AGAIN } else { TOO_FAST_MS };
     mean_ms.map_or(was_too_fast, |mean_ms| mean_ms < limit_ms)

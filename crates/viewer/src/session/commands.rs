@@ -1,4 +1,4 @@
-//! The user's commands and requests, from the click to the run.
+//! The user's commands and requests: how they are checked, prepared and executed.
 
 use ringside_lab::story::opening;
 use ringside_lab::{
@@ -13,7 +13,7 @@ use crate::state::notice::Notice;
 use crate::state::request_form::{RequestForm, ValueField, Verb};
 use crate::{Change, FormMessage};
 
-/// The fields of the request form, apart from the key, which is the selected one.
+/// The fields of the request form. The key is not among them, because the form uses the selected key.
 #[derive(Debug, Default)]
 pub(super) struct Form {
     pub(super) value: ValueField,
@@ -35,7 +35,7 @@ impl Form {
 }
 
 impl Session {
-    /// Returns the next request. During a partition, its person and its coordinator are on the same side.
+    /// Returns the form for the next request. During a partition, its person and its coordinator are on the same side.
     pub(crate) fn request_form(&self) -> RequestForm {
         let (person, through) = self.seat(&self.selection.key, self.form.person, self.form.through);
         RequestForm {
@@ -50,9 +50,9 @@ impl Session {
         }
     }
 
-    /// Sends the request of the form, through the form's coordinator or another one.
+    /// Sends the request in the form. `through` overrides the form's coordinator.
     pub(super) fn request(&mut self, verb: Verb, through: Option<NodeId>) {
-        // A request without a key is refused, and leaves the run where it is.
+        // A request without a key is refused, so it must not advance the run.
         if self.request_form().command(verb).is_some() {
             self.complete_instant();
         }
@@ -61,7 +61,7 @@ impl Session {
         self.send_form(&form, verb);
     }
 
-    /// Sends the request of the form as Ben, through a node of his side.
+    /// Sends the request in the form as Ben, through a node on his side of the partition.
     pub(super) fn request_across(&mut self, verb: Verb) {
         let form = RequestForm { person: Person::SECOND, through: None, ..self.request_form() };
         self.send_form(&form, verb);
@@ -74,8 +74,9 @@ impl Session {
         }
     }
 
-    /// Lets everything happen that is due at the present instant. A new command comes after all of that, so a partition
-    /// of this instant applies to a request even if the user has stepped back to just before it.
+    /// Processes all events that are due at the current instant, so that a new command comes after them. For example, a
+    /// partition at this instant applies to a new request even if the user has stepped back to just before the
+    /// partition.
     pub(crate) fn complete_instant(&mut self) {
         self.complete_seek();
         self.run.timeline.advance_to(self.run.timeline.now());
@@ -87,7 +88,8 @@ impl Session {
         _ = self.act(Command::Plan(Planned { at, command: Box::new(command) }));
     }
 
-    /// Executes a command of the user. In the past it starts a branch. Returns the request of a write, read or delete.
+    /// Executes a command of the user. If the run was rewound, the command starts a branch. Returns the request's id if
+    /// the command is a write, a read or a delete.
     ///
     /// # Errors
     ///
@@ -115,7 +117,7 @@ impl Session {
         let put = command.request().filter(|request| request.operation == Operation::Put);
         let value = put.and_then(|request| request.value.map(str::to_owned));
         let starts_time = self.starts_time(&command);
-        // The future of a story can be told again, so it needs no branch.
+        // A story can be replayed at any time, so its future does not need to be kept as a branch.
         let result = if self.run.timeline.is_in_the_past() && !self.is_run_as_told() {
             self.execute_on_branch(command)
         } else {
@@ -133,7 +135,7 @@ impl Session {
         }
         if request.is_some() {
             self.select_own_operation();
-            // Otherwise a request of the schedule would be the last one soon, and take the caption.
+            // Pin the selection, or the next scheduled request would take over the caption.
             if !self.lab().requests_ahead().is_empty() {
                 self.selection.operation = request;
             }
@@ -152,7 +154,7 @@ impl Session {
         }
         if starts_time {
             self.set_playing(true);
-            // The time of a challenge is limited, so it does not pass while the student thinks.
+            // A challenge has a time limit, so time must not pass while the student thinks.
             self.pacing.stops_at_rest = self.challenge.is_some();
         }
         Ok(request)
@@ -169,10 +171,11 @@ impl Session {
         }
     }
 
-    /// Brings the run to the state that a command expects, and puts a request on its person's side.
+    /// Brings the run into the state that a command expects, and gives a request a coordinator on its person's side.
     fn prepare(&mut self, command: &mut Command) {
         self.take_over_from_opening(command);
-        // A retry of a hint that nobody has seen leave must not arrive out of nowhere after a restart.
+        // Deliver the messages that fast-forwarding has hidden. Otherwise a retried hint would seem to arrive out of
+        // nowhere after a restart.
         if self.is_hurrying() {
             let hidden = self.lab().shown_messages(self.selection.shown_key(), None);
             let moving = hidden
@@ -183,7 +186,8 @@ impl Session {
             }
         }
         if let Command::Ask { person, key, through, .. } = command {
-            // A fallback can vote only once its replica is suspected, which the automatic pace waits for anyway.
+            // A fallback can vote only once its replica is suspected. The automatic pace would skip to that time
+            // anyway.
             let is_sloppy = self.lab().cluster().settings().quorum.sloppy;
             if is_sloppy && self.can_skip_idle_time() && self.lab().is_fault_unnoticed() {
                 self.skip_to_suspicion();
@@ -194,7 +198,7 @@ impl Session {
 
     /// Whether a command starts a paused run. At a fixed speed, the user decides when time runs.
     fn starts_time(&self, command: &Command) -> bool {
-        // A challenge counts all that happens, so it waits until its settings are complete.
+        // Everything that happens in a challenge is graded, so time stays paused while the student changes settings.
         let is_setting = matches!(
             command,
             Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)
@@ -244,7 +248,8 @@ impl Session {
         self.challenge_end().is_some_and(|end| self.run.timeline.now() >= end)
     }
 
-    /// Returns the cause for a notice if a command writes a key that the same person is still writing.
+    /// Returns the cause for a notice if a command writes a key while the same person's previous write is still in
+    /// progress.
     fn overlap_with_own_write(&self, command: &Command) -> Option<Cause> {
         let UserRequest { key, client, .. } =
             write_of(command).filter(|write| !write.operation.is_update())?;
@@ -256,7 +261,7 @@ impl Session {
         })
     }
 
-    /// Executes a command on a new branch, and keeps the run as it was. A refused command starts no branch.
+    /// Executes a command on a new branch, and keeps the old branch. A refused command starts no branch.
     fn execute_on_branch(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let before = self.run.timeline.clone();
         let request = match self.execute(command) {
@@ -321,17 +326,17 @@ impl Session {
         } else {
             return;
         };
-        // It is refused only if the command is, which reports the reason.
+        // This fails only if the command itself is invalid, and the command then reports the error.
         _ = self.run.timeline.command(inform);
     }
 }
 
-/// Returns the request of a command that writes or deletes.
+/// Returns the request of a command, unless that request is a read.
 fn write_of(command: &Command) -> Option<UserRequest<'_>> {
     command.request().filter(|request| request.operation != Operation::Get)
 }
 
-/// Whether a command acts on one message in flight, which is done while time stands still.
+/// Whether a command acts on one message in flight. Such a command does not start time.
 const fn is_about_one_message(command: &Command) -> bool {
     matches!(
         command,
@@ -343,7 +348,8 @@ const fn is_about_one_message(command: &Command) -> bool {
     )
 }
 
-/// Whether the clients of a first visit go on after a command. They show the effect of other quorums.
+/// Whether the scripted clients of a first visit continue after a command. They continue after a change of N, R or W to
+/// show its effect.
 pub(super) const fn continues_opening(command: &Command) -> bool {
     matches!(command, Command::Quorum { .. }) || is_about_one_message(command)
 }

@@ -99,11 +99,11 @@ impl Session {
         self.selection.highlighted = Rc::default();
     }
 
-    /// Goes to a place in a lesson, or ends the lesson.
+    /// Goes to a position in a lesson, or ends the lesson for `None`.
     pub(crate) fn set_lesson(&mut self, place: Option<LessonPlace>) {
         self.example.take_if(|_| place.is_some());
         self.lesson = place;
-        // The feature of the lessons sets them for the new place.
+        // The lessons feature sets the challenge and the slide for the new position.
         self.challenge = None;
         self.slide = None;
     }

@@ -1,4 +1,4 @@
-//! The session: the run and the user's choices, which the first screen needs and all features share.
+//! The session: the run and the user's choices. The first screen needs this state, and all features share it.
 //!
 //! Each file of this folder adds the methods for one subject.
 
@@ -65,10 +65,11 @@ use commands::Form;
 use sides::DrawnLine;
 use snapshot::Shown;
 
-/// The longest virtual time that one click skips while it waits for the cluster.
+/// The maximum virtual time that one click skips while it waits for the cluster.
 const LONGEST_SKIP: Duration = Duration::from_ms(60_000);
 
-/// The state that the viewer shares with its features. Each fact about the app has its one place here or in a feature.
+/// The state that the viewer shares with its features. Each piece of the app's state is stored once, either here or in
+/// a feature.
 pub struct Session {
     clock: Clock,
     pub(crate) environment: Environment,
@@ -78,36 +79,36 @@ pub struct Session {
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
     pub(crate) time: TimeState,
-    /// The frame before a jump or a scrub, which the summary of the jump compares with.
+    /// The frame from before a jump or a scrub. The summary of the jump lists the changes since this frame.
     jump_start: Option<Frame>,
 
     pub(crate) selection: Selection,
     form: Form,
     drawn_line: Option<DrawnLine>,
     pub(crate) layout: Layout,
-    /// The run that the Twins lens compares with, or `None` for its own proposal.
+    /// The run that the Twins view compares with, or `None` for the view's default.
     pub(crate) twin: Option<CompareWith>,
     pub(crate) story: Option<StoryState>,
     pub(crate) tour: Option<TourPlace>,
     pub(crate) lesson: Option<LessonPlace>,
     /// The challenge that limits the commands and the length of the run, if any.
     pub(crate) challenge: Option<Rc<Challenge>>,
-    /// The place in the typed example, while its editor is open.
+    /// The position in the typed example, while its editor is open.
     pub(crate) example: Option<ExamplePlace>,
-    /// The question that takes the place of the caption, if any.
+    /// The question that replaces the caption, if any.
     pub(crate) slide: Option<Slide>,
     checklist: Checklist,
     notice: Option<(Notice, Cause)>,
     pub(crate) address: Address,
     shown: Shown,
-    /// The first action that the open view offers in the last snapshot.
+    /// The first action that the open view offered in the last snapshot.
     offered_by_view: Option<Offer>,
 
-    /// Whether the user has moved the pointer or pressed a key. An app that is only watched loads nothing more.
+    /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_input: bool,
     pub(crate) parts: Parts,
     running_timers: [bool; Timer::COUNT],
-    /// Whether the current frame has to bring a new view.
+    /// Whether the current frame has to build a new view model.
     pub(crate) is_view_outdated: bool,
     pub(crate) inbox: VecDeque<Message>,
     pub(crate) changes: VecDeque<Change>,
@@ -209,7 +210,7 @@ impl Session {
             BrowserMessage::PartMissing(part) => {
                 self.parts.set(part, Loading::Missing);
                 if part == Part::Address {
-                    // The next change tries again, and not the next timer.
+                    // Retry at the next change, and not each time the timer expires.
                     self.mark_address_saved();
                 }
             }
@@ -225,7 +226,7 @@ impl Session {
         }
     }
 
-    /// The run at the present moment.
+    /// Returns the run at the current moment.
     pub(crate) const fn lab(&self) -> &Lab {
         self.run.timeline.lab()
     }
@@ -243,7 +244,7 @@ impl Session {
         Deadline::after(budget_ms, &self.clock)
     }
 
-    /// Has a message handled after the current one, and before the next view.
+    /// Queues a message, which is handled after the current message and before the next view model is built.
     pub(crate) fn post(&mut self, message: impl Into<Message>) {
         self.inbox.push_back(message.into());
     }
@@ -256,7 +257,7 @@ impl Session {
         self.emit(Effect::Store(key, text.to_owned()));
     }
 
-    /// Starts a timer, unless one of its kind is running.
+    /// Starts a timer, unless a timer of the same kind is running.
     pub(crate) fn start_timer(&mut self, timer: Timer, after_ms: u32) {
         if !self.running_timers[timer as usize] {
             self.running_timers[timer as usize] = true;
@@ -264,7 +265,7 @@ impl Session {
         }
     }
 
-    /// Asks for the code of a part, unless it is installed or on its way.
+    /// Requests the code of a part, unless it is already installed or requested.
     pub(crate) fn load(&mut self, part: Part) {
         let state = self.parts.state(part);
         if part == Part::Address && state == Some(Loading::Missing) {

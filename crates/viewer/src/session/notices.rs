@@ -122,7 +122,7 @@ impl Session {
         self.notify_while(Notice::refused(text), Cause::Schedule(*at));
     }
 
-    /// Tells the user what could not be used at the start: a parameter of the address, or a language.
+    /// Tells the user what could not be used at the start: a parameter of the URL, or a language.
     pub(crate) fn report_start(&mut self) {
         let environment = &self.environment;
         let fragment = environment.fragment.as_deref();

@@ -1,4 +1,4 @@
-//! The actions that the caption offers, as they follow from the state of the run or from the tour.
+//! The actions that the caption offers, which depend on the state of the run or on the tour.
 
 use ringside_lab::copies::{Answer, CopiesFrame, Topic};
 use ringside_lab::frame::Frame;
@@ -18,11 +18,11 @@ use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
 use crate::state::tour::TourPlace;
 
-/// The sign between the parts of a merged value.
+/// The separator between the parts of a merged value.
 const MERGED: &str = "+";
 
 impl Session {
-    /// Lists what the caption offers now, the likeliest action first.
+    /// Lists the actions that the caption offers now, the likeliest first.
     pub(super) fn offers(&self, frame: &Frame, copies: &CopiesFrame) -> Vec<Offer> {
         if !self.may_offer() {
             return Vec::new();
@@ -48,7 +48,7 @@ impl Session {
             return vec![Offer::SkipToSuspicion];
         }
         match copies.topic {
-            // The view moves on to another key before anybody could click.
+            // The selection would move to another key before the user could click.
             _ if self.follows() && self.lab().acts_by_itself() => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, copies),
@@ -56,7 +56,7 @@ impl Session {
         }
     }
 
-    /// Whether the user is free to act: she does more than watch, and no lesson or story leads her.
+    /// Whether the user is free to act: the app has controls, and no lesson or story is guiding her.
     fn may_offer(&self) -> bool {
         !self.is_only_watched() && self.lesson.is_none() && !self.is_story_leading()
     }
@@ -66,7 +66,8 @@ impl Session {
         matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::Screen))
     }
 
-    /// Lets the caption offer the actions of the open view, unless the tour has a step to offer.
+    /// Adds the open view's actions to the caption, unless the caption already offers an action, such as a step of the
+    /// tour.
     pub(crate) fn offer(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
         if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {
             self.offered_by_view = offers.first().copied();
@@ -86,7 +87,7 @@ impl Session {
         }
     }
 
-    /// Whether the shown request is over, and nothing more will happen to the key by itself.
+    /// Whether the shown request has ended, and nothing more will happen to the key without the user.
     fn is_at_rest(&self, frame: &Frame) -> bool {
         let request = frame.operation.as_ref().map(|operation| operation.request);
         self.lab()
@@ -126,14 +127,14 @@ impl Session {
         }
     }
 
-    /// Takes the first offer, as a presenter's remote does. Returns `false` if there is none.
+    /// Performs the first offered action, for a presenter's remote. Returns `false` if nothing is offered.
     pub(super) fn take_first_offer(&mut self) -> bool {
         self.complete_seek();
         let first = self.offered_by_view.or_else(|| self.snapshot().offers.first().copied());
         first.inspect(|offer| self.take_offer(*offer)).is_some()
     }
 
-    /// Does what an offer says. If it is the next step of the tour, the tour goes on.
+    /// Performs an offered action. If the action is the next step of the tour, the tour advances.
     pub(super) fn take_offer(&mut self, offer: Offer) {
         self.complete_seek();
         let tour = self.tour.filter(|tour| !tour.is_left && tour.next() == offer);
@@ -171,7 +172,7 @@ impl Session {
         }
     }
 
-    /// Goes back by one step of the tour. From the beginning of a part, it goes to the part before.
+    /// Goes back by one step of the tour. At the beginning of a part, it goes to the previous part.
     pub(super) fn step_back_in_tour(&mut self, tour: TourPlace) {
         if tour.done > 0 {
             self.undo();
@@ -180,7 +181,7 @@ impl Session {
         }
     }
 
-    /// Lets the person who has just read siblings write one value with the parts of all of them.
+    /// Lets the person who has just read siblings write one value that combines them.
     fn merge(&mut self) {
         let Some(read) = self.selected_operation() else { return };
         let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };

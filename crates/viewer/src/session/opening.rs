@@ -41,7 +41,7 @@ impl Session {
         self.opening_stage() == Some(OpeningStage::Answered)
     }
 
-    /// Whether this is the run that an empty address opens, with no command of the user.
+    /// Whether this is the run that an empty URL opens, with no command of the user.
     pub(crate) fn is_untouched_opening(&self) -> bool {
         let is_scripted = |command: &Command| match command {
             Command::Plan(planned) => planned.command.request().is_some(),

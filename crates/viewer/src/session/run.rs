@@ -1,4 +1,4 @@
-//! The run that is shown, and its replacement by another one.
+//! The run that is shown, and how another run replaces it.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::state::history::Origin;
 use crate::state::selection::{FIRST_KEY, Selection};
 use crate::state::view_params::Position;
 
-/// The budget for replaying a link before its run is first shown, in milliseconds. It is enough for most links.
+/// The real time for replaying a link before its run is first shown, in milliseconds. It is enough for most links.
 const FIRST_REPLAY_MS: f64 = 250.0;
 
 /// A run with its branches.
@@ -52,7 +52,7 @@ impl Run {
         Self::new(lab, Origin::Own)
     }
 
-    /// Whether the run has anything that a reset would lose.
+    /// Whether the run has advanced or has commands, so that a reset would lose something.
     pub(crate) fn has_begun(&self) -> bool {
         self.timeline.furthest() > Instant::ZERO || !self.timeline.lab().commands().is_empty()
     }
@@ -78,8 +78,8 @@ impl Run {
 }
 
 impl Session {
-    /// Shows another run, paused. A `replay` leads it to the moment of a link. Returns the previous run, with the rest
-    /// of its replay if it had one.
+    /// Shows another run, paused. If `replay` is given, the run is replayed to the position in a link. Returns the
+    /// previous run, with its unfinished replay if it had one.
     pub(crate) fn replace_run(
         &mut self,
         run: Run,
@@ -113,7 +113,7 @@ impl Session {
 
     /// Adapts the user's choices to a run that has replaced `previous`.
     fn reset_choices(&mut self, previous: &Run) {
-        // A challenge outlives a reset of its run. Any other run ends the lesson.
+        // A challenge stays open when its run is reset. In all other cases, replacing the run ends the lesson.
         let is_same_scenario = previous.scenario == self.run.scenario;
         if self.is_taught() || !is_same_scenario {
             self.set_lesson(None);
@@ -137,14 +137,15 @@ impl Session {
         self.form.value.reset(last_written.as_deref());
     }
 
-    /// Returns to the person, the key and the value with which the run's scenario begins.
+    /// Resets the person, the key and the value to the scenario's initial choices.
     pub(crate) fn reset_form(&mut self) {
         self.form = Form::default();
         self.selection = Selection::default();
         self.select_first_key();
     }
 
-    /// Selects the key of the last operation in a link, or else the first key of the scenario's schedule.
+    /// Selects the key of the user's last operation if the run came from a link, and otherwise the first key in the
+    /// scenario's schedule.
     pub(super) fn select_first_key(&mut self) {
         let linked = if self.run.origin == Origin::Link { self.own_last_operation() } else { None };
         let scheduled = || {
@@ -160,7 +161,7 @@ impl Session {
         self.lab().frame(&Focus::default()).operation
     }
 
-    /// Forgets what a change of the run makes untrue, and tells the features.
+    /// Discards the state that a change to the run has invalidated, and queues the change for the features.
     pub(super) fn note_change(&mut self, change: Change) {
         if change != Change::Seek {
             self.jump_start = None;

@@ -1,4 +1,4 @@
-//! Seeks to another time in the run, a few milliseconds of work at a time.
+//! Seeking to another time in the run. A seek works for a few milliseconds at a time, so that the app stays responsive.
 
 use std::rc::Rc;
 
@@ -10,13 +10,13 @@ use super::{Playback, Session};
 use crate::state::time::{JumpSummary, Seeking};
 use crate::{Change, Deadline, Message, format};
 
-/// The budget of a seek before the first frame, in milliseconds. Most seeks end within it.
+/// The real time that a seek may use before the first frame, in milliseconds. Most seeks finish within it.
 const FIRST_BUDGET_MS: f64 = 24.0;
 
 /// The real time after which the progress of a seek is shown, in milliseconds.
 const PATIENCE_MS: f64 = 150.0;
 
-/// The number of events of a search ahead between two readings of the clock.
+/// The number of events that a forward search processes between two deadline checks.
 const AHEAD_STEPS: u32 = 200;
 
 /// The goal of a seek.
@@ -27,27 +27,27 @@ pub(crate) enum Goal {
     Entry(u64, Instant),
     /// The last landmark before the entry with this number.
     Behind(Landmark, u64),
-    /// The next landmark up to this moment.
+    /// The next landmark, searching no further than this time.
     Ahead(Landmark, Instant),
 }
 
-/// What happens when a seek has arrived.
+/// The action to take when a seek reaches its goal.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Arrival {
     Silent,
-    /// Nothing yet, because the user may still hold the scrubber.
+    /// Do nothing yet, because the user may still be holding the scrubber.
     Scrubbing,
-    /// The changes between the two moments are summarised.
+    /// Summarise the changes since the seek began.
     Summary,
-    /// The changes are summarised with this mark, and its operation is selected.
+    /// Summarise the changes, name this mark in the summary, and select the mark's operation.
     Mark(Mark),
-    /// The changes are summarised, and this operation is selected.
+    /// Summarise the changes, and select this operation.
     Operation(RequestId),
-    /// This operation is selected.
+    /// Select this operation.
     Select(RequestId),
-    /// The operation of this mark is explained.
+    /// Explain the operation of this mark.
     Explain(Mark),
-    /// The story shows the step with this index, and time runs or not.
+    /// Show the story's step with this index, and start time if `plays` is set.
     StoryStep {
         index: usize,
         plays: bool,
@@ -59,11 +59,12 @@ pub(crate) struct Seek {
     goal: Goal,
     arrival: Arrival,
     began_ms: f64,
-    /// The moment after the first step, from which the progress is counted.
+    /// The run's time after the first step of the seek. Progress is measured from this time.
     started: Option<Instant>,
     /// The operation that the seek leads to.
     request: Option<RequestId>,
-    /// The run before a search ahead. It is restored if nothing is found, so that the search leaves no future behind.
+    /// The timeline from before a forward search. It is restored if nothing is found, so that a failed search does not
+    /// extend the run.
     before: Option<Timeline>,
     /// The landmark that was not found.
     missed: Option<Landmark>,
@@ -74,14 +75,14 @@ impl Seek {
         matches!(self.arrival, Arrival::StoryStep { plays: true, .. })
     }
 
-    /// Ends an unfinished seek. A search ahead returns to where it began.
+    /// Abandons an unfinished seek. A forward search returns to where it began.
     pub(super) fn abandon(self, timeline: &mut Timeline) {
         if let Some(before) = self.before {
             *timeline = before;
         }
     }
 
-    /// Does one step. Returns whether the seek has ended.
+    /// Does one step of work. Returns whether the seek has ended.
     fn step(&mut self, timeline: &mut Timeline) -> bool {
         let has_ended = match self.goal {
             Goal::Moment(to) => timeline.seek_some(to),
@@ -116,13 +117,13 @@ impl Seek {
 }
 
 impl Session {
-    /// Starts a seek that the user has asked for. A story waits from then on.
+    /// Starts a seek that the user has asked for. Any open story is suspended.
     pub(crate) fn seek_for_user(&mut self, goal: Goal, arrival: Arrival) {
         self.leave_story();
         self.seek(goal, arrival);
     }
 
-    /// Starts a seek, in place of whatever moves the run.
+    /// Starts a seek, and stops any playback, replay or other seek.
     pub(crate) fn seek(&mut self, goal: Goal, arrival: Arrival) {
         self.set_playback(Playback::Paused);
         self.run.opening = None;
@@ -151,7 +152,7 @@ impl Session {
         self.continue_seek(&self.deadline(FIRST_BUDGET_MS));
     }
 
-    /// Completes the seek at once, if there is one. Whatever reads or changes the run calls this first.
+    /// Completes the seek immediately, if there is one. Call this before reading or changing the run.
     pub(crate) fn complete_seek(&mut self) {
         self.continue_seek(&self.deadline(f64::INFINITY));
     }
@@ -196,7 +197,8 @@ impl Session {
         self.time.jump = jump.map(Rc::new);
     }
 
-    /// Summarises the changes since the scrubber was grabbed: now, or when the seek has arrived.
+    /// Summarises the changes since the scrubber was grabbed. If a seek is in progress, that happens when the seek
+    /// ends.
     pub(super) fn release_scrubber(&mut self) {
         if let Playback::Seeking(seek) = &mut self.playback {
             if seek.arrival == Arrival::Scrubbing {
@@ -207,7 +209,8 @@ impl Session {
         }
     }
 
-    /// Returns what has changed since the jump began, or `None` if it has led neither to a mark nor to another moment.
+    /// Summarises the changes since the jump began. Returns `None` if the jump led neither to a mark nor to another
+    /// time.
     fn summarise_jump(&mut self, mark: Option<Mark>) -> Option<JumpSummary> {
         let from = self.jump_start.take()?;
         let to = self.lab().frame(&self.selection.focus());
@@ -248,7 +251,7 @@ impl Session {
     }
 }
 
-/// Says that a landmark was not found. The run is where it was.
+/// Returns the notice for a landmark that was not found.
 fn missed_words(landmark: Landmark) -> &'static str {
     match landmark {
         Landmark::Message(_) => {

@@ -1,4 +1,4 @@
-//! Partitions: where the button makes one, and which nodes each person reaches.
+//! Partitions: where the Partition button splits the ring, and which nodes each person can reach.
 
 use ringside_lab::frame::Frame;
 use ringside_lab::sorted::sort_by_key;
@@ -10,13 +10,13 @@ use crate::format;
 use crate::pictures::Point;
 use crate::state::notice::Notice;
 
-/// The virtual time between two looks at the failure detectors.
+/// The virtual time between two checks of the failure detectors.
 const SUSPICION_STEP: Duration = Duration::from_ms(100);
 
 /// The line along which the user has drawn a partition.
 #[derive(Debug)]
 pub(super) struct DrawnLine {
-    /// The sides that it has made. The line is shown only while the partition has these sides.
+    /// The sides of the drawn partition. The line is shown only while the partition still has these sides.
     sides: Vec<Vec<NodeId>>,
     points: [Point; 2],
 }
@@ -24,9 +24,9 @@ pub(super) struct DrawnLine {
 impl Session {
     /// Returns who makes a request for `key`, and through which coordinator.
     ///
-    /// During a partition Ann reaches only the first side, and Ben only the other sides. So a chosen coordinator
-    /// decides who makes the request. Without one, a node of the person's side coordinates, and a running replica is
-    /// preferred.
+    /// During a partition Ann reaches only the first side, and Ben only the other sides, so a chosen coordinator
+    /// decides who makes the request. If no coordinator is chosen, a node on the person's side coordinates, preferably
+    /// a running replica.
     pub(crate) fn seat(
         &self,
         key: &str,
@@ -79,17 +79,17 @@ impl Session {
         }
     }
 
-    /// Returns two points on the line along which the user has drawn the partition with these sides, if she has.
+    /// Returns two points on the line that the user drew, or `None` if she did not draw the partition with these sides.
     pub(super) fn drawn_line(&self, sides: &[Vec<NodeId>]) -> Option<[Point; 2]> {
         self.drawn_line.as_ref().filter(|line| line.sides == sides).map(|line| line.points)
     }
 
-    /// Runs until the nodes suspect all that they can't reach.
+    /// Advances the run until every node suspects the nodes that it cannot reach.
     pub(super) fn skip_to_suspicion(&mut self) {
         self.complete_seek();
         self.end_replay();
         self.leave_story();
-        // The wait is for this key. A view that follows the workload would turn to another one.
+        // Keep the selected key. Otherwise the selection would follow the workload to another key during the skip.
         self.selection.hold();
         let from = self.run.timeline.now();
         let latest = self.challenge_end().unwrap_or(from + LONGEST_SKIP);
@@ -104,7 +104,7 @@ impl Session {
     }
 }
 
-/// Returns the members in the order of their places on the ring, clockwise from the top.
+/// Returns the members in the order in which they are drawn, clockwise from the top.
 fn places(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
     let mut places = members.to_vec();
     if frame.placement.is_some() {
@@ -113,7 +113,7 @@ fn places(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
     places
 }
 
-/// Returns the members in the order of their places, each with the index of its side or else of its data centre.
+/// Returns the members in clockwise order, each with the index of its partition side, or else of its data centre.
 pub(crate) fn grouped_places(lab: &Lab, frame: &Frame) -> Vec<(NodeId, usize)> {
     let sides = lab.sides();
     let group = |node: NodeId| {
@@ -126,16 +126,16 @@ pub(crate) fn grouped_places(lab: &Lab, frame: &Frame) -> Vec<(NodeId, usize)> {
 
 /// Returns Ben's side of the partition that the button makes, or an empty list if there is only one node.
 ///
-/// The side is a run of neighbours on the ring, so that a straight line separates it. It has half of the replicas,
-/// rounded down, so a write there fails under a strict majority. It is as large as the smaller side can be, so a
-/// sloppy quorum finds fallbacks there. Of several such sides, the one nearest to the bottom is taken.
+/// The side consists of adjacent nodes on the ring, so that a straight line separates it. It has half of the replicas,
+/// rounded down, so a write there fails under a strict majority. It is as large as the smaller side can be, so a sloppy
+/// quorum finds fallbacks there. If several sides qualify, the side nearest to the bottom is chosen.
 fn minority_side(places: &[NodeId], replicas: &[NodeId]) -> Vec<NodeId> {
     let count = places.len();
     let mut best = None;
     for size in [count / 2, count.saturating_sub(1) / 2] {
         for first in 0..count {
             let side = (first..first + size).map(|place| places[place % count]);
-            // Of two equal sides, Ann is on that of the lowest-numbered node.
+            // If both sides have the same size, Ann gets the side with the lowest-numbered node.
             let is_anns = 2 * size == count && side.clone().min() == places.iter().copied().min();
             let held = side.filter(|node| replicas.contains(node)).count();
             let from_bottom = (2 * first + size).abs_diff(count + 1);

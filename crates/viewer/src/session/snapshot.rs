@@ -1,4 +1,4 @@
-//! Snapshots and views: the session as plain data.
+//! Building snapshots and view models, which present the session as plain data.
 
 use std::cmp::Reverse;
 use std::rc::Rc;
@@ -18,23 +18,24 @@ use crate::state::storage::StorageKey;
 use crate::state::timeline_position::{Ticks, TimelinePosition};
 use crate::{LensFrame, Snapshot, View};
 
-/// The most messages in flight that a snapshot lists.
+/// The maximum number of messages in flight that a snapshot lists.
 const LISTED_FLIGHTS: usize = 12;
 
-/// What the last snapshot showed. The next one reuses what has not changed.
+/// Data kept from the last snapshot, so that the next snapshot can reuse the parts that have not changed.
 #[derive(Debug, Default)]
 pub(super) struct Shown {
     operation: Option<RequestId>,
-    /// The last refused command of the schedule.
+    /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
     marks: Rc<ValueMarks>,
     ticks: Rc<Ticks>,
-    /// The furthest moment, the number of marks and the last mark that the ticks were counted for.
+    /// The inputs that `ticks` was computed from: the furthest moment, the number of marks, and the number of the last
+    /// mark.
     ticks_source: Option<(Instant, usize, Option<u64>)>,
 }
 
 impl Shown {
-    /// Forgets the previous run. What the schedule of `lab` has refused so far is not reported.
+    /// Forgets the previous run. Scheduled commands that `lab` has already refused will not be reported.
     pub(super) fn forget_run(&mut self, lab: &Lab) {
         self.operation = None;
         self.refusal = lab.refusals().last().cloned();
@@ -43,13 +44,13 @@ impl Shown {
 }
 
 impl Session {
-    /// The operation that the last snapshot showed.
+    /// Returns the operation that the last snapshot showed.
     pub(crate) const fn shown_operation(&self) -> Option<RequestId> {
         self.shown.operation
     }
 
-    /// Gives the values that a view shows of the selected key shapes that differ from each other and from those on the
-    /// ring.
+    /// Assigns marks to the selected key's values in a view, so that their shapes differ from each other and from the
+    /// values on the ring.
     pub(crate) fn mark_values(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
         let Some(key) = &snapshot.frame.key else { return };
         if !self.shown.marks.has_all(&key.key, values) {
@@ -60,7 +61,7 @@ impl Session {
         }
     }
 
-    /// Reacts to what has happened in the run since the last snapshot.
+    /// Updates the checklist, the notice and the message speed for the events since the last snapshot.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
         let done_before = self.checklist.count();
@@ -78,7 +79,7 @@ impl Session {
         self.check_message_speed();
     }
 
-    /// Returns the run at the present moment, without the data of any feature.
+    /// Returns the run at the current moment, without the data that features add.
     pub(crate) fn snapshot(&mut self) -> Snapshot {
         self.offered_by_view = None;
         let frame = self.selected_frame();
@@ -139,7 +140,7 @@ impl Session {
         }
     }
 
-    /// Returns the replicas of the selected key with their caption.
+    /// Builds the frame of the Ring view: the holders of the selected key, and the caption.
     fn copies(&self, frame: &Frame) -> CopiesFrame {
         let is_scripted = self.opening_stage().is_some();
         let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
@@ -198,7 +199,7 @@ impl Session {
                 .filter(|operation| !operation.operation.is_update())
                 .and_then(|operation| operation.value.as_ref())
         {
-            // To write the value that somebody has just written would change nothing.
+            // Propose another value, because writing the same value again would show no change.
             self.form.value.note_written(value);
         }
         self.shown.operation = request;
@@ -228,7 +229,8 @@ impl Session {
         }
     }
 
-    /// Lists the messages that the user can act on: the selected one, the held ones and, in a pause, the next to arrive.
+    /// Lists the messages that the user can act on: the held messages and, while paused, the next messages to arrive.
+    /// The selected message comes first.
     fn listed_flights(&self) -> Vec<InFlight> {
         let rank = |flight: &InFlight| {
             let is_selected = Some(flight.id) == self.selection.message;

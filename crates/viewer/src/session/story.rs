@@ -1,4 +1,4 @@
-//! A story while it is told: its pace, its steps, and the user leaving it.
+//! Playing a story: its pace, its steps, and what happens when the user leaves it.
 
 use std::rc::Rc;
 
@@ -11,7 +11,7 @@ use crate::state::layout::StalenessChart;
 use crate::state::lens::Lens;
 use crate::state::story::{Phase, StoryState, Told};
 
-/// The virtual time for which the operation of one step stays selected at later steps, while a workload runs.
+/// While a workload runs, a step's operation stays selected at later steps for at most this virtual time.
 const ANSWER_KEPT: Duration = Duration::from_ms(2_000);
 
 impl Session {
@@ -19,18 +19,19 @@ impl Session {
         self.story.as_ref().is_some_and(StoryState::leads)
     }
 
-    /// Whether a story is told, and the user has not changed its run.
+    /// Whether a story is open and the user has not changed its run.
     pub(crate) fn is_run_as_told(&self) -> bool {
         self.story.as_ref().is_some_and(|story| story.told.is_some() && !story.is_run_changed)
     }
 
-    /// Whether a built-in scenario tells its story when it is opened. It does if the user has chosen the automatic pace.
+    /// Whether a built-in scenario tells its story when it is opened, which it does if the user has chosen the
+    /// automatic pace.
     pub(crate) fn tells_stories(&self) -> bool {
         let before = self.story.as_ref().and_then(|story| story.speed_before);
         before.unwrap_or(self.speed).is_automatic
     }
 
-    /// Begins a story at the automatic pace. `told` is `None` until its moments are known.
+    /// Begins a story at the automatic pace. `told` is `None` until the times of the story's steps are known.
     pub(crate) fn begin_story(&mut self, told: Option<Rc<Told>>) {
         let speed_before = if let Some(story) = &self.story {
             story.speed_before
@@ -57,7 +58,7 @@ impl Session {
         }
     }
 
-    /// Closes the story and stops time. The run stays at its moment, and the view follows it.
+    /// Closes the story and stops time. The run stays where it is, and the selection follows the run again.
     pub(crate) fn close_story(&mut self) {
         self.complete_seek();
         self.end_story();
@@ -66,30 +67,31 @@ impl Session {
         self.selection.highlighted = Rc::default();
     }
 
-    /// Lets the story wait, because the user acts on the run or goes to another moment.
+    /// Suspends the story, because the user has acted on the run or has moved to another time.
     pub(super) fn leave_story(&mut self) {
         let Some(story) = &mut self.story else { return };
         if story.told.is_none() {
-            // The moments that are being searched for would belong to another run.
+            // The step times that are being computed would not match the changed run.
             self.close_story();
         } else if story.phase == Phase::Followed || self.lesson.is_none() {
-            // A lesson goes on from the end of its story, so it keeps that phase.
+            // In a lesson, a finished story keeps its phase, because the lesson continues from the story's end.
             story.phase = Phase::Left;
         }
     }
 
-    /// Stops time and lets the story wait, because the user looks at something else.
+    /// Stops time and suspends the story, because the user has turned to something else.
     pub(crate) fn interrupt_story(&mut self) {
         if !self.is_story_leading() {
             return;
         }
-        // A step that is being sought would take the view back.
+        // Finish a seek to a step now. If it finished later, it would switch back to the story's view.
         self.complete_seek();
         self.set_playing(false);
         self.leave_story();
     }
 
-    /// Plays the story for `left_ms` of real time. At a fixed speed, only the captions that are read stop the run.
+    /// Plays the story for `left_ms` of real time. At a fixed speed, the run pauses only to give time for reading a
+    /// caption.
     pub(super) fn play_story(&mut self, mut left_ms: f64, deadline: &Deadline) {
         loop {
             let Some(StoryState { told: Some(told), narrator, phase, .. }) = &mut self.story else {
@@ -117,7 +119,7 @@ impl Session {
         }
     }
 
-    /// Seeks to a step of the story, and shows it there.
+    /// Seeks to a step of the story, and shows the step on arrival.
     pub(crate) fn seek_story_step(&mut self, index: usize, plays: bool) {
         let Some(story) = &mut self.story else { return };
         let Some(step) = story.told.as_ref().and_then(|told| told.telling.steps.get(index)) else {
@@ -129,7 +131,7 @@ impl Session {
         self.seek(Goal::Moment(at), Arrival::StoryStep { index, plays });
     }
 
-    /// Shows a step: its caption, its lens, its key and its operation.
+    /// Shows a step: its caption, its view, its key and its operation.
     pub(super) fn show_story_step(&mut self, index: usize) {
         let Some(StoryState { told: Some(told), shown, phase, .. }) = &mut self.story else {
             unreachable!("whatever ends a story completes the seek to its step first");
@@ -160,8 +162,9 @@ impl Session {
         self.is_view_outdated = true;
     }
 
-    /// Returns the operation to show beside a step that has none: the latest one that was answered, on the step's key
-    /// if it has one. Returns `None` if the selected operation belongs to the user or to an earlier step.
+    /// Returns the operation to show for a step that has no operation: the latest answered operation, on the step's key
+    /// if the step has a key. Returns `None` to keep a selected operation that belongs to the user or to an earlier
+    /// step.
     fn operation_beside(
         &self,
         step: &ToldStep,
@@ -170,7 +173,7 @@ impl Session {
         if let Some(selected) = self.lab().frame(&self.selection.focus()).operation {
             let is_of_earlier_step =
                 earlier.iter().any(|step| step.request == Some(selected.request));
-            // A workload has long since replaced the value of an answer that is seconds old.
+            // Under a workload, the value in an answer from seconds ago has long been overwritten.
             let is_outdated = self.lab().load().on && step.at.since(selected.invoked) > ANSWER_KEPT;
             if (is_of_earlier_step || ClientId::of(selected.request).is_user()) && !is_outdated {
                 return None;

@@ -12,7 +12,7 @@ use crate::state::storage::StorageKey;
 use crate::state::time::Stride;
 use crate::{Change, TimeMessage};
 
-/// The virtual time ahead in which a step searches for its landmark, if the run has not been there yet.
+/// How far ahead a step searches for its landmark, in virtual time.
 const STEP_REACH: Duration = Duration::from_ms(10_000);
 
 impl Session {
@@ -61,7 +61,7 @@ impl Session {
         }
     }
 
-    /// Sets the speed as the user chooses it. The choice outlives a story and the visit.
+    /// Sets the speed that the user has chosen. The choice persists after a story ends, and in later visits.
     pub(super) fn set_speed(&mut self, speed: SpeedChoice) {
         self.speed = speed;
         self.pacing.restart();
@@ -95,7 +95,7 @@ impl Session {
         let goal = match landmark {
             _ if !forward => Goal::Behind(landmark, timeline.here()),
             Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(reach)),
-            // Whatever an operation still causes comes soon after its timeouts.
+            // All messages of an operation follow soon after its timeouts, so a short search is enough.
             _ => Goal::Ahead(landmark, reach),
         };
         self.seek_for_user(goal, Arrival::Silent);
@@ -132,8 +132,8 @@ impl Session {
         self.seek_for_user(goal, arrival);
     }
 
-    /// Seeks to the event that broke an invariant, and explains it. If the versions of the key are what is wrong, it
-    /// also opens their lens.
+    /// Seeks to the event that broke an invariant, and explains it. If the invariant is about the key's versions, it
+    /// also opens the Versions view.
     fn seek_evidence(&mut self, invariant: Invariant, evidence: &Evidence) {
         let kind = match invariant {
             Invariant::Durable => MarkKind::LostUpdate,
@@ -170,7 +170,7 @@ impl Session {
     }
 }
 
-/// Says that there is no mark, of one kind or of any, after or before this moment.
+/// Returns the notice that there is no later or earlier mark of this kind, or of any kind for `None`.
 fn no_mark(kind: Option<MarkKind>, forward: bool) -> String {
     match (kind.map(MarkKind::name), forward) {
         (None, true) => text!("No later marks yet.").to_owned(),

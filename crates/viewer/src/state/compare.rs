@@ -2,7 +2,7 @@
 
 use ringside_lab::{Level, Quorum};
 
-/// Returns the levels that stores have names for, with their sizes among `n` copies.
+/// Returns the consistency levels that stores have names for, with their sizes among `n` replicas.
 const fn levels(n: u16) -> [(Level, u16); 3] {
     [(Level::One, 1), (Level::Quorum, n / 2 + 1), (Level::All, n)]
 }

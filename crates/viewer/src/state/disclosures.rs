@@ -1,6 +1,6 @@
 //! Disclosures: sections of the app that can be opened to see more.
 
-/// A part of the page that can be opened to see more.
+/// A part of the app that can be opened to see more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disclosure {
     /// The switches of all mechanisms, in place of the simpler controls.

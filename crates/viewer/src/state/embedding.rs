@@ -1,18 +1,18 @@
 //! The app embedded in another web page, or shown as a second window.
 
-/// The way in which the page belongs to another one: `?embed=1`, with `&readonly=1`, or `?screen=1`.
+/// How the app is embedded in another page or window: `?embed=1`, optionally with `&readonly=1`, or `?screen=1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Embedding {
     /// The viewer can send requests.
     Acting,
     /// The viewer can only watch, and move time.
     ReadOnly,
-    /// The page is the second window, and shows what the first one does.
+    /// The app runs in the second window, and mirrors the first window.
     Screen,
 }
 
 impl Embedding {
-    /// Reads the parameters of an address, or returns `None` if the page stands for itself.
+    /// Reads the parameters of a URL, or returns `None` if the app is not embedded.
     pub fn read(search: &str) -> Option<Self> {
         let has = |name: &str| {
             let mut parameters = search.trim_start_matches('?').split('&');
@@ -25,7 +25,7 @@ impl Embedding {
         is_screen.or_else(|| has("embed").then_some(way))
     }
 
-    /// Returns the parameters that embed the page in this way.
+    /// Returns the parameters that embed the app in this way.
     pub const fn written(self) -> &'static str {
         match self {
             Self::Acting => "?embed=1",

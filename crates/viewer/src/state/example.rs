@@ -1,4 +1,4 @@
-//! The place in a typed example, while its editor is open.
+//! The position in a typed example, while its editor is open.
 
 use std::rc::Rc;
 
@@ -11,6 +11,7 @@ pub struct ExamplePlace {
     pub line: u32,
     /// Whether the lines are presented one by one.
     pub is_presenting: bool,
-    /// The requests that Messages draws, that of the line last. It is `None` for a history, which has a picture of its own.
+    /// The requests that the Messages view draws, with the current line's request last. It is `None` for a history,
+    /// which has its own picture.
     pub(crate) requests: Option<Rc<[RequestId]>>,
 }

@@ -13,7 +13,7 @@ pub enum Origin {
     Own,
 }
 
-/// The mark of an entry of the tab's history. The browser keeps it over a reload, but a copied address does not contain
+/// The mark of an entry of the tab's history. The browser keeps it over a reload, but a copied URL does not contain
 /// it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HistoryEntry {

@@ -1,6 +1,6 @@
 //! The languages of the app.
 
-/// A language of the page. Each but English has a file of its texts in `static/languages/`.
+/// A language of the app. Each language except English has a file of its texts in `static/languages/`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Language {
     /// English, which is built in.
@@ -14,7 +14,7 @@ impl Language {
     /// All values, in the order in which they are offered.
     pub const ALL: [Self; 2] = [Self::English, Self::German];
 
-    /// The name of the parameter of an address that has the tag.
+    /// The name of the URL parameter that holds the language tag.
     pub const PARAMETER: &str = "lang";
 
     /// The language's tag, as in `lang="de"`.

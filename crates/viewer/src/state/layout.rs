@@ -1,4 +1,4 @@
-//! What is open in the app (the view, the panel and the dialog), and the display preferences.
+//! The open view, panel and dialog, and the display preferences.
 
 use ringside_lab::instruments::Timescale;
 use ringside_language::text;
@@ -10,15 +10,15 @@ use super::storage::{Storage, StorageKey};
 use super::theme::Theme;
 use crate::pictures::kinds::FamilySet;
 
-/// The time at which the staleness curve is read out at first, in milliseconds.
+/// The default time at which the staleness curve is read out, in milliseconds.
 const FIRST_READ_OUT_MS: f64 = 5.0;
 
-/// What is open, and how it looks.
+/// The parts of the app that are open, and the display preferences.
 #[derive(Clone, Copy, Debug)]
 pub struct Layout {
-    /// The open lens.
+    /// The open view.
     pub lens: Lens,
-    /// The lens that the user has chosen. A story or a link can open another one.
+    /// The view that the user has chosen. A story or a link can open a different view.
     pub(crate) chosen_lens: Lens,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
@@ -36,11 +36,11 @@ pub struct Layout {
     pub read_out_ms: f64,
     /// The chart that the Staleness view shows.
     pub staleness_chart: StalenessChart,
-    /// Whether the Compare lens shows the advisor.
+    /// Whether the Compare view shows the advisor.
     pub is_advisor_open: bool,
-    /// Whether Stage is on.
+    /// Whether Stage, the mode for projectors, is on.
     pub is_staged: bool,
-    /// The colours.
+    /// The colour theme.
     pub theme: Theme,
     /// Which keyboard shortcuts are on.
     pub keys: KeySettings,
@@ -72,12 +72,12 @@ impl Layout {
     }
 }
 
-/// The place that the view is laid out for.
+/// The kind of display that the app is laid out for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Presentation {
-    /// A window of its own.
+    /// An ordinary browser window.
     Window,
-    /// Stage: large letters for a room.
+    /// Stage: large text for a projector.
     Stage,
     /// A frame in another page.
     Embedded,
@@ -97,7 +97,7 @@ impl Presentation {
 /// One of the charts of the Staleness view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StalenessChart {
-    /// Stale reads, failed requests, latency and replicas behind in the last minute.
+    /// Stale reads, failed requests, latency and stale replicas in the last minute.
     OverTime,
     /// Stale reads by the time since a write, predicted and measured.
     AfterWrite,
@@ -152,7 +152,7 @@ pub enum SidePanel {
     Objectives,
     /// The figures of the staleness curve, and the charts of the whole run.
     Measurements,
-    /// What the open view knows beyond its picture.
+    /// Further details of the open view.
     Details,
     /// The event log and the messages in flight.
     Log,

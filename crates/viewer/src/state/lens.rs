@@ -2,10 +2,10 @@
 
 use ringside_language::text;
 
-/// A way to look at the run.
+/// One of the app's views of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Lens {
-    /// The replicas of the selected key, with what moves between them.
+    /// The replicas of the selected key, and the messages between them.
     #[default]
     Ring,
     /// The messages of an operation in space and time.
@@ -14,11 +14,11 @@ pub enum Lens {
     Versions,
     /// Anti-entropy: two Merkle trees compared.
     Merkle,
-    /// Gossip: membership beliefs and suspicion.
+    /// Gossip: which nodes each node knows and suspects.
     Gossip,
     /// Two runs side by side.
     Twins,
-    /// The staleness curve, the charts and the objectives.
+    /// The staleness curve, the charts and the SLOs.
     Staleness,
     /// The table of N, R and W.
     Compare,
@@ -27,7 +27,7 @@ pub enum Lens {
 }
 
 impl Lens {
-    /// All values, in the order in which they are listed.
+    /// All views, in the order in which they are listed.
     pub const ALL: [Self; 9] = [
         Self::Ring,
         Self::Messages,
@@ -40,10 +40,10 @@ impl Lens {
         Self::Twins,
     ];
 
-    /// The number of the first ones, which always have a tab. The others are under "More".
+    /// The number of views at the start of the list that always have a tab. The other views are under "More".
     pub const IN_ROW: usize = 6;
 
-    /// The name in addresses and in storage.
+    /// Returns the view's name in URLs and in storage.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Ring => "Ring",
@@ -58,7 +58,7 @@ impl Lens {
         }
     }
 
-    /// The name on its tab.
+    /// Returns the name on the view's tab.
     pub fn title(self) -> &'static str {
         match self {
             Self::Ring => text!("Ring"),
@@ -73,7 +73,7 @@ impl Lens {
         }
     }
 
-    /// The tooltip of its tab.
+    /// Returns the tooltip of the view's tab.
     pub fn words(self) -> &'static str {
         match self {
             Self::Ring => text!("Nodes, messages and the selected key"),
@@ -92,7 +92,7 @@ impl Lens {
         }
     }
 
-    /// The key that opens it.
+    /// Returns the keyboard shortcut that opens the view.
     pub const fn key(self) -> char {
         match self {
             Self::Ring => 'R',
@@ -107,7 +107,7 @@ impl Lens {
         }
     }
 
-    /// The element id of its tab.
+    /// Returns the element id of the view's tab.
     pub const fn tab_id(self) -> &'static str {
         match self {
             Self::Ring => "lens-ring",
@@ -122,14 +122,14 @@ impl Lens {
         }
     }
 
-    /// Finds the lens that a key opens, in either case.
+    /// Finds the view that a keyboard key opens, in upper or lower case.
     pub fn of_key(key: &str) -> Option<Self> {
         let mut letters = key.chars();
         let (letter, None) = (letters.next()?, letters.next()) else { return None };
         Self::ALL.into_iter().find(|lens| lens.key() == letter.to_ascii_uppercase())
     }
 
-    /// Returns the next or the previous lens; the list wraps around.
+    /// Returns the next or the previous view. The list wraps around.
     #[must_use]
     pub fn beside(self, forward: bool) -> Self {
         let here = Self::ALL.iter().position(|lens| *lens == self).unwrap_or_default();
@@ -137,7 +137,7 @@ impl Lens {
         Self::ALL[(here + step) % Self::ALL.len()]
     }
 
-    /// Finds the view that an address names, by its stored name or by its English title with hyphens.
+    /// Finds the view that a URL names, by its stored name or by its English title with hyphens.
     pub(crate) fn in_address(name: &str) -> Option<Self> {
         let aliases = [
             ("messages", Self::Messages),
@@ -148,7 +148,7 @@ impl Lens {
         names.find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, lens)| lens)
     }
 
-    /// Finds the lens of a name.
+    /// Finds a view by its stored name.
     pub fn find(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|lens| lens.name() == name)
     }

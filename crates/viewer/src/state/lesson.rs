@@ -1,10 +1,10 @@
-//! The place in a lesson that the app shows.
+//! The position in a lesson that the app shows.
 
 use std::rc::Rc;
 
 use ringside_teaching::lesson::{challenge_mark, marked_challenge};
 
-/// A section of a lesson.
+/// A lesson, and the section of it that is shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LessonPlace {
     /// The name of the lesson.
@@ -18,7 +18,7 @@ pub struct LessonPlace {
 pub enum Section {
     /// Its goal, before the first run.
     Goal,
-    /// The run of this index, whose story is told.
+    /// The run with this index, which plays its story.
     Run(usize),
     /// The rules, and the ways to go on.
     Rules,
@@ -27,7 +27,7 @@ pub enum Section {
 }
 
 impl LessonPlace {
-    /// Creates the place of a lesson's goal.
+    /// Creates the position of a lesson's goal.
     pub fn goal(name: &str) -> Self {
         Self { name: name.into(), section: Section::Goal }
     }
@@ -38,12 +38,12 @@ impl LessonPlace {
         Self { name: self.name.clone(), section }
     }
 
-    /// Whether the lesson fills the page. A challenge leaves it to the controls.
+    /// Whether the lesson fills the side column. During a challenge, that column shows the controls instead.
     pub const fn fills_page(&self) -> bool {
         !matches!(self.section, Section::Challenge)
     }
 
-    /// Reads the value of an address's parameter.
+    /// Reads the value of a URL's parameter.
     pub fn read(text: &str) -> Self {
         match marked_challenge(text) {
             Some(name) => Self::goal(name).at(Section::Challenge),
@@ -51,7 +51,7 @@ impl LessonPlace {
         }
     }
 
-    /// Returns the value of the address's parameter.
+    /// Returns the value of the URL's parameter.
     pub fn written(&self) -> String {
         match &self.section {
             Section::Challenge => challenge_mark(&self.name),

@@ -7,7 +7,7 @@ pub enum Tone {
     Done,
     /// Something was refused; it stays until it is dismissed.
     Refused,
-    /// The page could not open what its address describes; the notice stays, and is announced at once.
+    /// The app could not open the run in its URL. The notice stays, and is announced immediately.
     Damaged,
 }
 
@@ -42,7 +42,7 @@ impl Notice {
         }
     }
 
-    /// Creates a notice that the page could not open what its address describes.
+    /// Creates a notice that the app could not open the run in its URL.
     pub fn damaged(text: impl Into<String>) -> Self {
         Self { tone: Tone::Damaged, text: text.into(), can_undo: false }
     }

@@ -1,4 +1,4 @@
-//! The form for client requests, and the commands that it describes.
+//! The form for client requests, and the commands that it produces.
 
 use ringside_lab::crdt::DataType;
 use ringside_lab::story::opening::VALUES;
@@ -21,26 +21,27 @@ pub enum Verb {
 /// The contents of the form.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RequestForm {
-    /// The key.
+    /// The key to read or write.
     pub key: String,
     /// The type of the key, or `None` if it holds ordinary values.
     pub data_type: Option<DataType>,
-    /// The members of a set on the first node that holds it.
+    /// If the key is a set: its members on the first node that holds it.
     pub members: Vec<String>,
     /// The value to write.
     pub value: String,
-    /// The person who asks.
+    /// The person who makes the request.
     pub person: Person,
-    /// The node that coordinates, or `None` for any.
+    /// The coordinator, or `None` for any node.
     pub through: Option<NodeId>,
     /// The coordinator that the user has chosen. Without a choice, a partition can still determine `through`.
     pub chosen_through: Option<NodeId>,
-    /// The time after which a put value expires, or `None` for the default of the settings.
+    /// The time to live of a written value, or `None` for the default in the settings.
     pub ttl: Option<Duration>,
 }
 
 impl RequestForm {
-    /// Lists the values that one click chooses: none for a counter, and for a set up to two of its members first.
+    /// Lists the values that the user can choose with one click. A counter has none. For a set, the list begins with up
+    /// to two of its members.
     pub fn picks(&self) -> Vec<&str> {
         let members =
             self.members.iter().map(String::as_str).filter(|member| !VALUES.contains(member));
@@ -48,7 +49,7 @@ impl RequestForm {
         members.take(2).chain(VALUES).take(count).collect()
     }
 
-    /// Returns the word on the button of an operation.
+    /// Returns the label of an operation's button.
     pub fn label(&self, verb: Verb) -> &'static str {
         match (verb, self.data_type) {
             (Verb::Get, _) => text!("Read" in "button"),
@@ -61,7 +62,7 @@ impl RequestForm {
         }
     }
 
-    /// Returns the command of an operation, or `None` without a key.
+    /// Returns the command for an operation, or `None` if the key is empty.
     pub fn command(&self, verb: Verb) -> Option<Command> {
         if self.key.is_empty() {
             return None;
@@ -81,11 +82,12 @@ impl RequestForm {
     }
 }
 
-/// The value field: a proposal, which changes with each put, or a text of the user's own, which stays.
+/// The value field. It holds either a proposed value, which changes after each write, or the user's own text, which
+/// stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ValueField {
     pub(crate) text: String,
-    /// Whether the user has typed it.
+    /// Whether the user has typed the text.
     is_own: bool,
 }
 
@@ -96,25 +98,25 @@ impl Default for ValueField {
 }
 
 impl ValueField {
-    /// Takes one of the proposed values.
+    /// Creates a field with one of the proposed values.
     pub(crate) fn proposed(text: &str) -> Self {
         Self { text: text.to_owned(), is_own: false }
     }
 
-    /// Takes a text that the user has typed.
+    /// Creates a field with a text that the user has typed.
     pub(crate) fn typed(text: String) -> Self {
         Self { text, is_own: true }
     }
 
-    /// Proposes the next value once the present proposal was put.
+    /// Proposes the next value if `value`, which was just written, is the current proposal.
     pub(crate) fn note_written(&mut self, value: &str) {
         if !self.is_own && self.text == value {
             self.text = proposed_after(value);
         }
     }
 
-    /// Passes over a proposal that a replica holds, if the proposal after it is neither held nor `written`. Two writes
-    /// that replace one version then differ from that version.
+    /// Skips a proposal that a replica already holds, provided that the next proposal is neither held nor equal to
+    /// `written`. Two writes that replace the same version then both differ from that version.
     pub(crate) fn avoid(&mut self, written: &str, is_held: impl Fn(&str) -> bool) {
         let next = proposed_after(&self.text);
         if !self.is_own && is_held(&self.text) && !is_held(&next) && next != written {
@@ -122,7 +124,7 @@ impl ValueField {
         }
     }
 
-    /// Proposes the value that is next in another run, after the last one that the user has put there.
+    /// Resets the proposal for another run, to the value after the user's last write in that run. A typed text stays.
     pub(crate) fn reset(&mut self, last_put: Option<&str>) {
         if !self.is_own {
             self.text = last_put.map_or_else(first_proposed, proposed_after);
@@ -130,8 +132,8 @@ impl ValueField {
     }
 }
 
-/// Fits a changed text to the number of characters that it can have: the surplus of what was inserted is left out.
-/// Returns the text, the place behind what was inserted, and the number of characters that were left out.
+/// Limits an edited text to `most` characters by dropping the end of the inserted part. Returns the new text, the
+/// cursor position after the inserted part, and the number of characters that were dropped.
 pub fn fitted(before: &str, after: &str, most: usize) -> (String, usize, usize) {
     let before: Vec<char> = before.chars().collect();
     let mut after: Vec<char> = after.chars().collect();
@@ -140,12 +142,12 @@ pub fn fitted(before: &str, after: &str, most: usize) -> (String, usize, usize) 
         pairs.take_while(|(one, other)| one == other).count()
     };
     let tail = same(&mut before.iter().rev().zip(after.iter().rev()));
-    // No character of either text belongs to both parts.
+    // The common prefix must not overlap the common suffix in either text.
     let head = same(&mut before.iter().zip(&after)).min(before.len().min(after.len()) - tail);
     let end = after.len() - tail;
     let kept = end.saturating_sub(surplus).max(head);
     after.drain(kept..end);
-    // A text that was too long before, as that of a link, loses its end.
+    // A text that was already too long, such as a text from a link, is cut off at the end.
     after.truncate(most);
     (after.iter().collect(), kept.min(most), surplus)
 }

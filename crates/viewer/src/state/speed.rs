@@ -2,12 +2,12 @@
 
 use ringside_language::text;
 
-/// A fixed speed, as one of the detents of the speed control: 1, 2, 3 and 5 in each decade from a thousandth
-/// of real time to a thousand times.
+/// A fixed speed, as an index into the notches of the speed slider: 1, 2, 3 and 5 in each decade, from a thousandth of
+/// real time to a thousand times real time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Speed(u8);
 
-/// The detents as (numerator, denominator), slowest first.
+/// The fixed speeds as (numerator, denominator), slowest first.
 const DETENTS: [(u32, u32); 25] = [
     (1, 1000),
     (1, 500),
@@ -43,30 +43,30 @@ impl Default for Speed {
 }
 
 impl Speed {
-    /// The fixed speed of a fresh page, a thirtieth. A message of ten milliseconds then takes a third of a
-    /// second: slow enough to follow with the eye, quick enough that something soon moves.
+    /// The default fixed speed, a thirtieth of real time. A message of ten milliseconds then takes a third of a second,
+    /// which is slow enough to follow but not tedious.
     pub const DEFAULT: Self = Self(6);
 
-    /// The number of the fastest speed.
+    /// The index of the fastest speed.
     pub const LAST: u8 = DETENTS.len() as u8 - 1;
 
-    /// Returns the detent of this number, or the last one.
+    /// Returns the speed at this index, or the fastest speed if the index is too large.
     pub fn detent(number: u8) -> Self {
         Self(number.min(Self::LAST))
     }
 
-    /// The number of the detent.
+    /// Returns the index of the speed.
     pub const fn number(self) -> u8 {
         self.0
     }
 
-    /// Returns the next faster speed, or the same at the end.
+    /// Returns the next faster speed, or `self` if it is the fastest.
     #[must_use]
     pub fn faster(self) -> Self {
         Self::detent(self.0 + 1)
     }
 
-    /// Returns the next slower speed, or the same at the end.
+    /// Returns the next slower speed, or `self` if it is the slowest.
     #[must_use]
     pub const fn slower(self) -> Self {
         Self(self.0.saturating_sub(1))
@@ -86,7 +86,7 @@ impl Speed {
         }
     }
 
-    /// Writes the speed for an address, such as `1-50` or `20`.
+    /// Formats the speed for a URL, such as `1-50` or `20`.
     pub fn written(self) -> String {
         match DETENTS[usize::from(self.0)] {
             (numerator, 1) => numerator.to_string(),
@@ -94,7 +94,7 @@ impl Speed {
         }
     }
 
-    /// Reads what [`Speed::written`] wrote, or returns `None` for any other text.
+    /// Parses the output of [`Speed::written`]. Returns `None` for any other text.
     pub fn read(text: &str) -> Option<Self> {
         (0..=Self::LAST).map(Self).find(|speed| speed.written() == text)
     }
@@ -109,11 +109,11 @@ impl Speed {
     }
 }
 
-/// The speed of the automatic pace, as a factor.
+/// The factor by which the automatic pace is sped up or slowed down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tempo(u8);
 
-/// The factors for the screen, for addresses and as numbers, slowest first.
+/// Each factor as its label, its text in a URL, and its value, slowest first.
 const TEMPI: [(&str, &str, f64); 5] = [
     ("1/4×", "1-4", 0.25),
     ("1/2×", "1-2", 0.5),
@@ -129,20 +129,20 @@ impl Default for Tempo {
 }
 
 impl Tempo {
-    /// The number of the last factor.
+    /// The index of the highest factor.
     pub const LAST: u8 = TEMPI.len() as u8 - 1;
 
-    /// Returns the factor of this number, or the last one.
+    /// Returns the factor at this index, or the highest factor if the index is too large.
     pub fn detent(number: u8) -> Self {
         Self(number.min(Self::LAST))
     }
 
-    /// The number of the factor.
+    /// Returns the index of the factor.
     pub const fn number(self) -> u8 {
         self.0
     }
 
-    /// Returns the next higher or lower factor, or the same at the end.
+    /// Returns the next higher or lower factor, or `self` if there is none.
     #[must_use]
     pub fn beside(self, faster: bool) -> Self {
         Self::detent(if faster { self.0 + 1 } else { self.0.saturating_sub(1) })
@@ -159,7 +159,7 @@ impl Tempo {
     }
 }
 
-/// The chosen speed: the automatic pace or a fixed one. Each keeps its value while the other is chosen.
+/// The chosen speed: the automatic pace or a fixed speed. Each keeps its value while the other is chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SpeedChoice {
     /// Whether the automatic pace is chosen.
@@ -176,12 +176,12 @@ impl Default for SpeedChoice {
     }
 }
 
-/// The text of the automatic pace in addresses and in storage, and what separates it from its factor.
+/// The name of the automatic pace in URLs and in storage.
 const AUTOMATIC: &str = "auto";
 const FACTOR: char = '~';
 
 impl SpeedChoice {
-    /// Returns the next faster or slower speed of the same kind, or the same at the end.
+    /// Returns the next faster or slower speed of the same kind, or `self` if there is none.
     #[must_use]
     pub fn beside(self, faster: bool) -> Self {
         if self.is_automatic {
@@ -192,13 +192,13 @@ impl SpeedChoice {
         }
     }
 
-    /// Returns the choice with the automatic pace, or with the fixed speed.
+    /// Returns the same choice, switched to the automatic pace or to the fixed speed.
     #[must_use]
     pub const fn automatic(self, is_automatic: bool) -> Self {
         Self { is_automatic, ..self }
     }
 
-    /// Returns the speed of the same kind with this number.
+    /// Returns the speed of the same kind at this index.
     #[must_use]
     pub fn at(self, number: u8) -> Self {
         if self.is_automatic {
@@ -222,12 +222,12 @@ impl SpeedChoice {
         }
     }
 
-    /// Returns the fixed speed, if that is chosen.
+    /// Returns the fixed speed, or `None` if the automatic pace is chosen.
     pub fn ratio(self) -> Option<Speed> {
         (!self.is_automatic).then_some(self.fixed)
     }
 
-    /// Writes the choice for an address and for storage, such as `auto`, `auto~2` or `1-30`.
+    /// Formats the choice for a URL and for storage, such as `auto`, `auto~2` or `1-30`.
     pub fn written(self) -> String {
         match (self.is_automatic, TEMPI[usize::from(self.tempo.0)].1) {
             (false, _) => self.fixed.written(),
@@ -236,7 +236,7 @@ impl SpeedChoice {
         }
     }
 
-    /// Reads what [`SpeedChoice::written`] wrote, or returns `None` for any other text.
+    /// Parses the output of [`SpeedChoice::written`]. Returns `None` for any other text.
     pub fn read(text: &str) -> Option<Self> {
         let choice = Self::default();
         let Some(factor) = text.strip_prefix(AUTOMATIC) else {
@@ -250,7 +250,7 @@ impl SpeedChoice {
         Some(Self { tempo: Tempo(number as u8), ..choice })
     }
 
-    /// Returns the choice of an address, with the value of this one for the other kind.
+    /// Switches to the speed that `other` has chosen, and keeps the value of `self` for the kind that is not chosen.
     #[must_use]
     pub const fn adopt(self, other: Self) -> Self {
         if other.is_automatic {

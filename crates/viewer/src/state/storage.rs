@@ -5,7 +5,7 @@ use super::history::HistoryEntry;
 /// The name of a stored text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StorageKey {
-    /// The lens that the user opened last.
+    /// The view that the user opened last.
     Lens,
     /// The disclosures that are open.
     Disclosures,

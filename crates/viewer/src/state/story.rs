@@ -1,4 +1,4 @@
-//! The state of a story that is told.
+//! The state of the open story.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -14,12 +14,12 @@ pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
     scenario.story.clone().or_else(of_built_in)
 }
 
-/// A story with the moments of its steps.
+/// A story with the times of its steps.
 #[derive(Debug)]
 pub struct Told {
     /// The captions and the rules.
     pub story: Arc<Story>,
-    /// The moments. There is at least one.
+    /// The steps with their times. There is at least one step.
     pub telling: Telling,
 }
 
@@ -34,7 +34,7 @@ pub enum Phase {
     Over,
 }
 
-/// A place in a story.
+/// A position in a story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
     /// The step with this index.
@@ -43,10 +43,10 @@ pub enum Place {
     End,
 }
 
-/// A story that is told.
+/// The open story, and the user's progress through it.
 #[derive(Clone, Debug)]
 pub struct StoryState {
-    /// The story, or `None` while its moments are being searched for.
+    /// The story, or `None` while the times of its steps are being computed.
     pub told: Option<Rc<Told>>,
     /// The index of the last step that was shown.
     pub shown: Option<usize>,
@@ -70,7 +70,7 @@ impl StoryState {
         self.told.as_ref()?.telling.steps.get(self.shown?)
     }
 
-    /// Returns the next or the previous place, or `None` at the ends.
+    /// Returns the next or the previous position, or `None` at either end of the story.
     pub fn beside(&self, forward: bool) -> Option<Place> {
         let last = self.steps().checked_sub(1)?;
         if self.phase == Phase::Over {

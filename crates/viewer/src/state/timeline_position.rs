@@ -97,8 +97,8 @@ impl Ticks {
         }
     }
 
-    /// Lists the places of the marks of a kind, from 0 to 1, each at least `apart` from the previous one: a
-    /// crowd shows as a row, without marks that could not be distinguished.
+    /// Lists the positions of the marks of a kind, from 0 to 1. A mark that is closer than `apart` to the previous mark
+    /// is left out, because the two could not be distinguished.
     pub fn places(&self, kind: MarkKind, apart: f64) -> Vec<f64> {
         let mut places: Vec<f64> = Vec::new();
         let counts = self.counts[kind as usize].iter().enumerate();

@@ -29,7 +29,7 @@ const PARTS: [(Label, &[Offer]); 8] = [
     (label!("A node joins"), &[AddNode]),
 ];
 
-/// A place in the tour.
+/// A position in the tour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TourPlace {
     /// The index of the part.
@@ -55,7 +55,7 @@ impl TourPlace {
         }
     }
 
-    /// Names the part and its place in the tour.
+    /// Returns the part's title with its number in the tour.
     pub fn words(self) -> String {
         text!(
             "Part {part} of {parts}: {title}",

@@ -1,4 +1,4 @@
-//! View parameters, which say how a run is shown. They follow the run in the app's address.
+//! View parameters, which say how a run is shown. They come after the run in the app's URL.
 //!
 //! ```text
 //!   #<run>?lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711
@@ -8,8 +8,8 @@
 //!   #?example=0
 //! ```
 //!
-//! The run is a link's text, which the lab writes and reads. Instead of a link, a parameter can name a built-in
-//! scenario. An address without parameters is valid, and an unknown parameter is ignored.
+//! The run is encoded as a link, which the lab writes and reads. Instead of a link, a parameter can name a built-in
+//! scenario. A URL without parameters is valid, and an unknown parameter is ignored.
 
 use ringside_lab::twins::Knob;
 use ringside_lab::{Instant, RequestId};
@@ -19,30 +19,30 @@ use crate::state::lens::Lens;
 use crate::state::lesson::LessonPlace;
 use crate::state::speed::SpeedChoice;
 
-/// The view of a run: open lens, selection, twin, speed and position.
+/// How a run is shown: the open view, the selection, the twin, the speed and the position.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ViewParams {
-    /// The name of the built-in scenario, in an address that has no run.
+    /// The name of the built-in scenario, in a URL that has no run.
     pub scenario: Option<String>,
-    /// The number of a part of the tour, from 1, in an address that has no run.
+    /// The number of a part of the tour, from 1, in a URL that has no run.
     pub tour: Option<usize>,
-    /// The open lens.
+    /// The open view.
     pub lens: Option<Lens>,
     /// The selected key.
     pub key: Option<String>,
     /// The selected operation, if any.
     pub operation: Option<RequestId>,
-    /// The knob of the twin, if one was chosen.
+    /// The setting in which the twin differs, if one was chosen.
     pub twin: Option<Knob>,
     /// The speed of time.
     pub speed: Option<SpeedChoice>,
     /// The position within the run, or `None` for its end.
     pub position: Option<Position>,
-    /// The lesson that is given, if any.
+    /// The open lesson, if any.
     pub lesson: Option<LessonPlace>,
     /// The line of the typed example, if its editor is open.
     pub example: Option<u32>,
-    /// The language of the page, or `None` for the reader's own.
+    /// The language of the app, or `None` for the user's own language.
     pub language: Option<Language>,
 }
 
@@ -55,7 +55,7 @@ pub struct Position {
     pub written: u64,
 }
 
-/// The separator between a knob's name and its value, and between the parts of a position.
+/// The separator between a setting's name and its value, and between the parts of a position.
 const IS: char = '~';
 
 impl ViewParams {
@@ -66,7 +66,8 @@ impl ViewParams {
         for (name, value) in behind.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = plain(value) else { continue };
             if !matches!(name, "key" | "twin") {
-                // Only keys and knobs have spaces of their own: others come from lines that a mail has broken.
+                // Only keys and settings can contain spaces. Any other space comes from a mail program that wrapped the
+                // link.
                 value.retain(|letter| !letter.is_whitespace());
             }
             match name {
@@ -90,7 +91,7 @@ impl ViewParams {
         params
     }
 
-    /// Returns the first parameter of a fragment that the page does not know.
+    /// Returns the name of the first parameter in a fragment that the app does not know.
     pub fn unknown(fragment: &str) -> Option<&str> {
         const KNOWN: [&str; 11] = [
             "example",
@@ -111,7 +112,7 @@ impl ViewParams {
             .find(|name| !KNOWN.contains(name))
     }
 
-    /// Appends the parameters to a run.
+    /// Returns the link of a run with the parameters appended.
     pub fn behind(&self, run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
         let lens = self.lens.map(|lens| ("lens", lens.name().to_ascii_lowercase()));
@@ -134,11 +135,11 @@ impl ViewParams {
             parts.map(|(name, value)| format!("{name}={}", escaped(&value))).collect();
         let mut view = parts.join("&");
         if view.ends_with('.') {
-            // The last dot of a link that stands in a text ends a sentence.
+            // Escape a final dot, which would be taken for the end of a sentence when the link appears in a text.
             view.replace_range(view.len() - 1.., "%2E");
         }
         if ["%20", "%09", "%0A", "%0D"].iter().any(|space| view.ends_with(space)) {
-            // So does an encoded space, which a mail program may have added.
+            // Protect a final encoded space, which would be taken for a space that a mail program added.
             view.push('&');
         }
         if view.is_empty() { run.to_owned() } else { format!("{run}?{view}") }

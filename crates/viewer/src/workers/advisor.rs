@@ -1,4 +1,4 @@
-//! The worker that reads files with latencies, and predicts every choice of N, R and W with them.
+//! The worker that reads latency files, and predicts every choice of N, R and W from the latencies.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -12,51 +12,51 @@ use serde::{Deserialize, Serialize};
 
 use super::{Worker, decode, encode};
 
-/// The number of trials of each prediction: a share is then within 0.3 points.
+/// The number of trials of each prediction. A predicted share is then accurate to 0.3 percentage points.
 const TRIALS: u32 = 100_000;
-/// The numbers of trials after which there is an answer. The first one comes soon.
+/// The numbers of trials after which the worker sends an answer. The first is small, so that a result appears soon.
 const ANSWERED: [u32; 3] = [4_000, 20_000, TRIALS];
 /// The number of trials of a slice. Between slices the worker handles the messages that have arrived.
 const SLICE: u32 = 4_000;
-/// The seed of all predictions, so that two objectives are judged by the same trials.
+/// The seed of all predictions, so that two SLOs are checked against the same trials.
 const SEED: u64 = 1;
 
-/// An order of the viewer to the worker.
+/// A request from the viewer to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) enum AdvisorOrder {
     /// Reads a file.
     Read(Box<FileJob>),
-    /// Predicts all choices. It replaces an unfinished prediction.
+    /// Predicts all choices of N, R and W. It replaces any unfinished prediction.
     Advise(Box<AdviceJob>),
 }
 
-/// A file to read, and what it may not say about itself.
+/// A file to read, with the options that the file itself may not state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileJob {
     /// The name of the file.
     pub name: String,
-    /// Its content, which may be long.
+    /// The content of the file, which may be large.
     pub bytes: Rc<Vec<u8>>,
-    /// The name of its format; empty if its content decides.
+    /// The name of the file's format; empty to detect the format from the content.
     pub format: String,
-    /// The symbol of the unit of its times; empty if the file names it.
+    /// The symbol of the unit of the times; empty if the file states its unit.
     pub unit: String,
     /// The name of the series to read; empty for all of them.
     pub tag: String,
-    /// The header of the column with the times; empty if the file says which it is.
+    /// The header of the column that holds the times; empty to detect the column.
     pub column: String,
-    /// The circumstances of the measurement.
+    /// How the latencies were measured.
     pub setup: Setup,
 }
 
-/// Choices to predict.
+/// A job that predicts a range of choices of N, R and W.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AdviceJob {
     /// The measured latencies, and how keys are written.
     pub deployment: Deployment,
-    /// What a choice has to achieve.
+    /// The SLO that a choice has to meet.
     pub objective: Objective,
-    /// The least and the greatest N.
+    /// The smallest and the largest N.
     pub n: [u16; 2],
     /// The number of a key's replicas that may be down.
     pub down: u16,
@@ -67,27 +67,27 @@ pub struct AdviceJob {
 pub(crate) enum AdvisorAnswer {
     /// The content of a file, or the reason why it was refused.
     Read(Result<FileContent, String>),
-    /// The choices as the trials so far judge them, or the reason why the order is impossible.
+    /// The advice from the trials so far, or the reason why the request is invalid.
     Advised(Result<Advice, String>),
 }
 
 /// The latencies in a file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FileContent {
-    /// The content in words.
+    /// A description of what was found in the file.
     pub found: String,
-    /// The notes on omissions and doubts.
+    /// Notes on data that was skipped or is doubtful.
     pub notes: Vec<Note>,
     /// The tags of the series that were read.
     pub tags: Vec<String>,
-    /// Whether its times are round trips or parts of them, so that the circumstances of the measurement matter.
+    /// Whether the times are round trips or parts of round trips, so that it matters how they were measured.
     pub has_round_trips: bool,
-    /// The latencies, or what is missing before there are any.
+    /// The latency models, or the error that says which information is still missing.
     pub models: Result<Models, Unread>,
 }
 
 impl FileContent {
-    /// Returns the content of a file that can't be read before a question is answered.
+    /// Returns empty content for a file that cannot be read until the user answers a question.
     pub fn asking(question: Unread) -> Self {
         let tags = if question.setting == Some(Setting::Tag) {
             question.choices.clone()
@@ -103,7 +103,7 @@ impl FileContent {
         }
     }
 
-    /// Whether a question or a note is about a setting.
+    /// Whether the open question or any note is about this setting.
     pub fn asks(&self, setting: Setting) -> bool {
         let question = self.models.as_ref().err().map(|error| error.setting);
         self.notes
@@ -129,7 +129,7 @@ impl FileJob {
                 found: latencies.found,
                 notes: latencies.notes,
             }),
-            // A file that is refused for a setting stays, so that the setting can be changed.
+            // If a setting may have caused the error, keep the file, so that the user can change the setting.
             Err(error) if error.setting.is_some() || options != Options::default() => {
                 Ok(FileContent::asking(error))
             }
@@ -138,19 +138,19 @@ impl FileJob {
     }
 }
 
-/// The advisor's worker. Each order has a number, which its answers repeat.
+/// The advisor's worker. Each request has a number, which its answers repeat.
 #[derive(Debug, Default)]
 pub struct AdvisorWorker {
-    /// The orders that have not been begun.
+    /// The requests that have not been started.
     orders: VecDeque<(u32, AdvisorOrder)>,
-    /// The unfinished prediction. A newer one replaces it.
+    /// The unfinished prediction. A newer request replaces it.
     prediction: Option<Prediction>,
 }
 
 /// A prediction in progress.
 #[derive(Debug)]
 struct Prediction {
-    /// The number of its order.
+    /// The number of the request that started the prediction.
     number: u32,
     advisor: Advisor,
     trials: u32,
@@ -175,7 +175,7 @@ impl Worker for AdvisorWorker {
 }
 
 impl AdvisorWorker {
-    /// Begins an order, and returns its answer if it has one already.
+    /// Starts a request, and returns its answer if the answer is available immediately.
     fn begin(&mut self, number: u32, order: AdvisorOrder) -> Option<AdvisorAnswer> {
         let job = match order {
             AdvisorOrder::Read(job) => return Some(AdvisorAnswer::Read(job.read())),
@@ -205,7 +205,7 @@ impl AdvisorWorker {
 }
 
 impl AdviceJob {
-    /// Returns the predictions before the first trial.
+    /// Creates the advisor for this job, without running any trials.
     fn advisor(self) -> Result<Advisor, String> {
         let Self { deployment, objective, n: [least, greatest], down } = self;
         let advisor = Advisor::new(deployment, objective, least..=greatest, down, SEED);

@@ -1,4 +1,4 @@
-//! The worker that searches for a run that meets a condition: by model checking, then seed by seed.
+//! The worker that searches for a run that meets a condition: first by model checking, then seed by seed.
 
 use ringside_lab::Lab;
 use ringside_lab::orders::{Answer, Inquiry, Question, Setting, Shortest};
@@ -8,39 +8,40 @@ use serde::{Deserialize, Serialize};
 use super::prover::{LIMITS, STEP};
 use super::{Worker, decode, encode};
 
-/// The number of journal entries of a slice. Between slices the worker handles the messages that have arrived.
+/// The number of journal entries in a slice. Between slices the worker handles the messages that have arrived.
 const SLICE: u64 = 30_000;
 
-/// The number of steps of a slice of model checking.
+/// The number of model-checking steps in a slice.
 const ORDER_STEPS: u32 = 20;
 
 /// A search to carry out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct FindJob {
-    /// The link of a run, whose scenario is searched together with what was done by hand.
+    /// The link of a run. The search uses the run's scenario, including the user's manual actions.
     pub(crate) link: String,
     /// The condition, as JSON.
     pub(crate) condition: String,
-    /// The number of seeds to try, from the scenario's own on.
+    /// The number of seeds to try, starting with the scenario's own seed.
     pub(crate) seeds: u32,
 }
 
-/// The state of a search.
+/// An answer of the worker: the progress or the result of a search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum FindAnswer {
-    /// So many seeds have been tried, and the search goes on.
+    /// The search has tried this number of seeds, and continues.
     Searched(u32),
     /// The first run that meets the condition.
     Found(Box<Found>),
-    /// The shortest run of a small cluster with the same settings that does.
+    /// The shortest run that meets the condition in a small cluster with the same settings.
     Shortest(Question, Box<Shortest>),
-    /// No run meets it.
+    /// No run meets the condition.
     Nothing,
-    /// The search is impossible, for this reason.
+    /// The search cannot run, for this reason.
     Impossible(String),
 }
 
-/// The finder. An order is a numbered search, and replaces an unfinished one. Each answer repeats the number.
+/// The worker that searches for runs. Each request is a numbered search, and replaces any unfinished search. Each
+/// answer repeats the number.
 #[derive(Debug, Default)]
 pub struct Finder {
     search: Option<(u32, FindWork)>,
@@ -73,7 +74,7 @@ struct FindWork {
     job: FindJob,
     /// The search through seeds, or `None` before the first slice.
     scan: Option<Scan>,
-    /// The model checking, which comes first.
+    /// The model check, which runs before the search through seeds.
     orders: Option<(Question, Inquiry)>,
 }
 
@@ -83,7 +84,8 @@ impl FindWork {
         Self { job, scan: None, orders: None }
     }
 
-    /// Runs the next slice. Returns the answer if there is news. Any answer but [`FindAnswer::Searched`] is the last one.
+    /// Runs the next slice, and returns an answer if there is something new to report. Every answer except
+    /// [`FindAnswer::Searched`] is final.
     fn slice(&mut self) -> Option<FindAnswer> {
         self.advance().unwrap_or_else(|reason| Some(FindAnswer::Impossible(reason)))
     }
@@ -103,7 +105,7 @@ impl FindWork {
                 Some(Answer::Possible { run, .. }) => {
                     return Ok(Some(FindAnswer::Shortest(*question, run)));
                 }
-                // A run with faults and timers may do what no order does.
+                // Continue with the seeds: a run with faults and timers may do what no checked interleaving does.
                 Some(_) => self.orders = None,
             }
         }
@@ -120,6 +122,7 @@ impl FindWork {
 }
 
 impl FindJob {
+    /// Builds the search through seeds, and the model check if the condition and the run support one.
     fn searches(&self) -> Result<(Scan, Option<(Question, Inquiry)>), String> {
         let (mut lab, moment) = Lab::open_link(&self.link).map_err(|error| error.to_string())?;
         lab.advance_to(moment);

@@ -1,4 +1,4 @@
-//! Jobs of the predictor and their forecasts, as plain data.
+//! The predictor's jobs and their forecasts, as plain data.
 
 use ringside_lab::pbs::{
     Coordinator, Legs, Levels, Point, Prediction, PredictionReport, Quantile, ReadsTo, Share, Wars,
@@ -17,11 +17,11 @@ pub(crate) struct Job {
     pub(crate) w: u16,
     /// The replicas that a read is sent to.
     pub(crate) reads_to: ReadsTo,
-    /// The choice of coordinators.
+    /// How the coordinator of a request is chosen.
     pub(crate) coordinator: Coordinator,
-    /// The consistency levels, which take the place of R and W.
+    /// The consistency levels, which override R and W.
     pub(crate) levels: Levels,
-    /// The distributions of the delays of the four legs.
+    /// The delay distributions of the four message legs in the WARS model.
     pub(crate) legs: Legs,
     /// The times after the commit at which to predict the chance of a fresh read, in milliseconds.
     pub(crate) times_ms: Vec<f64>,
@@ -30,23 +30,23 @@ pub(crate) struct Job {
     pub(crate) seed: u64,
 }
 
-/// What a prediction is for.
+/// The purpose of a prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Purpose {
     /// The line of the staleness curve.
     Curve,
-    /// A row of Compare, as the index of its job in the order.
+    /// A row of Compare, as the index of its job in the request.
     Row(u32),
 }
 
-/// An order of the viewer to the worker.
+/// A request from the viewer to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Order {
-    /// The job of the staleness curve, with the number of the order, which the answer repeats. The job
-    /// replaces an unfinished one.
+    /// The job for the staleness curve, with the number of the request, which the answer repeats. It replaces any
+    /// unfinished job for the curve.
     Curve(u32, Box<Job>),
-    /// The jobs of the rows of Compare, with the number of the order, which the answers repeat. The jobs
-    /// replace unfinished ones, and wait while a curve is being computed.
+    /// The jobs for the rows of Compare, with the number of the request, which the answers repeat. They replace any
+    /// unfinished jobs for rows, and wait while a curve is being computed.
     Rows(u32, Vec<Job>),
 }
 
@@ -54,18 +54,18 @@ pub(crate) enum Order {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Answer {
     pub(crate) order: u32,
-    /// What the answer is for.
+    /// The curve or the row that the answer is for.
     pub(crate) purpose: Purpose,
-    /// The forecast, or the reason why the job is impossible.
+    /// The forecast, or the reason why the job is invalid.
     pub(crate) outcome: Result<Forecast, String>,
 }
 
-/// The result of a prediction, final or so far.
+/// The final or intermediate result of a prediction.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Forecast {
     /// The number of trials so far.
     pub trials: u32,
-    /// The chance of a fresh read at each time in milliseconds after the commit, ascending.
+    /// Pairs of a time after the commit, in milliseconds, and the chance of a fresh read at that time, sorted by time.
     pub fresh: Vec<(f64, Share)>,
     /// The times after the commit at which 99% and 99.9% of the reads are fresh.
     pub t_visibility_ms: Vec<Quantile>,
@@ -91,20 +91,20 @@ impl From<PredictionReport> for Forecast {
 /// The number of trials of the first slice, which is small so that the app soon shows a result.
 const FIRST_SLICE: u32 = 50_000;
 
-/// The number of trials of each further slice. Between slices the worker handles the messages that have
-/// arrived. Browsers delay a timer by four milliseconds once timers are nested five deep; a million trials
-/// end before that.
+/// The number of trials of each further slice. Between slices the worker handles the messages that have arrived.
+/// Browsers delay a timer by four milliseconds once timers are nested five deep, and at this size a million trials
+/// finish before that happens.
 const SLICE: u32 = 240_000;
 
 /// A job in progress.
 #[derive(Debug)]
 pub(crate) struct Work {
-    /// The number of the job's order.
+    /// The number of the request that contained the job.
     order: u32,
     purpose: Purpose,
     job: Job,
-    /// The prediction so far, or the reason why the job is impossible. `None` before the first slice, because
-    /// a prediction takes more than a megabyte.
+    /// The prediction so far, or the reason why the job is invalid. It is `None` until the first slice, because a
+    /// prediction needs more than a megabyte of memory.
     prediction: Option<Result<Prediction, String>>,
 }
 
@@ -114,7 +114,7 @@ impl Work {
         Self { order, purpose, job, prediction: None }
     }
 
-    /// Runs the next slice. Returns whether the job is finished, which an impossible job is at once.
+    /// Runs the next slice, and returns whether the job is finished. An invalid job finishes immediately.
     pub(crate) fn slice(&mut self) -> bool {
         let job = &self.job;
         let Ok(prediction) = self.prediction.get_or_insert_with(|| job.prediction()) else {
@@ -139,7 +139,7 @@ impl Job {
     ///
     /// # Errors
     ///
-    /// Returns the reason if the model or a time is impossible.
+    /// Returns the reason if the model or a time is invalid.
     fn prediction(&self) -> Result<Prediction, String> {
         let wars = Wars::new(self.n, self.r, self.w, self.reads_to, self.legs.clone())
             .map_err(|error| error.reason())?;

@@ -29,7 +29,7 @@ impl WorkerKind {
     /// All kinds.
     pub const ALL: [Self; 4] = [Self::Predictor, Self::Finder, Self::Advisor, Self::Prover];
 
-    /// The name in the address of the worker's script.
+    /// The name in the URL of the worker's script.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Predictor => "predictor",
@@ -40,12 +40,12 @@ impl WorkerKind {
     }
 }
 
-/// A worker. It works in slices, so that a newer order can replace an unfinished one.
+/// A worker. It works in slices, so that a newer request can replace an unfinished request.
 pub trait Worker {
-    /// Takes the order of an [`Effect::SendToWorker`](crate::Effect::SendToWorker).
+    /// Receives the request of an [`Effect::SendToWorker`](crate::Effect::SendToWorker).
     fn receive(&mut self, order: &[u8]);
 
-    /// Whether an order is unfinished.
+    /// Whether a request is unfinished.
     fn is_busy(&self) -> bool;
 
     /// Does a slice of work, and returns the bytes of a [`Message::WorkerAnswer`](crate::Message::WorkerAnswer) if there

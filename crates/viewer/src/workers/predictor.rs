@@ -29,7 +29,7 @@ impl Worker for Predictor {
 }
 
 impl Predictor {
-    /// Accepts an order, which replaces the older one of its kind.
+    /// Accepts a request, which replaces any older request of the same kind.
     fn take(&mut self, order: Order) {
         match order {
             Order::Curve(number, job) => {

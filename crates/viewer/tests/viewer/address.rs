@@ -1,4 +1,4 @@
-//! The address, the tab's history, and Undo.
+//! The URL, the tab's history, and Undo.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Addresses and preferences from a release must still open the same things.
+//! URLs and preferences from a release must still open the same things.
 //!
 //! The tables have the texts as that release wrote them. If a row fails, compatibility is broken: make the program read
 //! the old text too, and leave the row as it is.
@@ -24,7 +24,7 @@ use crate::harness::{Browser, Tab};
 /// The links of the command line's test, each after a name and a tab.
 const LINKS: &str = include_str!("../../../../tests/compatibility/links.txt");
 
-/// The lenses with their names in addresses and in storage.
+/// The views with their names in URLs and in storage.
 const LENSES: [(&str, &str, Lens); 12] = [
     ("ring", "Ring", Lens::Ring),
     ("diagram", "Diagram", Lens::Messages),
@@ -40,7 +40,7 @@ const LENSES: [(&str, &str, Lens); 12] = [
     ("hash-ring", "Ranges", Lens::HashRing),
 ];
 
-/// The knobs of a twin. Their names and values are English in every language.
+/// The settings of a twin. Their names and values are English in every language.
 const TWINS: [(&str, Knob); 38] = [
     ("N~5", Knob::N(5)),
     ("R~2", Knob::R(2)),
@@ -116,7 +116,7 @@ const SPEEDS: [(&str, bool, f64); 30] = [
     ("1000", false, 1000.0),
 ];
 
-/// The stored numbers of the parts of the page that can be opened. Their sum opens several.
+/// The stored numbers of the parts of the app that can be opened. Their sum opens several.
 const DISCLOSURES: [(&str, Disclosure); 13] = [
     ("1", Disclosure::Mechanisms),
     ("2", Disclosure::MoreFaults),
@@ -133,7 +133,7 @@ const DISCLOSURES: [(&str, Disclosure); 13] = [
     ("4096", Disclosure::Group(Group::Network)),
 ];
 
-/// Returns the view of an address.
+/// Returns the view of a URL.
 fn view(fragment: &str) -> ViewParams {
     ViewParams::read(&clean_link(fragment))
 }

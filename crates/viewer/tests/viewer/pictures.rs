@@ -14,7 +14,7 @@ const SIZES: [Size; 3] = [
     Size { width: 790.0, height: 400.0 },
     Size { width: 480.0, height: 508.0 },
 ];
-/// The most words of a picture. Its buttons may add ten.
+/// The maximum number of words in a picture. Its buttons may add ten.
 const MOST_WORDS: usize = 50;
 const VIEWS: [Lens; 6] =
     [Lens::Messages, Lens::Versions, Lens::Merkle, Lens::HashRing, Lens::Gossip, Lens::Twins];

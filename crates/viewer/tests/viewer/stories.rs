@@ -1,4 +1,4 @@
-//! Stories: told by themselves, step by step, and left by the user.
+//! Stories: playing by themselves, stepped through, and left by the user.
 
 use ringside_lab::{BUILT_IN, Lab};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};

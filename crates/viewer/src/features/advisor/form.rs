@@ -1,4 +1,4 @@
-//! The advisor's form: the latencies, the SLO, and the advice that has come back.
+//! The advisor's form: the latencies, the SLO, and the advice that the worker has returned.
 
 use std::rc::Rc;
 
@@ -15,11 +15,11 @@ use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
 /// A field of the advisor's form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Field {
-    /// The objective.
+    /// The SLO that a choice of N, R and W has to meet.
     Objective,
-    /// The least N.
+    /// The smallest N to consider.
     Least,
-    /// The greatest N.
+    /// The largest N to consider.
     Greatest,
     /// The number of a key's replicas that may be down.
     Down,
@@ -27,28 +27,28 @@ pub enum Field {
     WriteEvery,
     /// The number of nodes; empty if it is not known.
     Nodes,
-    /// The unit of the times in the file; empty if the file names it.
+    /// The unit of the times in the file; empty if the file states its unit.
     Unit,
-    /// The series of the file; empty for all.
+    /// The series to read from the file; empty for all series.
     Tag,
     /// The time of a round trip in the network; empty if it is not known.
     RoundTrip,
-    /// The format of the file; empty if its content decides.
+    /// The format of the file; empty to detect the format from the content.
     Format,
-    /// The place of the measurement; empty if the file decides.
+    /// Where the latencies were measured; empty to take the location from the file.
     Place,
-    /// The level of the measured operations; empty if it is not known.
+    /// The consistency level of the measured operations; empty if it is not known.
     Level,
-    /// The replicas that a read asks, `all` or `quorum`; empty if the latencies decide.
+    /// The replicas that a read is sent to, `all` or `quorum`; empty to use the default of the chosen latencies.
     ReadsTo,
-    /// The column of a table that has the times.
+    /// The column that holds the times, if the file is a table.
     Column,
 }
 
 /// The number of fields.
 const FIELDS: usize = 14;
 
-/// The latencies to choose from.
+/// Where the advisor's latencies come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Source {
     /// The latencies of the PBS paper.
@@ -62,17 +62,17 @@ pub enum Source {
 /// A file with latencies.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LatencyFile {
-    /// The job that has read it.
+    /// The job that read the file.
     pub job: Rc<FileJob>,
-    /// What it holds.
+    /// The latencies and notes that were read from the file.
     pub content: Rc<FileContent>,
-    /// The names of all its series.
+    /// The names of all series in the file.
     pub tags: Vec<String>,
     /// The columns among which the user was asked to choose.
     pub columns: Vec<String>,
 }
 
-/// A change of the form.
+/// A change to the form.
 #[derive(Clone, Debug)]
 pub(super) enum Edit {
     /// Chooses the latencies of a preset or of the network.
@@ -83,31 +83,32 @@ pub(super) enum Edit {
     Read(Rc<FileJob>, FileContent),
     /// Sets the text of a field.
     Set(Field, String),
-    /// Stores the advice, or the reason why there is none.
+    /// Stores the advice, or the error that prevented it.
     Advised(Result<Advice, String>),
-    /// Selects a row.
+    /// Selects a row of the advice.
     Select(Quorum),
 }
 
 /// The state of the advisor.
 #[derive(Clone, Debug)]
 pub struct AdvisorState {
+    /// The text of each field, indexed by `Field`.
     fields: [String; FIELDS],
-    /// The latest file.
+    /// The file that was read last.
     pub file: Option<LatencyFile>,
     /// The latencies in use.
     pub latencies: Option<(Source, Rc<Models>)>,
-    /// The latest advice, or the reason why there is none.
+    /// The latest advice, or the error that prevented it.
     pub advice: Option<Result<Rc<Advice>, String>>,
     selected: Option<Quorum>,
-    /// The runs that were opened with these latencies.
+    /// The scenarios of the runs that were opened with the current latencies.
     opened: Vec<Rc<Scenario>>,
-    /// The measurements of these runs.
+    /// The measurements from those runs, for each N, R and W.
     measured: Vec<QuorumFigures>,
 }
 
 impl AdvisorState {
-    /// Creates the state before any latencies are chosen, with the objective of a run.
+    /// Creates a form with the SLO of a run, and no latencies chosen yet.
     pub fn new(slo: &Slo) -> Self {
         let (objective, _) = Objective::of_slo(slo);
         let objective = objective.unwrap_or_default().to_string();
@@ -141,7 +142,7 @@ impl AdvisorState {
     ///
     /// # Errors
     ///
-    /// The text is no number of nodes.
+    /// Returns a message if the text is not a positive number.
     pub fn nodes(&self) -> Result<Option<u16>, String> {
         let text = self.text(Field::Nodes).trim();
         let number = || text.parse().ok().filter(|it: &u16| *it > 0);
@@ -170,7 +171,7 @@ impl AdvisorState {
         all.into_iter().find(|choice| choice.0 == self.text(Field::ReadsTo)).map(|choice| choice.1)
     }
 
-    /// Returns the circumstances of the measurement, or `None` with an impossible field.
+    /// Returns how the latencies were measured, or `None` if a field is invalid.
     pub fn setup(&self) -> Option<Setup> {
         let rtt = self.round_trip().ok()?;
         let level = self.level().ok()?;
@@ -182,7 +183,7 @@ impl AdvisorState {
         })
     }
 
-    /// Returns the reason why the text of a field can't be used, or `None` if it can.
+    /// Returns the error message for a field, or `None` if its text is valid.
     pub fn problem(&self, field: Field) -> Option<String> {
         match field {
             Field::Objective => self.objective().err(),
@@ -202,7 +203,7 @@ impl AdvisorState {
         }
     }
 
-    /// Returns the deployment that the form describes, or `None` without latencies or with an impossible field.
+    /// Returns the deployment that the form describes, or `None` if no latencies are chosen or a field is invalid.
     pub fn deployment(&self) -> Option<Deployment> {
         let (_, latencies) = self.latencies.as_ref()?;
         Some(Deployment {
@@ -213,11 +214,12 @@ impl AdvisorState {
         })
     }
 
-    /// Returns the choices to predict, or `None` without latencies or with an impossible field.
+    /// Returns the job that predicts every choice of N, R and W, or `None` if no latencies are chosen or a field is
+    /// invalid.
     pub fn advice_job(&self) -> Option<AdviceJob> {
         let deployment = self.deployment()?;
         let number = |field: Field| self.text(field).parse::<u16>().ok();
-        // A cluster of three nodes has no choice of five replicas.
+        // N cannot exceed the number of nodes.
         let most = deployment.most_replicas();
         let [one, other] = [number(Field::Least)?.min(most), number(Field::Greatest)?.min(most)];
         let n = [one.min(other), one.max(other)];
@@ -225,13 +227,13 @@ impl AdvisorState {
         Some(AdviceJob { deployment, objective: self.objective().ok()?, n, down })
     }
 
-    /// Returns the job that reads the file again with the fields as they are, or `None` if they ask for nothing new.
-    /// `reading` is the unfinished job, if there is one.
+    /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
+    /// changed. `reading` is the job that is still running, if any.
     pub fn file_job(&self, reading: Option<&FileJob>) -> Option<FileJob> {
         let latest = &*self.file.as_ref()?.job;
         let job = reading.unwrap_or(latest);
         if !Rc::ptr_eq(&job.bytes, &latest.bytes) {
-            // Another file is being read, and the unit and the series in the form belong to this one.
+            // A new file is being read, but the unit and the series in the form belong to the previous file.
             return None;
         }
         let text = |field| self.text(field).to_owned();
@@ -283,8 +285,8 @@ impl AdvisorState {
         }
     }
 
-    /// Uses the latencies of the file, if it has told all that is needed. If not, those of an earlier file go, since they
-    /// would stand under its name.
+    /// Uses the latencies of the file, if they could be read. Otherwise it drops the latencies of any earlier file,
+    /// because the form would show them under the new file's name.
     fn take_file(&mut self) {
         match self.file.as_ref().map(|file| file.content.models.clone()) {
             Some(Ok(models)) => self.take(Source::File, models),
@@ -296,7 +298,7 @@ impl AdvisorState {
         }
     }
 
-    /// Uses other latencies. What was measured with the previous ones says nothing about them.
+    /// Switches to other latencies, and discards the advice and the measurements for the previous latencies.
     fn take(&mut self, source: Source, latencies: Models) {
         self.latencies = Some((source, Rc::new(latencies)));
         self.advice = None;
@@ -308,17 +310,17 @@ impl AdvisorState {
         self.measured.clear();
     }
 
-    /// Notes a run that was opened with these latencies.
+    /// Records that a run was opened with the current latencies.
     pub fn note_run(&mut self, scenario: Rc<Scenario>) {
         self.opened.push(scenario);
     }
 
-    /// Whether a scenario is one of the runs with these latencies.
+    /// Whether a run of this scenario was opened with the current latencies.
     pub fn has_opened(&self, scenario: &Scenario) -> bool {
         self.opened.iter().any(|opened| **opened == *scenario)
     }
 
-    /// Notes the measurements of a run with these latencies, if they are still in force.
+    /// Records the measurements of a run, unless its latencies, workload or settings have changed since it began.
     pub(super) fn measure(&mut self, lab: &Lab) {
         if lab.by_quorum_since().as_us() > 0 {
             return;
@@ -331,12 +333,12 @@ impl AdvisorState {
         }
     }
 
-    /// Returns the measurements of a choice, or `None` if it has not run.
+    /// Returns the measurements for an N, R and W, or `None` if no run has used that choice.
     pub fn measured(&self, quorum: Quorum) -> Option<&QuorumFigures> {
         self.measured.iter().find(|measured| measured.quorum == quorum)
     }
 
-    /// Returns the selected row, or the best one.
+    /// Returns the selected row, or the best row if none is selected.
     pub fn selected<'a>(&self, advice: &'a Advice) -> Option<&'a Row> {
         let is_it = |row: &&Row| self.selected.is_some() && quorum(row) == self.selected;
         advice.rows.iter().find(is_it).or_else(|| advice.rows.first())

@@ -25,7 +25,7 @@ use crate::{Effect, Feature, Message, Session, Snapshot};
 pub enum AdvisorMessage {
     /// Chooses the latencies.
     Use(Source),
-    /// Reads the latencies in a file with this name. The advisor is shown once they are read.
+    /// Reads latencies from a file, given its name and its bytes. The advisor opens once the file is read.
     ReadFile(String, Rc<Vec<u8>>),
     /// Sets the text of a field.
     Set(Field, String),
@@ -33,20 +33,20 @@ pub enum AdvisorMessage {
     Select(Quorum),
     /// Opens a run with the selected row and the chosen latencies.
     RunSelected,
-    /// Compares the present run with the selected row.
+    /// Compares the current run with the selected row.
     CompareSelected,
 }
 
-/// The feature of the advisor.
+/// The feature that handles the advisor's form and talks to its worker.
 #[derive(Debug, Default)]
 pub struct Advisor {
-    /// The form. It is created when it is first needed, with the SLO of the run that is shown then.
+    /// The form. It is created when it is first needed, with the SLO of the run that is shown at that time.
     state: Option<Rc<AdvisorState>>,
-    /// The number of the latest order to the worker.
+    /// The number of the latest request to the worker.
     number: u32,
-    /// The file that is being read, with the number of its order.
+    /// The job that is reading a file, with the number of its request.
     reading: Option<(u32, Rc<FileJob>)>,
-    /// The latest choices to predict, with the number of their order.
+    /// The latest job that predicts the choices of N, R and W, with the number of its request.
     advising: Option<(u32, AdviceJob)>,
 }
 
@@ -55,7 +55,7 @@ impl Advisor {
         self.state.get_or_insert_with(|| Rc::new(AdvisorState::new(&session.run.scenario.slo)))
     }
 
-    /// Sends an order to the worker, and returns its number.
+    /// Sends a request to the worker, and returns the number of the request.
     fn send(&mut self, session: &mut Session, order: &AdvisorOrder) -> u32 {
         self.number += 1;
         session.emit(Effect::SendToWorker(WorkerKind::Advisor, encode(&(self.number, order))));
@@ -67,10 +67,10 @@ impl Advisor {
         self.reading = Some((number, Rc::new(job)));
     }
 
-    /// Changes the form, and orders the file and the predictions that it asks for now.
+    /// Applies an edit to the form, and asks the worker to read the file or to predict again if the edit requires that.
     fn edit(&mut self, session: &mut Session, edit: Edit) {
         if matches!(edit, Edit::Use(..) | Edit::UseFile | Edit::Read(..)) {
-            // The advice for the previous latencies is gone.
+            // These edits discard the advice, so it has to be requested again.
             self.advising = None;
         }
         Rc::make_mut(self.state(session)).apply(edit);
@@ -121,7 +121,7 @@ impl Advisor {
         }
     }
 
-    /// Returns the selected row with the scenario that shows it. If there is no such scenario, the user is told why.
+    /// Returns the selected row with a scenario that runs it. If the scenario cannot be built, a notice says why.
     fn selected(&mut self, session: &mut Session) -> Option<(Row, Scenario)> {
         let state = self.state(session).clone();
         let row = state.selected(state.advice.as_ref()?.as_ref().ok()?)?;
@@ -141,7 +141,8 @@ impl Advisor {
         }
     }
 
-    /// Compares the present run with the selected row: with a twin if only R or W differs, and else with its own run.
+    /// Compares the current run with the selected row. It uses a twin if only R or only W differs, and otherwise a
+    /// separate run.
     fn compare_selected(&mut self, session: &mut Session) {
         let Some((row, scenario)) = self.selected(session) else { return };
         let Some(wanted) = quorum(&row) else {
@@ -197,7 +198,7 @@ impl Feature for Advisor {
     }
 }
 
-/// Returns the setting that leads from one choice to another, or `None` if they differ in more than R or W.
+/// Returns the one setting that changes `from` into `to`, or `None` unless exactly one of R and W differs.
 fn knob(from: Quorum, to: Quorum) -> Option<Knob> {
     match (from.n() == to.n(), from.r() == to.r(), from.w() == to.w()) {
         (true, false, true) => Some(Knob::R(to.r())),

@@ -1,4 +1,4 @@
-//! A typed history in the editor: its two verdicts, and the picture of one of them.
+//! A history typed into the editor: its verdicts for sequential and causal consistency, and the picture of one verdict.
 
 use std::rc::Rc;
 
@@ -14,11 +14,12 @@ use super::ExampleFrame;
 use crate::state::lens::Lens;
 use crate::{LensFrame, Session, Snapshot};
 
-/// The limits of a search between two keystrokes.
+/// The limits of the consistency check, which has to finish between two keystrokes.
 const LIMITS: SearchLimits = SearchLimits { steps: 500_000, memory_bytes: 32 << 20 };
 const MODELS: [Model; 2] = [Model::Sequential, Model::Causal];
-/// The most operations that are laid out, and the most sentences of a verdict.
+/// The maximum number of operations in the picture.
 const MOST_CARDS: usize = 200;
+/// The maximum number of sentences that explain a verdict.
 const MOST_NOTES: usize = 12;
 
 /// The picture of a history.
@@ -26,34 +27,35 @@ const MOST_NOTES: usize = 12;
 pub struct HistoryFrame {
     /// The names of the processes.
     pub processes: Vec<String>,
-    /// The operations.
+    /// One card for each operation.
     pub cards: Vec<Card>,
-    /// Whether they stand in an order that explains the reads. Otherwise only the order on each lane has a meaning.
+    /// Whether the cards are in a total order that explains the reads. Otherwise only the order within a lane matters.
     pub is_ordered: bool,
-    /// What the picture shows.
+    /// A sentence that says what the picture shows.
     pub legend: String,
 }
 
 /// An operation in the picture.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Card {
-    /// The index of its process.
+    /// The index of the operation's process.
     pub lane: usize,
-    /// Its notation.
+    /// The operation in textbook notation.
     pub label: String,
-    /// The index of the card whose value it returns, if the cards are ordered.
+    /// For a read: the index of the card that wrote the value. It is `None` unless the cards are ordered.
     pub source: Option<usize>,
-    /// Whether it is a part of the contradiction.
+    /// Whether the operation is part of the contradiction that the checker found.
     pub is_contradicted: bool,
 }
 
 /// A history with its verdicts.
 pub(super) struct History {
     record: RecordedHistory,
-    /// What was presumed about the initial value.
+    /// A remark on the initial value that was assumed, if any.
     remark: Option<&'static str>,
     verdicts: [Verdict; 2],
-    /// The stage of the presentation: the question and the answer for the first model, and then for the second.
+    /// The stage of the presentation: 0 and 1 are the question and the answer for the first model, 2 and 3 for the
+    /// second model.
     stage: usize,
 }
 
@@ -78,7 +80,7 @@ impl History {
             if is_forward { (self.stage + 1).min(3) } else { self.stage.saturating_sub(1) };
     }
 
-    /// Adds the verdict, its caption and its picture.
+    /// Adds the verdict to `frame`, and its caption and picture to `snapshot`.
     pub(super) fn describe(
         &self,
         session: &Session,
@@ -105,7 +107,7 @@ impl History {
         }
     }
 
-    /// Returns the order of the process on a line, or else the first order.
+    /// Returns the explanation for the process that is typed on `line`, or the first explanation if there is none.
     fn explanation<'verdict>(
         &self,
         explanations: &'verdict [Explanation],

@@ -1,4 +1,4 @@
-//! The lines of a typed example in time: which one is shown, which answers are hidden, and how a line is played.
+//! Playback of a typed example: which line is shown, which answers are hidden, and how a line is played.
 
 use ringside_lab::answers::{Answer, Status, answers_of};
 use ringside_lab::copies::Sentence;
@@ -12,31 +12,33 @@ use crate::session::{Arrival, Goal};
 use crate::state::lens::Lens;
 use crate::{Deadline, Session, Snapshot, format};
 
-/// The most requests that the picture shows together.
+/// The maximum number of requests that the picture shows together.
 const MOST_SHOWN: usize = 3;
-/// The virtual microseconds for each real millisecond while a message moves. A message then takes two thirds of a second.
+/// The virtual microseconds that pass in each real millisecond while a message is in flight. A message then takes two
+/// thirds of a second.
 const US_PER_MS: f64 = 0.3;
-/// The longest real time that one frame may stand for, in milliseconds.
+/// The maximum real time that counts for one frame, in milliseconds.
 const LONGEST_FRAME_MS: f64 = 100.0;
 
 /// The lines of an example with their answers.
 pub(super) struct Lines {
     steps: Vec<Step>,
+    /// The time at which the setup is over.
     begins: Instant,
     answers: Vec<Answer>,
-    /// The key of the setup, if it has one.
+    /// The key to show before any request: the key of the first answer, or else the first preloaded key.
     first_key: Option<String>,
-    /// The index of the step that is shown, or `None` before the first.
+    /// The index of the step that is shown, or `None` before the first step.
     current: Option<usize>,
-    /// The starts of the steps whose hidden answers were shown.
+    /// The start times of the steps whose hidden answers have been revealed.
     revealed: Vec<Instant>,
-    /// The moment at which time stops, if one line is played and not all.
+    /// The time at which playback stops, if only one line is being played.
     stop: Option<Instant>,
     /// The real time of the last frame while time runs, in milliseconds.
     frame_ms: Option<f64>,
 }
 
-/// Returns the last moment before the commands of a step.
+/// Returns the last instant before a step's commands run.
 const fn before(step: &Step) -> Instant {
     Instant::from_us(step.start.as_us().saturating_sub(1))
 }
@@ -63,7 +65,8 @@ impl Lines {
         }
     }
 
-    /// Returns the line that a new text opens at: the last answer before its first question, or else its end.
+    /// Returns the line at which a new text opens: the last answered line before the first question. Without such a
+    /// line it returns the line of that question, or `u32::MAX` if there is no question either.
     pub(super) fn opening_line(&self) -> u32 {
         let question =
             self.steps.iter().find(|step| step.is_question).map_or(u32::MAX, |step| step.line);
@@ -71,7 +74,7 @@ impl Lines {
         lines.filter(|line| *line < question).max().unwrap_or(question)
     }
 
-    /// Whether the answers of the lines that start at a moment are hidden.
+    /// Whether the answers of the lines that begin at `start` are hidden.
     fn is_hidden(&self, start: Instant) -> bool {
         let mut together = self.steps[self.steps.partition_point(|step| step.start < start)..]
             .iter()
@@ -87,8 +90,8 @@ impl Lines {
         self.answers.iter().find(|answer| answer.line == Some(step.line))
     }
 
-    /// Goes to the end of a line, or to its beginning if its answer is hidden. A line in which nothing happens stands for
-    /// the last one before it.
+    /// Seeks to the end of a line, or to its beginning if its answer is hidden. A line without a step counts as the
+    /// closest earlier line that has a step.
     pub(super) fn move_to(&mut self, session: &mut Session, line: u32) {
         self.current = self.steps.partition_point(|step| step.line <= line).checked_sub(1);
         let moment = self.step().map_or(self.begins, |step| {
@@ -136,7 +139,7 @@ impl Lines {
         session.is_view_outdated = true;
     }
 
-    /// Shows the line that time has come to, if it has left the shown one.
+    /// Selects the line that the run has reached, if that is no longer the line that is shown.
     pub(super) fn follow_time(&mut self, session: &mut Session) {
         let now = session.lab().now();
         if !session.is_playing() {
@@ -153,13 +156,13 @@ impl Lines {
         {
             return;
         }
-        // Whoever moves time past a question has seen its answer.
+        // A user who moves time past a question has seen its answer.
         self.revealed.extend(start);
         self.current = started;
         self.select(session, self.step().map_or(0, |step| step.line));
     }
 
-    /// Ends the line that is playing, or shows the hidden answer, or begins the next line.
+    /// Finishes the line that is playing, or reveals the hidden answer, or begins the next line.
     pub(super) fn next(&mut self, session: &mut Session) {
         let now = session.lab().now();
         match self.step().cloned() {
@@ -186,7 +189,7 @@ impl Lines {
         }
     }
 
-    /// Goes to the end of the line before. The answer of the line that is left is hidden again.
+    /// Seeks to the end of the previous line, and hides the answer of the current line again.
     pub(super) fn previous(&mut self, session: &mut Session) {
         let Some(start) = self.step().map(|step| step.start) else { return };
         self.revealed.retain(|revealed| *revealed != start);
@@ -204,8 +207,9 @@ impl Lines {
         session.set_playing(is_animated);
     }
 
-    /// Advances time for one frame: slowly while a message moves, and at once to the next message otherwise. It stops at
-    /// the end of the line that is played, or else before the next question.
+    /// Advances time for one frame. Time runs slowly while a message is in flight, and otherwise jumps to the next
+    /// event. It stops at the end of the line that is being played or, if all lines are played, before the next
+    /// question.
     pub(super) fn play(&mut self, session: &mut Session, deadline: &Deadline) {
         let now_ms = session.now_ms();
         let elapsed_ms =
@@ -244,7 +248,7 @@ impl Lines {
         }
     }
 
-    /// Adds the answers and the caption.
+    /// Adds the answers to `frame`, and the caption to `snapshot`.
     pub(super) fn show(
         &self,
         session: &mut Session,
@@ -305,7 +309,7 @@ impl Lines {
             return Sentence::new(point, detail);
         };
         let Some(answer) = self.answer_of(step) else {
-            // Requests of earlier lines may end in this one.
+            // Requests from earlier lines may end during this line.
             let ended = self.answers.iter().filter(|answer| {
                 answer.at < step.start
                     && answer.ended.is_some_and(|ended| (step.start..=now).contains(&ended))

@@ -1,6 +1,6 @@
-//! The editor of typed examples: the text, the answers beside its lines, and the presentation line by line.
+//! The editor of typed examples: the text, the answers beside its lines, and the line-by-line presentation.
 //!
-//! Each text that can be understood replaces the run. The last such text stays on the screen while a line is broken.
+//! Each valid text replaces the run. While the text has an error, the run of the last valid text stays on the screen.
 
 mod history;
 mod lines;
@@ -28,25 +28,27 @@ use lines::Lines;
 /// An action in the editor.
 #[derive(Clone, Debug)]
 pub enum ExampleMessage {
-    /// Opens the editor with the user's draft, or else with the first starter.
+    /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
     Open,
-    /// Opens the editor at a line of the text that the run carries. Without such a text, it opens the draft.
+    /// Opens the editor at a line of the example that the run was compiled from. If the run has no example, it opens
+    /// the draft.
     Resume(u32),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
-    /// Replaces the text by the starter with this index, or by the draft. The draft stays until the user types.
+    /// Replaces the text with the starter example at this index, or with the draft for `None`. The stored draft is kept
+    /// until the user types.
     Start(Option<usize>),
     /// Reports the text that the user has typed, and the line of the cursor.
     Edit(String, u32),
     /// Reports the line of the cursor.
     MoveTo(u32),
-    /// Replaces the broken line by its correction.
+    /// Replaces the line that has an error with the suggested correction.
     Correct,
-    /// Chooses the model whose verdict the picture of a history shows.
+    /// Chooses the consistency model whose verdict is shown for a history.
     ShowModel(Model),
     /// Begins or ends the presentation.
     Present(bool),
-    /// Shows the hidden answer, or else goes to the next line.
+    /// Reveals the hidden answer if there is one, and otherwise goes to the next line.
     Next,
     /// Goes to the previous line.
     Previous,
@@ -57,23 +59,23 @@ pub enum ExampleMessage {
 /// The editor as the app draws it.
 #[derive(Debug, PartialEq)]
 pub struct ExampleFrame {
-    /// The text.
+    /// The text in the editor.
     pub text: Rc<str>,
-    /// A number that changes whenever anything but typing changes the text.
+    /// A counter that changes whenever the text is changed by anything other than typing.
     pub revision: u32,
     /// The line that the picture shows, from 1, or 0 for none.
     pub line: u32,
     /// The answers, each with its line.
     pub answers: Vec<LineAnswer>,
-    /// The reasons of a history's verdict.
+    /// The sentences that explain the verdict on a history.
     pub notes: Vec<String>,
-    /// The model that the picture of a history shows, or `None` if the text is no history.
+    /// The consistency model that is shown for a history, or `None` if the text is not a history.
     pub model: Option<Model>,
     /// The first mistake in the text, if any.
     pub error: Option<ExampleError>,
     /// Whether the lines are presented one by one.
     pub is_presenting: bool,
-    /// Whether the picture waits for the class to guess.
+    /// Whether an answer is hidden so that the class can guess it.
     pub is_asking: bool,
     /// Whether a draft is stored that differs from the text.
     pub has_other_draft: bool,
@@ -88,25 +90,25 @@ pub struct LineAnswer {
     pub words: String,
     /// The values that a read has returned.
     pub values: Vec<String>,
-    /// Whether the request has failed, or has no answer.
+    /// Whether the request has failed or has no answer.
     pub is_warning: bool,
 }
 
-/// The feature of the editor.
+/// The feature that edits and presents typed examples.
 #[derive(Default)]
 pub struct Editor {
     text: Rc<str>,
     revision: u32,
-    /// The title of a text that has none.
+    /// The title to use if the text has no title.
     title: String,
     error: Option<ExampleError>,
-    /// The last text that was understood, while the editor is open.
+    /// The last valid text, while the editor is open.
     understood: Option<Understood>,
     /// The draft, once it has changed in this visit.
     draft: Option<Draft>,
 }
 
-/// A text with what it means.
+/// A valid text with its parsed content.
 struct Understood {
     text: Rc<str>,
     content: Content,
@@ -117,17 +119,17 @@ enum Content {
     History(Box<History>),
 }
 
-/// The text that the user has typed last, with the last version of it that was understood.
+/// The text that the user typed last, and the last version of that text that was valid.
 #[derive(Clone)]
 struct Draft {
     understood: String,
     text: String,
 }
 
-/// The separator of the two texts in the stored form of a draft. No text that is understood has it.
+/// Separates the two texts in a stored draft. A valid text never contains this character.
 const SEPARATOR: char = '\0';
 
-/// Returns the meaning of a text, with its scenario.
+/// Parses a text, and returns its content with the scenario that runs it.
 fn understand(text: &str, title: &str) -> Result<(Content, Scenario), ExampleError> {
     if TextbookHistory::is_one(text) {
         let history = TextbookHistory::parse(text)?;
@@ -158,7 +160,7 @@ impl Editor {
         self.draft = Some(Draft { understood, text: self.text.to_string() });
     }
 
-    /// Opens the editor in a history entry of its own.
+    /// Opens the editor in a new entry of the browser's history.
     fn open(&mut self, session: &mut Session, title: &str) {
         title.clone_into(&mut self.title);
         session.layout.dialog = None;
@@ -171,7 +173,7 @@ impl Editor {
         session.set_lens(Lens::Messages);
     }
 
-    /// Shows a starter or the draft.
+    /// Shows the starter example at an index, or the draft for `None`.
     fn start(&mut self, session: &mut Session, starter: Option<usize>) {
         let draft = self.draft(session).filter(|_| starter.is_none());
         let starter = STARTERS[starter.unwrap_or_default().min(STARTERS.len() - 1)].text;
@@ -181,7 +183,7 @@ impl Editor {
         }
     }
 
-    /// Puts another text into the editor, and goes to its first question or else to its end.
+    /// Puts another text into the editor, and goes to its first question, or to its end if it has no question.
     fn replace_text(&mut self, session: &mut Session, text: &str) {
         self.revision += 1;
         if self.understood.is_none() {
@@ -195,7 +197,7 @@ impl Editor {
         self.move_to(session, self.error.as_ref().map_or(line, |error| error.line));
     }
 
-    /// Takes a text, and makes its run the one that is shown, if it can be understood.
+    /// Sets the editor's text. If the text is valid, its run replaces the run that is shown.
     fn take_text(&mut self, session: &mut Session, typed: &str) {
         let text = normalized(typed);
         self.revision += u32::from(text != typed);
@@ -213,7 +215,7 @@ impl Editor {
         }
     }
 
-    /// Opens the editor on the text that the run carries, if the run is still what that text gives.
+    /// Opens the editor on the example that the run was compiled from, unless the run has been changed since.
     fn resume(&mut self, session: &mut Session, line: u32) {
         let scenario = session.run.scenario.clone();
         let Some(example) = &scenario.example else {
@@ -289,7 +291,7 @@ impl Editor {
         session.layout.is_staged = is_presenting;
         self.revision += 1;
         if is_presenting {
-            // A new run has no future whose marks would give the answers away.
+            // Restart the run, because the timeline's marks for its future would give the answers away.
             self.take_text(session, &self.text.clone());
             self.move_to(session, 0);
             if let Some(Understood { content: Content::History(history), .. }) =
@@ -310,7 +312,7 @@ impl Editor {
     }
 }
 
-/// Replaces the run within its history entry.
+/// Replaces the run without adding an entry to the browser's history.
 fn show_run(session: &mut Session, scenario: Scenario) {
     let Ok(lab) = Lab::open(scenario) else {
         unreachable!("the scenario of an example is checked")
@@ -336,7 +338,7 @@ impl Feature for Editor {
             _ if session.example.is_none() => {}
             ExampleMessage::Start(starter) => self.start(session, starter),
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
-            // The lines of a broken text may have moved.
+            // While the text has an error, its line numbers may not match the run.
             ExampleMessage::MoveTo(line) => {
                 if self.error.is_none()
                     && session.example.as_ref().is_some_and(|place| place.line != line)
@@ -383,7 +385,7 @@ impl Feature for Editor {
     }
 
     fn update(&mut self, session: &mut Session) {
-        // After an action by hand, the answers are no longer those of the run.
+        // After a manual action, the example's answers no longer describe the run.
         if !session.lab().commands().is_empty() {
             session.example = None;
         }

@@ -24,7 +24,7 @@ use crate::state::notice::Notice;
 use crate::state::story::{Place, StoryState};
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 
-/// The number of journal entries that a trial or a grader examines between two readings of the clock.
+/// The number of journal entries that a trial or a grader examines between two deadline checks.
 const SLICE: u64 = 4_000;
 
 /// An action in a lesson.
@@ -36,7 +36,7 @@ pub enum LessonMessage {
     OpenFile(String, String),
     /// Ends the lesson.
     Close,
-    /// Does what the lesson's main button says. A presenter's remote sends this too.
+    /// Performs the action of the lesson's main button. A presenter's remote also sends this message.
     Next,
     /// Picks a choice of the open question.
     Pick(usize),
@@ -44,48 +44,49 @@ pub enum LessonMessage {
     CountHands(usize, u32),
     /// Ends the lesson, and opens its scenario for free play.
     TryFreely,
-    /// Runs the challenge to its end, grades it, and then copies its link.
+    /// Runs the challenge to its end, grades it, and then puts its link on the clipboard.
     CheckAndShare,
-    /// Ends the lesson, and shows the answer of a calculator in the Versions lens.
+    /// Ends the lesson, and shows the result of the clock calculator in the Versions view.
     ShowCalculated(Rc<Result<Scenario, ScenarioError>>),
 }
 
 /// The open lesson.
 #[derive(Debug)]
 pub struct LessonFrame {
-    /// The place in the lesson that the other fields describe.
+    /// The position in the lesson that the other fields describe.
     pub place: LessonPlace,
     /// The lesson, or `None` if there is no lesson of that name.
     pub lesson: Option<Arc<Lesson>>,
-    /// At the goal of the lesson: the lessons that it builds on.
+    /// The prerequisite lessons. It is empty unless the lesson's goal is shown.
     pub builds_on: Vec<Arc<Lesson>>,
-    /// In a run of the lesson: the progress through its questions.
+    /// The progress through the questions, while a run of the lesson is shown.
     pub progress: Option<Progress>,
-    /// Whether the run is shown. A question that arithmetic answers has no picture.
+    /// Whether the run is shown. A pure arithmetic question is asked without a picture.
     pub has_picture: bool,
     /// The answer to the open question, once it is known.
     pub solved: Option<Rc<Solved>>,
     /// The grade of the challenge, or the reason why the run can't be graded.
     pub grade: Option<Rc<Result<Grading, String>>>,
-    /// Whether the challenge is being run to its end, or graded.
+    /// Whether the challenge is being run to its end or is being graded.
     pub is_checking: bool,
 }
 
-/// The feature of the lessons.
+/// The feature that leads through lessons and grades their challenges.
 #[derive(Default)]
 pub struct Lessons {
-    /// The lessons that were opened from files, and the built-in ones that have been read.
+    /// The lessons that were opened from files, and the built-in lessons that have been parsed so far.
     known: Vec<Arc<Lesson>>,
     quiz: Option<Quiz>,
-    /// The unfinished grading, and whether the link is copied after it.
+    /// The grader that is still running, and whether to copy the link when it finishes.
     grader: Option<(Grader, bool)>,
-    /// Whether the link is copied, if the challenge is on its way to the end at which it is graded.
+    /// `Some` while the challenge runs to its end in order to be graded. The flag says whether to copy the link
+    /// afterwards.
     check_at_end: Option<bool>,
     grade: Option<Rc<Result<Grading, String>>>,
 }
 
 impl Lessons {
-    /// Finds a lesson that was opened from a file, or a built-in one.
+    /// Finds a lesson by name, among the opened files and the built-in lessons.
     fn find(&mut self, name: &str) -> Option<Arc<Lesson>> {
         if let Some(lesson) = self.known.iter().find(|lesson| lesson.name == name) {
             return Some(lesson.clone());
@@ -95,7 +96,7 @@ impl Lessons {
         Some(lesson)
     }
 
-    /// Returns the open lesson with the place in it, or `None` if no lesson is open or it does not exist.
+    /// Returns the open lesson and the position in it, or `None` if no lesson is open or the lesson does not exist.
     fn open_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPlace)> {
         let place = session.lesson.clone()?;
         Some((self.find(&place.name)?, place))
@@ -120,9 +121,9 @@ impl Lessons {
         }
     }
 
-    /// Goes to a place in a lesson, or ends the lesson.
+    /// Goes to a position in a lesson, or ends the lesson for `None`.
     fn go_to(&mut self, session: &mut Session, place: Option<LessonPlace>) {
-        // A lesson begins and ends without the story of the run before.
+        // Close the story of the previous run when a lesson begins or ends.
         if place.as_ref().is_none_or(|place| place.section == Section::Goal) {
             session.close_story();
         }
@@ -139,7 +140,7 @@ impl Lessons {
         self.grade = None;
     }
 
-    /// Opens a scenario and goes to a place in the lesson. Returns whether the scenario could be opened.
+    /// Opens a scenario and goes to a position in the lesson. Returns whether the scenario could be opened.
     fn open_run(
         &mut self,
         session: &mut Session,
@@ -162,7 +163,7 @@ impl Lessons {
         is_open
     }
 
-    /// Begins the run with this index. After the last run, it goes to the rules.
+    /// Begins the run with this index, or goes to the lesson's rules if there is no such run.
     fn begin_run(
         &mut self,
         session: &mut Session,
@@ -209,14 +210,15 @@ impl Lessons {
         }
     }
 
-    /// Goes on in the run with this index. Returns the index of a run if that run has to be begun now.
+    /// Takes the next step in the run with this index. Returns the index of the run to begin, if a run has to begin
+    /// now.
     fn next_in_run(
         &mut self,
         session: &mut Session,
         lesson: &Lesson,
         index: usize,
     ) -> Option<usize> {
-        // A step that is being sought may have a question, which must not be passed over.
+        // Finish any seek first, because its step may have a question that must not be skipped.
         session.complete_seek();
         self.update(session);
         let quiz = self.quiz.as_mut()?;
@@ -229,7 +231,7 @@ impl Lessons {
                 quiz.progress.apply(Event::Reveal);
                 session.set_playing(true);
             }
-            // Nobody has to wait for the picture.
+            // Jump straight to the answer, without waiting for the animation.
             Some(Stage::Choose | Stage::Await) => {
                 quiz.continue_solving(&session.deadline(f64::INFINITY));
                 let place = quiz.answering_step(session, questions).map(Place::Step).or(next_place);
@@ -265,7 +267,7 @@ impl Lessons {
         }
     }
 
-    /// Begins to grade the run so far, as `ringside grade` grades its link.
+    /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
     fn begin_grading(&mut self, session: &mut Session, copies_link: bool) {
         let Some((lesson, _)) = self.open_lesson(session) else { return };
         let grader =
@@ -354,7 +356,7 @@ impl Feature for Lessons {
                     self.begin_grading(session, copies_link);
                 }
             }
-            // A file may have replaced the lesson by a shorter one since the run was left.
+            // Since this run was opened, a file may have replaced the lesson with a shorter version.
             Section::Run(index) if index >= lesson.runs.len() => {
                 session.set_lesson(Some(place.at(Section::Goal)));
             }

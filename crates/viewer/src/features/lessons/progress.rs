@@ -3,45 +3,45 @@
 /// The stage of a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// The student thinks, without seeing the choices.
+    /// The student thinks about the question, before the choices are shown.
     Think,
-    /// The student chooses.
+    /// The student picks a choice.
     Choose,
-    /// The run goes on, and the outcome is awaited.
+    /// The run continues until it shows the outcome.
     Await,
     /// The outcome is explained.
     Explain,
 }
 
-/// The questions of a run: which one is open, and what was answered.
+/// The progress through the questions of a run: which question is open, and how it was answered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Progress {
     /// The steps of the story after which the questions are asked, in ascending order.
     steps: Vec<usize>,
-    /// The number of questions that were asked, the open one included.
+    /// The number of questions asked so far, including the open question.
     asked: usize,
     /// The stage of the open question, or `None` if none is open.
     pub stage: Option<Stage>,
-    /// The choice of the student.
+    /// The index of the choice that the student has picked.
     pub picked: Option<usize>,
     /// The show of hands for each choice, if the class votes.
     pub hands: Vec<u32>,
 }
 
-/// A change of the progress.
+/// An event that changes the progress.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Event {
-    /// The story has come to this step.
+    /// The story has reached this step.
     Reach(usize),
     /// The story is over.
     End,
     /// The student wants to see the choices.
     ShowChoices,
-    /// The student chooses.
+    /// The student picks the choice with this index.
     Pick(usize),
-    /// So many hands are raised for a choice.
+    /// Sets the number of raised hands (the second field) for a choice (the first field).
     Count(usize, u32),
-    /// The run goes on.
+    /// The student lets the run continue, to see the answer.
     Reveal,
     /// The run has shown the answer.
     Answered,
@@ -55,20 +55,20 @@ impl Progress {
         Self { steps, asked: 0, stage: None, picked: None, hands: Vec::new() }
     }
 
-    /// The index of the open question, or `None` if none is open.
+    /// Returns the index of the open question, or `None` if no question is open.
     pub fn open(&self) -> Option<usize> {
         self.stage.and(self.asked.checked_sub(1))
     }
 
-    /// The number of questions that were asked, the open one included.
+    /// Returns the number of questions asked so far, including the open question.
     pub const fn asked(&self) -> usize {
         self.asked
     }
 
-    /// Opens the next question if the story has come to its step.
+    /// Opens the next question if the story has reached its step.
     fn ask(&mut self, step: usize) {
         if self.steps.get(self.asked).is_some_and(|next| *next <= step) {
-            // The student may have gone past a question.
+            // The student may have skipped a question.
             self.asked = self.steps.partition_point(|asked_at| *asked_at <= step);
             self.stage = Some(Stage::Think);
             self.picked = None;
@@ -76,17 +76,17 @@ impl Progress {
         }
     }
 
-    /// Applies a change.
+    /// Applies an event. An event that does not fit the current stage is ignored.
     pub(super) fn apply(&mut self, event: Event) {
         match (event, self.stage) {
             (Event::Reach(step), None) => self.ask(step),
-            // The next question waits until this one is explained.
+            // The next question waits until the open question has been explained.
             (Event::Reach(step), Some(Stage::Await))
                 if self.steps.get(self.asked).is_some_and(|next| *next <= step) =>
             {
                 self.stage = Some(Stage::Explain);
             }
-            // The student has let the run go on without an answer.
+            // The student has moved to another step without answering.
             (Event::Reach(step), Some(Stage::Think | Stage::Choose))
                 if self.steps.get(self.asked - 1).is_some_and(|own| *own != step) =>
             {

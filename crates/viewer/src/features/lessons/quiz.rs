@@ -1,4 +1,4 @@
-//! The questions of one run of a lesson, while its story is told.
+//! The questions of one run of a lesson, which are asked while its story plays.
 
 use std::rc::Rc;
 
@@ -92,7 +92,8 @@ impl Quiz {
         Some(questions[open].shown_index().or_else(decided)?.min(latest))
     }
 
-    /// Whether the run is shown now. Arithmetic is asked without a picture, and so is all of a run that has nothing else.
+    /// Whether the run is shown now. It is hidden during an arithmetic question, and throughout a run that has only
+    /// such questions.
     pub(super) fn has_picture(&self, questions: &[Question]) -> bool {
         match self.progress.open() {
             Some(open) => questions[open].has_picture(),
@@ -125,7 +126,7 @@ impl Quiz {
         }
     }
 
-    /// Returns the question as the caption and the second window show it. Once the run goes on, there is none.
+    /// Returns the question for the caption and the second window, or `None` once the run continues.
     pub(super) fn slide(&self, lesson: &Lesson, questions: &[Question]) -> Option<Slide> {
         let question = &questions[self.progress.open()?];
         let mut slide = Slide::new(lesson.text.get(&question.id).to_owned());

@@ -1,4 +1,4 @@
-//! The Merkle trees: the exchange of anti-entropy that repairs something, or the present trees of two replicas.
+//! The Merkle trees view: an anti-entropy exchange that repairs a key, or the current trees of two replicas.
 
 mod caption;
 mod lost_write;
@@ -16,50 +16,50 @@ use crate::state::lens::Lens;
 use crate::state::offer::Offer;
 use crate::{Change, Feature, LensFrame, Mechanism, Message, Session, Snapshot};
 
-/// The virtual time that is searched for the next step of an exchange.
+/// How far ahead to search for the next step of an exchange, in virtual time.
 const AHEAD: Duration = Duration::from_ms(10_000);
-/// The real time in which the new hashes of a repair rise from the leaf to the root, in milliseconds.
+/// The real time that the new hashes of a repair take to rise from the leaf to the root, in milliseconds.
 const RISING_MS: f64 = 1_600.0;
 
-/// An action in the Merkle trees.
+/// An action in the Merkle trees view.
 #[derive(Clone, Copy, Debug)]
 pub enum MerkleMessage {
-    /// Shows an exchange for as long as the details are open, or lets the view choose again.
+    /// Shows this exchange while the details panel is open. With `None`, the view chooses the exchange again.
     Choose(Option<RequestId>),
-    /// Shows the trees of the range with this index for as long as the details are open.
+    /// Shows the trees of the range with this index while the details panel is open.
     SetRange(usize),
     /// Goes to the next step of this exchange.
     StepForward(RequestId),
     /// Goes to the previous step of this exchange.
     StepBack(RequestId),
-    /// Plays this exchange again from the moment at which it began.
+    /// Replays this exchange from the given time, at which it began.
     WatchAgain(RequestId, Instant),
-    /// Loses one write on its way to a replica, and switches anti-entropy on. It adds keys first if there are few.
+    /// Drops one write on its way to a replica, and switches anti-entropy on. It first adds keys if there are few.
     LoseWrite,
 }
 
-/// The data of the Merkle trees.
+/// The data that the Merkle trees view draws.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MerkleFrame {
-    /// The exchange or the present trees, or `None` if no two nodes hold the same keys.
+    /// The exchange or the current trees, or `None` if no two nodes hold the same keys.
     pub exchange: Option<ExchangeFrame>,
-    /// Whether the picture marks hashes that differ. In an exchange it does once the roots have arrived.
+    /// Whether the picture marks hashes that differ. In an exchange, that begins once the root hashes have arrived.
     pub is_compared: bool,
     /// The deepest level that is shown.
     pub deepest_level: u8,
-    /// The level from which on downwards the trees show their present hashes, and not those that were compared. It is
+    /// At this level and below, the trees show their current hashes instead of the hashes that were compared. It is
     /// `None` before a repair.
     pub renewed_level: Option<u8>,
     /// The selected key.
     pub key: Option<String>,
-    /// The exchange that the user has chosen in the details.
+    /// The exchange that the user has chosen in the details panel.
     pub chosen: Option<RequestId>,
     /// The latest exchanges, newest first.
     pub lines: Vec<ExchangeLine>,
 }
 
 impl MerkleFrame {
-    /// Returns the hashes that the picture shows of a node at both ends.
+    /// Returns the hashes to show for a tree node, one for each of the two replicas.
     pub fn hashes(&self, node: &TreeNode) -> [u64; 2] {
         if self.renewed_level.is_some_and(|level| node.level >= level) {
             node.hashes_now
@@ -68,7 +68,7 @@ impl MerkleFrame {
         }
     }
 
-    /// Whether the roots differ, as the picture shows them.
+    /// Whether the two root hashes in the picture differ.
     pub fn do_roots_differ(&self) -> bool {
         let root = self
             .exchange
@@ -79,17 +79,19 @@ impl MerkleFrame {
     }
 }
 
-/// The feature of the Merkle trees.
+/// The feature that builds the Merkle trees view.
 #[derive(Debug, Default)]
 pub struct Merkle {
     chosen: Option<RequestId>,
     range: Option<usize>,
-    /// The exchange that was shown before its repair, with the real time at which it was last seen so, in milliseconds.
+    /// The last exchange that was shown before its repair, and the real time at which it was last shown unrepaired, in
+    /// milliseconds.
     unrepaired: Option<(RequestId, f64)>,
 }
 
 impl Merkle {
-    /// Chooses the trees: of an exchange that is followed or repairs something, or else those of two replicas.
+    /// Chooses the trees to show. It prefers an exchange that is being followed, then an exchange that repairs a key,
+    /// and then the current trees of two replicas.
     fn choose(
         &self,
         session: &Session,
@@ -100,7 +102,7 @@ impl Merkle {
         let is_kept = |exchange: &RequestId| lines.iter().any(|line| line.exchange == *exchange);
         let told = exchanges_of_story(session).find(is_kept);
         let mut followed = [self.chosen, told, session.followed_exchange()].into_iter().flatten();
-        // A write that is on its way is no reason to turn from a repair.
+        // Keep showing a past repair if the key differs only because a write may still be in flight.
         let is_quiet =
             !lab.load().on && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
         let is_stale = is_quiet && key.is_some_and(|key| !key.agreed);
@@ -127,7 +129,7 @@ impl Merkle {
         }
     }
 
-    /// Lets the new hashes of a repair rise from the leaf to the root.
+    /// Returns the level that the new hashes of a repair have reached as they rise from the leaf to the root.
     fn renewed_level(&mut self, session: &Session, shown: &ExchangeFrame) -> Option<u8> {
         let line = shown.exchange.as_ref()?;
         if !line.has_repaired {
@@ -182,7 +184,7 @@ impl Feature for Merkle {
             self.chosen = None;
             self.range = None;
         }
-        // Only the automatic pace of this view lets go of an exchange by itself.
+        // At this view's automatic pace, the pacing stops following a finished exchange. Otherwise that is done here.
         let is_paced = session.layout.lens == Lens::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
@@ -205,7 +207,7 @@ impl Feature for Merkle {
             exchange.iter().flat_map(|shown| &shown.ranges).any(|range| range.differs.is_some());
         let frame = MerkleFrame {
             is_compared: compared,
-            // Trees that wait for an exchange stay closed until it comes.
+            // Show only the roots while the trees wait for an exchange.
             deepest_level: if line.is_none() && settings.on { 0 } else { u8::MAX },
             renewed_level: exchange.as_ref().and_then(|shown| self.renewed_level(session, shown)),
             key: key.map(|key| key.key.clone()),
@@ -219,7 +221,7 @@ impl Feature for Merkle {
     }
 }
 
-/// Lists the exchanges of the story's next step and of those before, the latest first.
+/// Lists the exchanges of the story's steps up to and including the next step, latest first.
 fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     let story = session.story.as_ref().filter(|story| story.leads());
     let steps = story.and_then(|story| {
@@ -232,7 +234,7 @@ fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     of_exchange.filter_map(|step| step.request)
 }
 
-/// Returns the trees of an exchange. Until its roots have arrived, they are the present roots.
+/// Returns the trees of an exchange. Until its root hashes have arrived, it returns the current roots instead.
 fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
     let mut shown = lab.exchange(exchange, range)?;
     if shown.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
@@ -244,7 +246,7 @@ fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Optio
     Some(shown)
 }
 
-/// Returns the present trees of two replicas of a key: of two that differ in it, if there are such.
+/// Returns the current trees of two replicas of a key, preferring two replicas that disagree on the key.
 fn present_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Option<ExchangeFrame> {
     let ends = if let Some((first, others)) = key.and_then(|key| key.replicas.split_first()) {
         let differing = others.iter().find(|replica| replica.versions != first.versions);

@@ -1,4 +1,4 @@
-//! Opening the run that an address describes.
+//! Opening the run that a URL describes.
 
 use ringside_lab::story::opening;
 use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, clean_link};
@@ -67,7 +67,7 @@ impl Session {
         let replay = link.replay();
         self.replace_run(Run::new(link.lab, origin), replay);
         self.show_linked_view(link.view, replay);
-        // After a reload, the run comes from the tab's storage, and the address may be older.
+        // After a reload, the run comes from the tab's storage, and the URL may be older.
         if self.address.fragment.as_deref() == Some(fragment) {
             self.mark_address_saved();
         }
@@ -86,7 +86,7 @@ impl Session {
         }
     }
 
-    /// Shows what the address says after the user has entered a link, or has gone back or forward.
+    /// Shows what the URL says after the user has entered a link, or has gone back or forward.
     pub(super) fn follow_address(
         &mut self,
         fragment: Option<String>,

@@ -1,4 +1,4 @@
-//! Navigation: opening other runs, sharing the present one, and telling stories.
+//! Navigation: opening other runs, sharing the current run, and telling stories.
 
 mod links;
 mod sharing;
@@ -20,54 +20,54 @@ use crate::state::story::Place;
 use crate::state::tour::TourPlace;
 use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
 
-/// A way to another run, or to a link of the present one.
+/// An action that opens another run, or shares the current run.
 #[derive(Clone, Debug)]
 pub enum RunMessage {
-    /// Opens the run that the address held when the app started.
+    /// Opens the run that the URL held when the app started.
     Start(String),
-    /// Shows what the address says now, because the user has entered a link, or has gone back or forward.
+    /// Shows the run in the new URL, after the user has entered a link or has gone back or forward.
     AddressChanged {
         /// The fragment without its `#`, or `None` if it is empty.
         fragment: Option<String>,
         /// The history entry, or `None` if the app has not marked it.
         entry: Option<HistoryEntry>,
     },
-    /// Reports that a link within the page has changed the fragment. The run goes on.
+    /// Reports that a link to an anchor in the document has changed the fragment. The run continues.
     AnchorFollowed,
     /// Opens a built-in scenario. At the automatic pace it tells its story.
     OpenBuiltIn(BuiltIn),
-    /// Opens a scenario that the user has edited. Time goes on running if it runs.
+    /// Opens a scenario that the user has edited. If time is running, it keeps running.
     OpenScenario(Rc<Scenario>),
     /// Opens the same scenario with another seed.
     SetSeed(u64),
     /// Opens the run of a first visit again.
     OpenFirstVisit,
-    /// Opens the shortest run that answers a question of model checking, and tells it.
+    /// Opens the shortest run that model checking found for a question, and tells its story.
     OpenShortest(Question, Rc<Shortest>),
-    /// Opens the same scenario again at its beginning, with the person, the key and the value that it begins with.
+    /// Restarts the scenario, and resets the form to the scenario's initial person, key and value.
     Reset,
     /// Opens the part of the tour with this index.
     OpenTour(usize),
-    /// Restores the run that was left last.
+    /// Restores the previous run.
     Undo,
     /// Puts the link to the run into the address bar and on the clipboard.
     CopyLink,
-    /// Copies the HTML that embeds the run in another page.
+    /// Puts the HTML that embeds the run in another page on the clipboard.
     CopyEmbedding(Embedding),
 }
 
-/// A move through a story.
+/// An action that moves through a story.
 #[derive(Clone, Copy, Debug)]
 pub enum StoryMessage {
     /// Tells the story of the run's scenario from the beginning.
     Tell,
-    /// Goes to the next place. Time goes on running if it runs.
+    /// Goes to the next position in the story. If time is running, it keeps running.
     Next,
-    /// Goes to the previous place. Time goes on running if it runs.
+    /// Goes to the previous position in the story. If time is running, it keeps running.
     Previous,
-    /// Goes to a place, and lets time run from there.
+    /// Goes to a position in the story, and plays from there.
     Resume(Place),
-    /// Closes the story, and cancels what it had planned.
+    /// Closes the story, and cancels its remaining scheduled actions.
     Close,
 }
 
@@ -124,7 +124,7 @@ impl Session {
         }
     }
 
-    /// Resets the run and the form. The run of a first visit and that of a challenge then wait for the user.
+    /// Resets the run and the form. The run of a first visit, or of a challenge, then stays paused until the user acts.
     fn start_over(&mut self) {
         let is_playing = self.is_playing();
         let challenge = self.challenge.clone();
@@ -152,7 +152,7 @@ impl Session {
         }
     }
 
-    /// Begins a part of the tour in the run of a first visit, which was just opened.
+    /// Begins a part of the tour. The caller has just opened the run of a first visit.
     fn begin_tour(&mut self, part: usize) {
         self.set_lesson(None);
         self.show_panel(None);
@@ -176,7 +176,7 @@ impl Session {
         }
     }
 
-    /// Begins a built-in scenario that was just opened: it tells its story, or else time runs.
+    /// Begins a built-in scenario that was just opened, either by telling its story or by starting time.
     fn begin_scenario(&mut self) {
         if self.tells_stories() && self.lesson.is_none() {
             self.tell_story();
@@ -198,7 +198,7 @@ impl Session {
         }
     }
 
-    /// Opens the run's scenario again with this notice, unless the run has not begun.
+    /// Reopens the run's scenario and shows this notice. It does nothing if the run has not begun.
     fn reset(&mut self, notice: &str) {
         self.complete_seek();
         if self.run.has_begun() {
@@ -210,7 +210,7 @@ impl Session {
         }
     }
 
-    /// Opens a scenario, and offers to undo that if the run that is left had begun. Returns whether it was opened.
+    /// Opens a scenario, and offers Undo if the previous run had begun. Returns whether the scenario was opened.
     pub(crate) fn open_with_undo(
         &mut self,
         scenario: Scenario,
@@ -233,8 +233,8 @@ impl Session {
         true
     }
 
-    /// Opens a scenario, paused. If it is impossible, the user is told why and the present run stays. Returns whether it
-    /// was opened.
+    /// Opens a scenario, paused, and returns whether that succeeded. If the scenario is invalid, a notice says why and
+    /// the current run stays.
     pub(crate) fn open_scenario(&mut self, scenario: Scenario, origin: Origin) -> bool {
         match Lab::open(scenario) {
             Ok(lab) => {
@@ -248,10 +248,10 @@ impl Session {
         }
     }
 
-    /// Opens a run in a history entry of its own, paused.
+    /// Opens a run, paused, in a new entry of the browser's history.
     pub(crate) fn open_lab(&mut self, lab: Lab, origin: Origin) {
         self.complete_seek();
-        // The entry that is left shows its run as it is now.
+        // Save the current run first, so that its history entry is up to date.
         self.save_address();
         let entry = self.next_entry(origin);
         self.switch_run(Run::new(lab, origin), None, entry);
@@ -267,7 +267,7 @@ impl Session {
         }
     }
 
-    /// Shows the run of another history entry, and remembers the run that is left.
+    /// Shows the run of another history entry, and remembers the previous run.
     fn switch_run(&mut self, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
         self.complete_seek();
         let view = self.view_params();
@@ -297,11 +297,11 @@ impl Session {
         }
     }
 
-    /// Shows a run that was left, as it was.
+    /// Shows a previous run in the state in which the user left it.
     fn restore(&mut self, previous: PreviousRun, entry: HistoryEntry) {
         self.switch_run(previous.run, previous.replay, entry);
         self.adopt(previous.view);
-        // The address is that of the last pause at best, and a reload before the next pause would lose the rest.
+        // The URL dates from the last pause at best. Save it now, or a reload would lose everything since that pause.
         self.save_address();
     }
 }

@@ -42,7 +42,8 @@ impl Session {
                 self.reset(text!("The run was reset."));
                 self.set_playback(Playback::PreparingStory(story, Box::new(search)));
                 self.begin_story(None);
-                // That feature prepares the story, and a lesson or a search can come here without it.
+                // The navigation feature prepares the story. It may not be loaded yet if a lesson or a search called
+                // this.
                 self.load(Part::Navigation);
             }
             Ok(None) => unreachable!("the scenario has a story"),
@@ -76,7 +77,7 @@ impl Session {
         }
     }
 
-    /// Goes to a place in the story. If the user has changed the run, the run of the story takes its place.
+    /// Goes to a position in the story. If the user has changed the run, the story's original run replaces it.
     pub(crate) fn go_in_story(&mut self, place: Place, plays: bool) {
         let Some(story) = self.story.as_mut().filter(|story| story.told.is_some()) else { return };
         let Place::Step(index) = place else {

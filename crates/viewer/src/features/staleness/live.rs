@@ -11,16 +11,16 @@ use ringside_language::text;
 use crate::pictures::strips::{Band, Mark, Strip, Strips, first_moment, ms, time_axis, value_axis};
 use crate::{Mechanism, format};
 
-/// The most seconds that the caption sums up. With fewer, it would flicker when stale reads are rare.
+/// The maximum number of seconds that the caption summarises. With fewer, it would flicker when stale reads are rare.
 const CAPTION_SECONDS: usize = 5;
 
-/// The time after a change in which requests from before it still end, in milliseconds.
+/// The time that requests from before a change may still take to end, in milliseconds.
 const SETTLING_MS: f64 = 250.0;
 
-/// The time within which changes of N, R and W are one mark, in milliseconds.
+/// Changes of N, R and W that are closer together than this share one mark, in milliseconds.
 const ONE_CHANGE_MS: f64 = 4_000.0;
 
-/// The most SLOs that have a strip.
+/// The maximum number of SLOs that get a strip in the chart.
 const MOST_SLOS: usize = 4;
 
 /// Builds the chart "Over time".
@@ -41,7 +41,7 @@ pub(super) fn over_time(lab: &Lab, board: &Board) -> Strips {
     let axis = value_axis(text!("Read latency, p99"), Unit::Ms, scale, timeout_ms);
     let latency = Strip::new(axis, values(&seconds, |second| second.read_ms[1]), false);
 
-    // With three replicas, at most two of each key can be behind.
+    // With three replicas, at most two replicas of each key can be stale.
     let most_behind = 2.0 * lab.load().keys as f64;
     let scale = Scale::FromZero(most_behind.min(100.0));
     let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, most_behind);
@@ -49,7 +49,8 @@ pub(super) fn over_time(lab: &Lab, board: &Board) -> Strips {
     chart(lab, vec![stale_reads, failed, latency, behind])
 }
 
-/// Builds the chart "SLOs". Each line is the indicator by second, and the present value is that of the SLO's window.
+/// Builds the chart "SLOs". Each line shows an indicator second by second, and the current value covers the SLO's whole
+/// window.
 pub(super) fn slos(lab: &Lab, board: &Board) -> Strips {
     let seconds = lab.recent_seconds();
     let now_ms = ms(lab.now());
@@ -62,7 +63,7 @@ pub(super) fn slos(lab: &Lab, board: &Board) -> Strips {
     chart(lab, strips.take(MOST_SLOS).collect())
 }
 
-/// Returns the strip of an SLO, or `None` if its indicator has no value by second.
+/// Returns the strip of an SLO, or `None` if its indicator has no per-second value.
 fn slo_strip(status: &ObjectiveStatus, seconds: &[Window]) -> Option<Strip> {
     let indicator = status.objective.indicator;
     let target = status.objective.target;
@@ -76,7 +77,7 @@ fn slo_strip(status: &ObjectiveStatus, seconds: &[Window]) -> Option<Strip> {
         }
         Indicator::LostWrites => return None,
     };
-    // The scale is logarithmic above the target, so that a miss by far still fits.
+    // The scale is logarithmic above the target, so that a value far above the target still fits.
     let knee = target.max(1e-4);
     let top = if unit == Unit::Share { 1.0 } else { 100.0 * knee };
     let name = format::capital(&indicator_name(indicator));
@@ -99,7 +100,7 @@ fn failed_share(second: &Window) -> Option<f64> {
     (requests > 0).then(|| second.failed as f64 / requests as f64)
 }
 
-/// Returns the first quantile of a second's staleness ages that is at least the wanted one.
+/// Returns a second's staleness age at `quantile`, rounded up to the next quantile that is recorded.
 fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
     match quantile {
         ..=0.5 => second.age_ms.p50,
@@ -109,7 +110,8 @@ fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
     }
 }
 
-/// Returns such a quantile of a second's convergence times, or the age of a write that has waited for longer.
+/// Returns a second's convergence time at `quantile`, rounded up to a quantile that is recorded (at most p99.9). If a
+/// write has been pending for longer than that, it returns the age of that write.
 fn convergence_time(second: &Window, quantile: f64) -> Option<f64> {
     let [median, p99, p99_9] = second.convergence_ms;
     let converged = match quantile {
@@ -139,7 +141,8 @@ fn chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
     }
 }
 
-/// Lists the changes after a moment. The first mark has the R and W of that moment.
+/// Lists a mark for each change to the cluster since `first`. Unless consistency levels are set, the list begins with a
+/// mark for the initial R and W.
 fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
     let changes = lab.changes_since(first);
     let first_quorum = changes.iter().find_map(|(_, change)| match change {
@@ -154,13 +157,13 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
             label: format::quorum_label(first_quorum, first_quorum),
         });
     }
-    // The N, R and W before the latest mark, if that mark is a change of them.
+    // If the latest mark is a change of N, R and W, this holds the values from before that change.
     let mut merged_from: Option<Quorum> = None;
     for (at, change) in changes {
         let earlier = merged_from.take();
         let label = match change {
             ClusterChange::Quorum(before, after) => {
-                // A teacher clicks R and then W, and means one change.
+                // A teacher who clicks R and then W means one change.
                 let is_close = marks.last().is_some_and(|last| ms(at) - last.at_ms < ONE_CHANGE_MS);
                 let before = match earlier {
                     Some(earlier) if is_close => {
@@ -191,7 +194,8 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
     marks
 }
 
-/// Sums up the seconds since the last change in the chart "Over time". It has no figures, which change every second.
+/// Summarises the seconds since the last change in the chart "Over time". The caption has no figures, because they
+/// would change every second.
 pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
     let is_partitioned = !lab.cluster().cuts().is_empty();
     let marked = chart.marks.last().map(|mark| mark.at_ms);

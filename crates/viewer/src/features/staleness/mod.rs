@@ -26,19 +26,20 @@ use crate::state::view_params::Position;
 use crate::workers::decode;
 use crate::{Change, Feature, LensFrame, Message, Session, Snapshot, format};
 
-/// The least real time between two readings while time runs, in milliseconds.
+/// The minimum real time between two readings while time runs, in milliseconds.
 const EVERY_MS: f64 = 400.0;
 
-/// The least real time between two pictures of a live chart, in milliseconds. It scrolls by about a pixel in that time.
+/// The minimum real time between two updates of a live chart, in milliseconds. The chart scrolls by about a pixel in
+/// that time.
 const LIVE_EVERY_MS: f64 = 100.0;
 
-/// The readings of the instruments at one moment. They are compared by number, since they hold too much to be
-/// compared at every rendering.
+/// The staleness metrics at one moment. Two readings are compared by number, because their contents are too large to
+/// compare on every render.
 #[derive(Clone, Debug, Default)]
 pub struct InstrumentReadings {
     /// A number unique to these readings.
     pub number: u64,
-    /// The detailed readings, while a lens shows them.
+    /// The detailed readings, while a view shows them.
     pub details: Option<Details>,
 }
 
@@ -48,52 +49,52 @@ impl PartialEq for InstrumentReadings {
     }
 }
 
-/// The detailed readings that the staleness lens shows.
+/// The detailed readings that the Staleness view shows.
 #[derive(Clone, Debug)]
 pub struct Details {
-    /// The objectives, whose thresholds the charts show.
+    /// The SLOs, whose thresholds the charts show.
     pub board: Board,
     /// The measurements of the run so far.
     pub measured: Measured,
-    /// The same by time window.
+    /// The measurements for each time window.
     pub windows: Vec<Window>,
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
-    /// The same by N, R and W, since a time.
+    /// The measurements for each N, R and W, since `by_quorum_since`.
     pub by_quorum: Vec<QuorumFigures>,
-    /// The time since which latencies, load and settings are the present ones.
+    /// The time of the last change to the latencies, the workload or the settings.
     pub by_quorum_since: Instant,
-    /// The promise to reads under each N, R and W of Compare.
+    /// The read guarantee for each N, R and W in the Compare view.
     pub promises: Vec<(Quorum, Promise)>,
     /// The model parameters that PBS derives from the run, or the reason why it can't.
     pub model_parameters: Result<ModelParameters, String>,
 }
 
 impl Details {
-    /// Returns what reads are promised under an N, R and W, or `None` if Compare has no such row.
+    /// Returns the read guarantee for an N, R and W, or `None` if the Compare view has no such row.
     pub fn promise(&self, quorum: Quorum) -> Option<&Promise> {
         self.promises.iter().find(|(other, _)| *other == quorum).map(|(_, promise)| promise)
     }
 }
 
-/// A live chart with its caption, and what it was made from.
+/// A cached live chart with its caption, and the inputs that it was built from.
 #[derive(Debug)]
 struct Live {
     strips: Rc<Strips>,
     caption: Sentence,
     position: Position,
     shown: (StalenessChart, Timescale),
-    /// The real time at which it was made, in milliseconds.
+    /// The real time at which the chart was built, in milliseconds.
     made_ms: f64,
 }
 
-/// The feature that takes the detailed readings, and has them predicted.
+/// The feature that takes the detailed readings, and requests predictions from the worker.
 #[derive(Debug, Default)]
 pub struct Staleness {
     readings: Rc<InstrumentReadings>,
-    /// The position of the run and the timescale of those readings, or `None` if they no longer hold.
+    /// The run's position and the timescale of the latest readings, or `None` if the readings are outdated.
     read_at: Option<(Position, Timescale)>,
-    /// The real time of those readings, in milliseconds.
+    /// The real time of the latest readings, in milliseconds.
     read_ms: f64,
     orders: Orders,
     predictions: Rc<Predictions>,
@@ -101,7 +102,7 @@ pub struct Staleness {
 }
 
 impl Staleness {
-    /// Takes new readings if the run has changed: at once in a pause, and a few times a second while time runs.
+    /// Takes new readings if the run has changed: immediately while paused, and a few times a second while time runs.
     fn read(&mut self, session: &Session) {
         let position = session.run.position();
         let timescale = session.layout.timescale;
@@ -122,7 +123,7 @@ impl Staleness {
         }
     }
 
-    /// Returns the live chart that is open. It is made again if the run has moved on, as the readings are.
+    /// Returns the live chart that is open, and rebuilds it first if it is outdated.
     fn live(&mut self, session: &Session) -> &Live {
         let position = session.run.position();
         let shown = (session.layout.staleness_chart, session.layout.timescale);
@@ -198,7 +199,7 @@ impl Feature for Staleness {
 
 fn details(lab: &Lab, timescale: Timescale) -> Details {
     let in_force = lab.cluster().quorum();
-    // The consistency levels, if there are any, hold for the row in force.
+    // Consistency levels, if any are set, apply only to the row of the current N, R and W.
     let promises = rows(in_force).into_iter().map(|quorum| {
         let is_in_force = quorum == in_force;
         (quorum, if is_in_force { lab.promise() } else { lab.promise_under(quorum) })
@@ -222,7 +223,8 @@ fn compare_sentence(frame: &Frame) -> Sentence {
     )
 }
 
-/// Describes the predicted curve, once it is there and unless something contradicts it.
+/// Describes the predicted curve, or returns `None` until it has arrived. If reads have a guarantee, it describes the
+/// guarantee instead.
 fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Sentence> {
     let promise = &frame.promise;
     if promise.strength() != Strength::Absent {

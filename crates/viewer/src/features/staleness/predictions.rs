@@ -1,4 +1,4 @@
-//! The predictions of PBS: the staleness curve and the rows of Compare, which a worker computes.
+//! The PBS predictions, which a worker computes: the staleness curve and the rows of the Compare view.
 
 use std::rc::Rc;
 
@@ -12,14 +12,14 @@ use crate::workers::forecast::{Answer, Forecast, Job, Order, Purpose};
 use crate::workers::{WorkerKind, encode};
 use crate::{Effect, Session};
 
-/// Trials of the curve: its uncertainty is then a tenth of a percentage point.
+/// The number of trials for the curve. Its uncertainty is then a tenth of a percentage point.
 const CURVE_TRIALS: u32 = 1_000_000;
 
-/// Trials of a row of Compare: its uncertainty is then a third of a percentage point.
+/// The number of trials for a row of Compare. Its uncertainty is then a third of a percentage point.
 const ROW_TRIALS: u32 = 100_000;
 
-/// The seed of all predictions: two settings then share all draws that they have in common, and the
-/// difference between two curves is caused by the setting.
+/// The seed of all predictions. Two settings then share their random draws, so any difference between two curves is
+/// caused by the settings.
 const SEED: u64 = 1;
 
 /// The selectable times of the staleness curve, in milliseconds: zero, and 1, 2 and 5 in each decade
@@ -39,7 +39,7 @@ pub fn times_ms() -> Vec<f64> {
     times
 }
 
-/// A forecast, or the reason why there can be none.
+/// A forecast, or the error that prevented it.
 pub type Outcome = Result<Rc<Forecast>, String>;
 
 /// The predictions received so far.
@@ -47,13 +47,13 @@ pub type Outcome = Result<Rc<Forecast>, String>;
 pub struct Predictions {
     /// The staleness curve; `None` before it is requested.
     pub curve: Option<Outcome>,
-    /// The N, R and W of the curve, once it is there.
+    /// The N, R and W of the curve, once the curve has arrived.
     curve_of: Option<Quorum>,
-    /// The number of the order that the curve answers.
+    /// The number of the worker request that the curve answers.
     curve_order: u32,
     /// The curve before the last change of N, R or W, unless the delays have changed since.
     pub previous: Option<(Quorum, Rc<Forecast>)>,
-    /// The rows of Compare.
+    /// The forecast for each row of Compare.
     rows: Vec<(Quorum, Outcome)>,
 }
 
@@ -68,15 +68,16 @@ impl Predictions {
         self.curve_of
     }
 
-    /// Returns the time in milliseconds after which nearly all reads are fresh even with R = W = 1, or `None` before
-    /// that is predicted. An axis that ends there fits the curve of every R and W.
+    /// Returns the time in milliseconds after which nearly all reads are fresh even with R = W = 1, or `None` until
+    /// that row is predicted. A time axis that ends there fits the curve of every R and W.
     pub fn slowest_ms(&self, n: u16) -> Option<f64> {
         let weakest = Quorum::new(n, 1, 1).ok()?;
         let (_, outcome) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
         Some(outcome.as_ref().ok()?.t_visibility_ms.last()?.value_ms)
     }
 
-    /// Returns the forecast of a row, or `None` if there is none. That of the curve has more trials, and goes first.
+    /// Returns the forecast for an N, R and W, or `None` if there is none. The curve's forecast is preferred, because
+    /// it has more trials.
     pub fn row(&self, quorum: Quorum) -> Option<&Forecast> {
         if self.curve_of == Some(quorum) {
             return self.curve();
@@ -86,7 +87,7 @@ impl Predictions {
     }
 }
 
-/// The latest orders to the worker. Each has a number, so that answers to older orders can be dropped.
+/// The latest requests to the worker. Each has a number, so that answers to older requests can be dropped.
 #[derive(Debug, Default)]
 pub(super) struct Orders {
     curve_number: u32,
@@ -95,7 +96,7 @@ pub(super) struct Orders {
     rows: Option<RowsOrder>,
 }
 
-/// What the rows of Compare depend on.
+/// The inputs that the rows of Compare depend on.
 #[derive(Debug, PartialEq)]
 struct RowsOrder {
     quorums: Vec<Quorum>,
@@ -107,7 +108,7 @@ struct RowsOrder {
 }
 
 impl Orders {
-    /// Orders the predictions for the model of the run, unless they have been ordered.
+    /// Requests the predictions for the run's model, unless they have already been requested.
     pub(super) fn order(
         &mut self,
         session: &mut Session,
@@ -148,13 +149,13 @@ impl Orders {
         }
     }
 
-    /// Stores an answer to one of the latest orders, and drops any other.
+    /// Stores an answer to one of the latest requests, and drops any other answer.
     pub(super) fn take_answer(&self, answer: Answer, predictions: &mut Predictions) {
         let outcome = answer.outcome.map(Rc::new);
         match (answer.purpose, &self.curve, &self.rows) {
             (Purpose::Curve, Some(wars), _) if answer.order == self.curve_number => {
                 let quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
-                // The worker answers one order several times, with more trials each time.
+                // The worker answers one request several times, with more trials each time.
                 if predictions.curve_order != answer.order {
                     let curve = predictions.curve.take().and_then(Result::ok);
                     let before = predictions.curve_of.filter(|before| Some(*before) != quorum);
@@ -178,7 +179,8 @@ fn send(session: &mut Session, order: &Order) {
     session.emit(Effect::SendToWorker(WorkerKind::Predictor, encode(order)));
 }
 
-/// Returns the job of some N, R and W with the delays of a model. Consistency levels take the place of its own R and W only.
+/// Returns the job that predicts an N, R and W with the delays of a model. The model's consistency levels apply only if
+/// the N, R and W are the model's own.
 fn job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
     let is_own = (n, r, w) == (wars.n(), wars.r(), wars.w());
     Job {

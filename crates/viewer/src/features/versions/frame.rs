@@ -3,20 +3,21 @@
 use ringside_lab::versions::Lineage;
 use ringside_language::text;
 
-/// The most versions of one generation that are drawn.
+/// The maximum number of versions of one generation that are drawn.
 const MOST_SIDE_BY_SIDE: usize = 3;
 
-/// The data of Versions. Indices refer to the versions of the lineage.
+/// The data that the Versions view draws. Indices refer to the versions of the lineage.
 #[derive(Clone, Debug, PartialEq)]
 pub struct VersionsFrame {
     /// All known versions of the key.
     pub lineage: Lineage,
-    /// The versions to draw, in up to three generations. The last one has the living versions.
+    /// The versions to draw, in up to three generations. The last generation has the newest versions: the current
+    /// versions and the lost versions.
     pub generations: Vec<Vec<usize>>,
-    /// The number of living versions that are not drawn.
+    /// The number of newest versions that are not drawn.
     pub hidden_living: usize,
-    /// The versions that the store drops or has dropped, although no later writer has seen them. They stand among the
-    /// living ones.
+    /// The versions that the store drops or has dropped, although no later writer has seen them. They are drawn among
+    /// the newest versions.
     pub lost: Vec<usize>,
     /// Whether the picture has the button that merges siblings.
     pub can_merge: bool,
@@ -58,7 +59,7 @@ impl VersionsFrame {
         Self { lineage, generations, hidden_living, lost, can_merge: false, shows_relation: true }
     }
 
-    /// The living versions that are drawn.
+    /// Returns the newest versions that are drawn.
     pub fn living(&self) -> &[usize] {
         self.generations.last().map_or(&[], Vec::as_slice)
     }

@@ -23,18 +23,18 @@ use crate::state::offer::Offer;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::{Change, Feature, LensFrame, Message, Session, Snapshot};
 
-/// An action in Versions.
+/// An action in the Versions view.
 #[derive(Clone, Debug)]
 pub enum VersionsMessage {
-    /// Replaces the siblings of the selected key by one value with the parts of all of them.
+    /// Replaces the siblings of the selected key with one value that combines them.
     Merge,
-    /// Replaces the siblings by this value, or by a delete.
+    /// Replaces the siblings with this value, or with a delete for `None`.
     Replace(Option<String>),
     /// Lets Ann and Ben write the selected key at the same moment.
     MakeConflict,
 }
 
-/// A merge that is under way, or that has stopped short.
+/// A merge that is in progress, or that has stopped before it succeeded.
 #[derive(Clone, Debug)]
 struct Merge {
     key: String,
@@ -43,7 +43,7 @@ struct Merge {
     /// The siblings that are to be replaced.
     siblings: Vec<Dot>,
     stage: Stage,
-    /// The number of commands of the run after the merge's latest request. A later command makes a stop old news.
+    /// The run's number of commands after the merge's latest request. A stopped merge is forgotten at the next command.
     commands: usize,
 }
 
@@ -65,7 +65,8 @@ impl Merge {
         session.lab().unseen(&self.key, ClientId::USER, &self.siblings)
     }
 
-    /// Makes the write if Ann has seen all siblings, and otherwise a read. Returns `None` if it is refused.
+    /// Sends the write if Ann has seen all siblings, and otherwise sends a read. Returns `None` if the request is
+    /// refused.
     fn request(mut self, session: &mut Session) -> Option<Self> {
         let is_read = !self.unseen(session).is_empty();
         let operation = match self.value {
@@ -73,7 +74,7 @@ impl Merge {
             Some(_) => Operation::Put,
             None => Operation::Delete,
         };
-        // Through a coordinator beyond a partition, Ben would make the request.
+        // Ignore a chosen coordinator on the other side of a partition, because Ben would then make the request.
         let chosen = session.request_form().chosen_through;
         let through =
             chosen.filter(|_| session.seat(&self.key, Person::FIRST, chosen).0 == Person::FIRST);
@@ -85,7 +86,8 @@ impl Merge {
         Some(self)
     }
 
-    /// Goes on if the request of this stage has ended. Returns `None` once there is nothing more to do or to tell.
+    /// Moves to the next stage if the current request has ended. Returns `None` once there is nothing left to do or to
+    /// report.
     fn proceed(self, session: &mut Session) -> Option<Self> {
         let (Stage::Reading(request) | Stage::Writing(request)) = self.stage else {
             return (session.lab().commands().len() == self.commands).then_some(self);
@@ -110,7 +112,7 @@ impl Merge {
     }
 }
 
-/// The feature of Versions.
+/// The feature that builds the Versions view and merges siblings.
 #[derive(Debug, Default)]
 pub struct Versions {
     merge: Option<Merge>,
@@ -130,7 +132,7 @@ impl Versions {
         self.merge = if merge.siblings.is_empty() { None } else { merge.request(session) };
     }
 
-    /// Returns the caption and the offers of a merge of the selected key, if one is under way or has stopped short.
+    /// Returns the caption and the offers for a merge of the selected key, if a merge is in progress or has stopped.
     fn merge_state(
         &self,
         lineage: &Lineage,
@@ -212,7 +214,7 @@ fn offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
     }
 }
 
-/// Lets Ann and Ben, who have both seen the present value, write through two different replicas.
+/// Lets Ann and Ben, who have both seen the current value, write through two different replicas.
 fn make_conflict(session: &mut Session) {
     session.complete_instant();
     session.selection.hold();
@@ -267,7 +269,7 @@ fn ask(
     Command::Ask { person, operation, key: key.to_owned(), value, through, ttl: None }
 }
 
-/// Returns the versions of the selected key. Without a key there are none.
+/// Returns the versions of the selected key. The result is empty if no key is selected.
 fn lineage(session: &Session) -> Lineage {
     session.lab().lineage(session.selection.shown_key().unwrap_or_default(), ClientId::USER)
 }

@@ -1,4 +1,4 @@
-//! Versions of a counter or a set: a table of its states, and the caption that explains their merge.
+//! The Versions view for a counter or a set: a table of its states, and the caption that explains their merge.
 
 use std::rc::Rc;
 
@@ -19,40 +19,40 @@ pub struct StatesFrame {
     pub columns: Vec<String>,
     /// The states that the result comes from.
     pub inputs: Vec<StatesRow>,
-    /// The result, or `None` if a story or a lesson has not come to it yet.
+    /// The merged state, or `None` if a story or a lesson has not reached the merge yet.
     pub result: Option<StatesRow>,
-    /// Whether no node holds the inputs any more.
+    /// Whether the inputs are earlier states that no node holds any more.
     pub are_inputs_past: bool,
-    /// The true value in a sentence.
+    /// A sentence that gives the value implied by all confirmed updates.
     pub truth: String,
 }
 
-/// One state.
+/// One state of the counter or the set, as a row of the table.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StatesRow {
-    /// Where the state is, or how it comes about.
+    /// The row's heading: the nodes that hold the state, or the word "merged".
     pub label: String,
     /// One cell for each column.
     pub cells: Vec<Cell>,
-    /// The state as one value.
+    /// The value that a read of this state returns.
     pub value: String,
     /// The clock of a set, or `None` for a counter.
     pub clock: Option<String>,
 }
 
-/// What a state has of one node or member.
+/// A state's entry for one node of a counter, or for one member of a set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cell {
     /// The node's totals, or the member's dots.
     Has(String),
     /// The state has seen this dot of the member, but the member is gone.
     Removed(Dot),
-    /// The state has not heard of it.
+    /// The state has no information about this node or member.
     Unknown,
 }
 
 impl Cell {
-    /// Returns the cell in words.
+    /// Returns the text of the cell.
     pub fn words(&self) -> String {
         match self {
             Self::Has(words) => words.clone(),
@@ -97,7 +97,7 @@ impl StatesFrame {
                 }
             }
         }
-        // A set keeps no trace of a removed add, so the reason why a state lacks a member comes from earlier states.
+        // A set keeps no trace of a removed member, so the dots of recent adds are needed to explain why it is missing.
         let shown: SortedSet<&str> = adds.iter().map(|(member, _)| *member).collect();
         let recent = merge.recent_adds.iter().map(|(member, dot)| (member.as_str(), *dot));
         adds.extend(recent.filter(|(member, _)| shown.contains(member)));
@@ -164,7 +164,7 @@ fn entry(held: &HeldState, actor: Actor) -> Cell {
     }
 }
 
-/// Returns what a set has of one member. `adds` are the adds of that member in all states.
+/// Returns a set's cell for one member. `adds` lists the adds of that member in all states.
 fn dots(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
     let State::Set(set) = &held.state else { return Cell::Unknown };
     let first = set.adds().partition_point(|(member, _)| member.as_str() < adds[0].0);

@@ -10,7 +10,7 @@ use ringside_language::text;
 use super::lanes::host_name;
 use crate::format;
 
-/// The text and the layout that the page shows with the diagram's picture.
+/// The text and the layout that the app shows with the diagram's picture.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DiagramFrame {
     /// The first and the last moment of the window.

@@ -306,7 +306,7 @@ impl Gathered {
     }
 }
 
-/// Returns the value of a put on its way to the copies, or the one that a get brings back.
+/// Returns the value of a put on its way to the replicas, or the value that a get brings back.
 fn carried<'a>(subject: &Subject<'a>, message: &Message) -> Option<&'a str> {
     let operation = match message.kind {
         MessageKind::Request | MessageKind::Write | MessageKind::Hint => Operation::Put,

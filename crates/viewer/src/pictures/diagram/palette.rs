@@ -18,7 +18,7 @@ pub struct Palette {
 const PAINTS: [&str; 8] =
     ["--page", "--ink", "--ink-soft", "--rule", "--hover", "--accent", "--bad", "--bad-soft"];
 
-/// The size of words if the page sets none.
+/// The size of words if the app sets none.
 pub const USUAL_SIZE_PX: f64 = 12.0;
 
 impl Palette {

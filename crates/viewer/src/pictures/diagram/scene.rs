@@ -30,7 +30,7 @@ pub struct Subject<'a> {
     pub chosen: Option<usize>,
     /// The highlighted part of the diagram.
     pub(super) highlight: Highlight<'a>,
-    /// The nodes that a sentence on the page is about.
+    /// The nodes that a sentence in the app is about.
     pub highlighted_nodes: &'a [NodeId],
     /// The size of words, in CSS pixels.
     pub size_px: f64,

@@ -6,7 +6,7 @@ use super::palette::Palette;
 use super::picture::{Align, Item, Paint, Picture, Stroke, Words};
 use crate::pictures::xml::escaped;
 
-/// Writes a picture as SVG, with the page's colours.
+/// Writes a picture as SVG, with the app's colours.
 pub fn svg(picture: &Picture, palette: &Palette) -> String {
     let (width, height) = picture.size;
     let mut text = String::new();

@@ -15,25 +15,25 @@ use crate::features::merkle::MerkleFrame;
 use crate::format;
 use layout::{BOX_HEIGHT, BOX_WIDTH, Below, Placed, Room};
 
-/// The distance of the roots from the top.
+/// The distance from the top of the scene to the roots.
 const TOP: f64 = 20.0;
-/// The height that the keys and the bytes take below the last level.
+/// The height reserved below the last level, for the keys and the bars of bytes.
 const BOTTOM: f64 = 150.0;
-/// The least height of a level: a hash, a closed subtree and its count.
+/// The minimum height of a level, which fits a hash, a collapsed subtree and its key count.
 const LEAST_ROW: f64 = 68.0;
 /// The distance from a leaf to its key.
 const TO_KEY: f64 = 40.0;
 
-/// The trees of one range, laid out.
+/// The two trees of one range, laid out.
 struct Trees<'frame> {
     frame: &'frame MerkleFrame,
     exchange: &'frame ExchangeFrame,
     /// The index of the range.
     range: usize,
-    /// The places of the two roots.
+    /// The positions of the two roots.
     roots: [Point; 2],
     nodes: Vec<Placed>,
-    /// The distance from a root down to the base of a subtree that has not been reached.
+    /// The distance from a root down to the base of a subtree that the exchange has not reached yet.
     floor: f64,
 }
 
@@ -72,6 +72,7 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
 }
 
 impl Trees<'_> {
+    /// Converts a position relative to the root of one tree to a position in the scene.
     fn place(&self, side: usize, at: Point) -> Point {
         self.roots[side].moved(at.x, at.y)
     }
@@ -85,7 +86,7 @@ impl Trees<'_> {
             .filter(move |key| key.range == self.range && key.leaf >> levels == node.node)
     }
 
-    /// Returns the key that stands for a leaf: the selected key, or else the first one.
+    /// Returns the differing key to draw for a leaf: the selected key if the leaf has it, and otherwise the first key.
     fn key_of(&self, leaf: TreeNode) -> Option<&DifferingFrame> {
         self.keys_below(leaf).min_by_key(|key| Some(&key.key) != self.frame.key.as_ref())
     }
@@ -166,7 +167,7 @@ impl Trees<'_> {
         scene.try_text(Text::note(at.moved(0.0, 27.0), words));
     }
 
-    /// Draws the result of the latest comparison between the trees.
+    /// Draws an "equal" or "not equal" sign between the trees, for the comparison of the roots.
     fn draw_sign(&self, scene: &mut Scene) {
         let Some(root) = self.nodes.first().filter(|_| self.frame.is_compared) else { return };
         let hashes = self.frame.hashes(&root.node);
@@ -178,12 +179,12 @@ impl Trees<'_> {
         );
     }
 
-    /// Returns the height of the deepest level in the scene.
+    /// Returns the y coordinate of the deepest level that is drawn.
     fn lowest(&self) -> f64 {
         TOP + self.nodes.iter().map(|placed| placed.at.y).fold(0.0, f64::max)
     }
 
-    /// Draws the way of each key that was sent, and the message that is on its way.
+    /// Draws the path of each key that was sent, and the message that is in flight.
     fn draw_flights(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
         let ends = self.exchange.ends;
         let id = self.exchange.exchange.as_ref().map(|line| line.exchange);
@@ -221,7 +222,7 @@ impl Trees<'_> {
             }
         }
         if let Some((kind, sender, part)) = progress.filter(|_| !carries_value) {
-            // The message keeps to the gap between the trees, so that it covers no hash.
+            // The message stays in the gap between the trees, so that it covers no hash.
             let reach = if scene.size.is_narrow() { 6.0 } else { 70.0 };
             let x = (2.0 * part - 1.0) * if sender == 0 { reach } else { -reach };
             let at = Point::new(scene.size.width / 2.0 + x, self.lowest() + 34.0);
@@ -255,7 +256,7 @@ impl Trees<'_> {
     }
 }
 
-/// Draws the bytes that the exchange has sent beside those of all its keys.
+/// Draws two bars: the bytes that the exchange has sent, and the bytes that sending all keys would take.
 fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
     let Size { width, height } = scene.size;
     let longest = (width - 260.0).min(380.0);

@@ -1,4 +1,4 @@
-//! The picture of Messages: a sequence diagram with a lane for each client and node that takes part.
+//! The picture of the Messages view: a sequence diagram with a lane for each client and node that takes part.
 
 mod axis;
 mod state;
@@ -17,23 +17,24 @@ use crate::features::messages::MessagesFrame;
 use crate::format;
 use axis::Axis;
 
-/// The room above the first lane and below the last one, for the outcomes.
+/// The margin above the first lane and below the last lane, which holds the outcomes.
 const MARGIN: f64 = 52.0;
-/// The places on an arrow at which its contents may stand, the best first.
+/// The positions at which a message's contents may be drawn, as fractions of its arrow, best first.
 const CONTENTS_AT: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
-/// The parts of its way after which a lost message and a stalled message end.
+/// The fraction of the distance to the receiver's lane at which the arrow of a lost message ends.
 const LOST_AT: f64 = 0.72;
+/// The fraction of the distance to the receiver's lane at which the arrow of a stalled message ends.
 const STALLED_AT: f64 = 0.5;
-/// The most messages that the description lists.
+/// The maximum number of messages in the description for screen readers.
 const MOST_DESCRIBED: usize = 30;
 
-/// A sequence, laid out.
+/// The layout of a sequence diagram.
 struct Diagram<'frame> {
     frame: &'frame MessagesFrame,
     marks: &'frame ValueMarks,
     now: Instant,
     axis: Axis,
-    /// The lanes from top to bottom, each with its height in the scene.
+    /// The lanes from top to bottom, each with its y coordinate.
     lanes: Vec<(Endpoint, f64)>,
     /// The radius of a value on a lane.
     radius: f64,
@@ -82,7 +83,7 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
     scene
 }
 
-/// Orders the lanes: the first client, the nodes, and the other clients.
+/// Returns the lanes from top to bottom: the first client, the nodes, and the other clients.
 fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
     let Sequence { operations, messages, .. } = &*frame.sequence;
     let mut clients: Vec<ClientId> = Vec::new();
@@ -114,7 +115,7 @@ impl Diagram<'_> {
         Point::new(self.axis.x(at), lane.map_or(0.0, |(_, y)| *y))
     }
 
-    /// Returns the two ends of an arrow, and the part of the way between them that lies behind the message.
+    /// Returns the two ends of an arrow, and the fraction of the arrow that the message has travelled.
     fn way(&self, arrow: &Arrow) -> (Point, Point, f64) {
         let from = self.place(arrow.from, arrow.sent);
         let lane = self.place(arrow.to, arrow.ended);
@@ -132,7 +133,7 @@ impl Diagram<'_> {
         (from, to, part)
     }
 
-    /// Names a lane. Clients without a name are told apart by what they do.
+    /// Returns the name of a lane. A client without a name is called "writer", "reader" or "client".
     fn name(&self, end: Endpoint) -> String {
         let Endpoint::Client(client) = end else { return format::endpoint_name(end) };
         let own =
@@ -150,7 +151,7 @@ impl Diagram<'_> {
         for (end, y) in &self.lanes {
             scene.line(Paint::Rule, Point::new(left, *y), Point::new(right, *y));
             let name = self.name(*end);
-            // A long name stands above its lane.
+            // A long name is moved off its lane, towards the nearer edge of the scene.
             let raised = if Letters::Word.width(&name) < left - 4.0 { 0.0 } else { 16.0 };
             let is_upper = *y < scene.size.height / 2.0;
             let at = Point::new(2.0, if is_upper { y - raised } else { y + raised });
@@ -187,7 +188,7 @@ impl Diagram<'_> {
         }
     }
 
-    /// Draws the values that nodes have stored or answered with. The places of later ones are kept free.
+    /// Draws the values that nodes have stored or returned, and reserves the space for future values.
     fn draw_accesses(&self, scene: &mut Scene) {
         for access in &self.frame.sequence.accesses {
             let at = self.place(Endpoint::Node(access.node), access.at);
@@ -204,7 +205,8 @@ impl Diagram<'_> {
         }
     }
 
-    /// Draws what the messages carry. Each sign rides with its message as far as a free place on the arrow.
+    /// Draws the messages' contents as icons. Each icon moves with its message until it reaches a free position on the
+    /// arrow.
     fn draw_contents(&self, scene: &mut Scene) {
         let mut signs = Vec::new();
         for arrow in
@@ -212,7 +214,7 @@ impl Diagram<'_> {
         {
             let (from, to, part) = self.way(arrow);
             let area = |share: f64| Rect::square(from.towards(to, share), 24.0);
-            // On a lane that the arrow only crosses, the sign would look like that node's value.
+            // On a lane that the arrow only crosses, the icon would look like that node's value.
             let is_between_lanes = |share: &f64| {
                 let y = from.towards(to, *share).y;
                 self.lanes.iter().all(|(_, lane)| (lane - y).abs() > 12.0)
@@ -228,7 +230,7 @@ impl Diagram<'_> {
         }
         ringside_sorted::sort_by_key(&mut signs, |(.., is_riding)| *is_riding);
         for (arrow, at, is_riding) in signs {
-            // A riding sign is left out while it passes a text, such as the sign of another message.
+            // A moving icon is hidden while it passes over a text, such as the icon of another message.
             let area = Rect::square(at, 22.0);
             if !is_riding || scene.texts().all(|(_, taken)| !taken.overlaps(area)) {
                 scene.contents(self.marks, &arrow.contents, at);
@@ -236,7 +238,7 @@ impl Diagram<'_> {
         }
     }
 
-    /// Names an operation at its client: what was asked, and then how it ended.
+    /// Labels an operation on its client's lane: with its kind while it is in progress, and then with its outcome.
     fn draw_outcome(&self, scene: &mut Scene, operation: &OperationFrame) {
         let outcome = operation.outcome.as_ref().filter(|outcome| outcome.at <= self.now);
         let is_read = operation.operation == Operation::Get;

@@ -1,7 +1,7 @@
-//! The places of nodes, people and messages in the picture of a key's replicas.
+//! The layout of the Ring view: the positions of nodes, people and messages.
 //!
-//! The unit is that of the picture's SVG, with the origin in its middle. A node has its angle from its place in the list
-//! of members alone, so a partition moves the pieces of the ring apart and never reorders them.
+//! Lengths are in the units of the picture's SVG, with the origin in the middle. A node's angle depends only on its
+//! index in the list of members, so a partition moves the pieces of the ring apart and never reorders the nodes.
 
 mod boundary;
 mod seats;
@@ -18,41 +18,43 @@ pub use seats::Seat;
 pub const WIDTH: f64 = 660.0;
 /// The height of the picture.
 pub const HEIGHT: f64 = 520.0;
-/// The radius of the client.
+/// The radius of the client's circle.
 pub const CLIENT: f64 = 58.0;
-/// The radius of a copy on the ring.
+/// The radius of a node that holds the key.
 pub const COPY: f64 = 44.0;
 /// The radius of the ring.
 pub(super) const RING: f64 = 180.0;
-/// The distance by which a piece of the ring stands apart.
+/// The distance by which a partition moves a piece of the ring outwards.
 const APART: f64 = 20.0;
-/// The most nodes among which copies fit on the ring. Among more, up to `INSIDE_MAX` copies step inside.
+/// The maximum number of nodes for which the holders of the key fit on the ring. With more nodes, the holders are drawn
+/// inside the ring.
 const ON_RING_MAX: usize = 10;
+/// The maximum number of holders that are drawn inside the ring.
 const INSIDE_MAX: usize = 8;
 
-/// The place of a node.
+/// The position and size of a node.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Spot {
-    /// The node.
+    /// The node that is drawn here.
     pub node: NodeId,
-    /// Its place on the ring.
+    /// The node's point on the ring.
     pub anchor: Point,
-    /// Its centre: the anchor, unless it has stepped inside.
+    /// The centre of the node's circle. It equals the anchor, unless the node is drawn inside the ring.
     pub centre: Point,
-    /// Its radius.
+    /// The radius of the node's circle.
     pub radius: f64,
-    /// Whether it is large enough for a value.
+    /// Whether the circle is large enough to show a value.
     pub is_large: bool,
-    /// Whether its neighbours leave no room for words.
+    /// Whether the ring has too many nodes to leave room for labels.
     pub is_crowded: bool,
-    /// The index of its group: of its side of a partition, or else of its data centre.
+    /// The index of the node's group: its partition side, or else its data centre.
     pub group: usize,
 }
 
-/// The ring in one piece or several, with its nodes.
+/// The layout of the ring: its pieces, its nodes and its clients.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Arrangement {
-    /// The places of the nodes.
+    /// The position and size of each node.
     pub spots: Vec<Spot>,
     /// The pieces of the ring, as an SVG path.
     pub track: String,
@@ -64,7 +66,7 @@ pub struct Arrangement {
     pub seats: Vec<Seat>,
 }
 
-/// What the ring shows.
+/// The input from which the ring is laid out.
 #[derive(Clone, Copy)]
 pub struct Plan<'view> {
     /// The nodes, clockwise from the top, each with the index of its group.
@@ -78,7 +80,7 @@ pub struct Plan<'view> {
 }
 
 impl Arrangement {
-    /// Places the nodes evenly. Neighbours of one group stand on one piece of the ring.
+    /// Spaces the nodes evenly. Adjacent nodes of the same group share one piece of the ring.
     pub fn new(plan: Plan<'_>) -> Self {
         let places = plan.places;
         let count = places.len();
@@ -144,17 +146,17 @@ impl Arrangement {
         self.boundary.is_some()
     }
 
-    /// Returns the index of the seat from which a node is asked.
+    /// Returns the index of the seat whose person sends requests to this node.
     pub fn seat_of(&self, node: NodeId) -> usize {
         self.spot(node).map_or(0, |spot| spot.group.min(self.seats.len() - 1))
     }
 
-    /// Returns the place of a node, or `None` if it is not in the picture.
+    /// Returns the position and size of a node, or `None` if the node is not in the picture.
     pub fn spot(&self, node: NodeId) -> Option<&Spot> {
         self.spots.iter().find(|spot| spot.node == node)
     }
 
-    /// Returns the way of a message from edge to edge, or `None` if a node is not in the picture.
+    /// Returns the path of a message between the edges of two circles, or `None` if a node is not in the picture.
     pub fn way(&self, from: Endpoint, to: Endpoint) -> Option<Way> {
         let from = from.shown();
         let to = to.shown();
@@ -176,7 +178,8 @@ impl Arrangement {
         if !matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
             return Some(through(middle));
         }
-        // It goes around the people, and beside what comes the other way.
+        // A path between nodes bends around the people. Each direction has its own offset, so that the two do not
+        // overlap.
         let off = middle.distance(Point::default());
         let outwards = if off < 1.0 { Point { x: -start.0.y, y: start.0.x } } else { middle };
         let lane = if from < to { 0.0 } else { 44.0 };
@@ -198,7 +201,8 @@ impl Arrangement {
         Some(bent(distance.unwrap_or(wanted) + lane))
     }
 
-    /// Returns the nodes on the smaller side of the line through two places; none if all are on one side.
+    /// Returns the nodes on the smaller side of the line through two points. The list is empty if all nodes are on one
+    /// side.
     pub fn beyond(&self, from: Point, to: Point) -> Vec<NodeId> {
         let is_left =
             |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
@@ -209,18 +213,18 @@ impl Arrangement {
     }
 }
 
-/// The way of a message: a quadratic curve with its start, its bend and its end.
+/// The path of a message: a quadratic Bézier curve, given by its start, its control point and its end.
 #[derive(Clone, Copy, Debug)]
 pub struct Way(pub(super) [Point; 3]);
 
 impl Way {
-    /// Returns the point after a part of the way, from 0 to 1.
+    /// Returns the point at a fraction of the path, from 0 to 1.
     pub fn at(self, part: f64) -> Point {
         let [start, bend, end] = self.0;
         start.towards(bend, part).towards(bend.towards(end, part), part)
     }
 
-    /// Returns the way as an SVG path.
+    /// Formats the curve as an SVG path.
     pub fn path(self) -> String {
         let [start, bend, end] = self.0.map(pair);
         format!("M{start}Q{bend} {end}")
@@ -237,12 +241,12 @@ fn arc(points: [Point; 3]) -> String {
     format!("M{start}A{RING} {RING} 0 0 1 {half}A{RING} {RING} 0 0 1 {end}")
 }
 
-/// Writes a place for SVG.
+/// Formats a point as an SVG coordinate pair.
 pub fn pair(place: Point) -> String {
     format!("{:.1} {:.1}", place.x, place.y)
 }
 
-/// Writes a place as the properties by which the stylesheet lays an element over the picture.
+/// Formats a point and a radius as the CSS custom properties that position an element over the picture.
 pub fn over(place: Point, radius: f64) -> String {
     format!("--x:{:.1};--y:{:.1};--r:{radius:.1}", place.x, place.y)
 }

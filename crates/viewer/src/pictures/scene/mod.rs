@@ -1,4 +1,4 @@
-//! Scenes: the pictures of the views, as shapes and texts with their places.
+//! Scenes: the pictures of the views, as positioned shapes and texts.
 //!
 //! A scene is laid out for the size of its pane. Its unit is a fifteenth of the smallest font size, so text stays
 //! readable on any screen, and a small pane gets a simpler picture. The origin is at the top left.
@@ -20,14 +20,14 @@ use super::values::ValueMarks;
 /// The size of a scene.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Size {
-    /// The width.
+    /// The width, in scene units.
     pub width: f64,
-    /// The height.
+    /// The height, in scene units.
     pub height: f64,
 }
 
 impl Size {
-    /// Whether parts have to be stacked, as on a phone.
+    /// Whether the scene is so narrow that its contents have to be stacked, as on a phone.
     pub(crate) fn is_narrow(self) -> bool {
         self.width < 700.0
     }
@@ -40,43 +40,44 @@ impl Size {
 /// Shapes that move and fade together.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Group {
-    /// Its identity. A group with a new key slides in, and one with a known key moves to its new origin.
+    /// The group's identity. A group with a new key slides in, and a group with an existing key moves to its new
+    /// origin.
     pub key: String,
-    /// The point that its shapes are placed from.
+    /// The point that the positions of the shapes are relative to.
     pub origin: Point,
-    /// Whether it is pale, because it belongs to the past.
+    /// Whether the group is drawn pale, because it belongs to the past.
     pub is_faded: bool,
     /// The shapes, from back to front.
     pub shapes: Vec<Shape>,
 }
 
-/// The place of a ring within a scene, over which the app draws the ring's messages.
+/// The position of a ring within a scene. The app draws the ring's messages over it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InnerRing {
-    /// The places of the nodes, in the units of the ring.
+    /// The positions of the nodes, in the ring's own units.
     pub arrangement: Rc<Arrangement>,
     /// The centre of the ring.
     pub centre: Point,
-    /// The length of one unit of the ring.
+    /// The length of one ring unit, in scene units.
     pub scale: f64,
 }
 
-/// A picture.
+/// A picture, as shapes that are ready to draw.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
-    /// The size that it is laid out for.
+    /// The size that the scene is laid out for.
     pub size: Size,
     /// The groups, from back to front.
     pub groups: Vec<Group>,
-    /// What the picture shows, in sentences for a screen reader.
+    /// A description of the picture, in sentences for a screen reader.
     pub description: String,
-    /// The place of the button that merges siblings, if there is one.
+    /// The area of the button that merges siblings, if there is one.
     pub merge_button: Option<Rect>,
     /// The ring whose messages are shown, if there is one.
     pub ring: Option<InnerRing>,
-    /// Whether the picture changes between two snapshots.
+    /// Whether the picture is animated between two snapshots.
     pub moves: bool,
-    /// The areas that optional texts keep out of.
+    /// The areas that optional texts must not overlap.
     taken: Vec<Rect>,
 }
 
@@ -93,7 +94,7 @@ impl Scene {
         }
     }
 
-    /// Lists the texts, each with the area that it takes in the scene.
+    /// Lists the texts, each with the area that it covers in the scene.
     pub fn texts(&self) -> impl Iterator<Item = (&Text, Rect)> {
         self.groups.iter().flat_map(|group| {
             group.shapes.iter().filter_map(|shape| match shape {
@@ -103,7 +104,7 @@ impl Scene {
         })
     }
 
-    /// Begins a group. All shapes from now on belong to it, and are placed from its origin.
+    /// Begins a group. All later shapes belong to it, and are positioned relative to its origin.
     pub(crate) fn begin(&mut self, key: String, origin: Point, is_faded: bool) {
         self.groups.push(Group { key, origin, is_faded, shapes: Vec::new() });
     }
@@ -135,7 +136,7 @@ impl Scene {
         self.path(paint, format!("M{}L{}", pair(from), pair(to)));
     }
 
-    /// Adds the head of an arrow that comes from one point and ends at another.
+    /// Adds the head of an arrow that points from `from` to `tip`.
     pub(crate) fn arrow_head(&mut self, paint: Paint, from: Point, tip: Point) {
         let back = tip.towards(from, 11.0 / tip.distance(from).max(1.0));
         let across = Point::new((back.y - tip.y) * 0.55, (tip.x - back.x) * 0.55);
@@ -148,7 +149,7 @@ impl Scene {
         self.group().shapes.push(Shape::Box(paint, rect, corner_radius));
     }
 
-    /// Adds a circle, which optional texts keep out of.
+    /// Adds a circle, and reserves its area.
     pub(crate) fn disc(&mut self, paint: Paint, centre: Point, radius: f64) {
         self.rect(paint, Rect::square(centre, 2.0 * radius), radius);
         self.reserve(Rect::square(centre, 1.8 * radius));
@@ -166,7 +167,7 @@ impl Scene {
         self.group().shapes.push(Shape::Value(mark, Rect::square(centre, size)));
     }
 
-    /// Adds the shapes of up to three values side by side, or a dash for none.
+    /// Adds the shapes of up to three values side by side, or a dash if there are no values.
     pub(crate) fn values(
         &mut self,
         marks: &ValueMarks,
@@ -185,14 +186,14 @@ impl Scene {
         }
     }
 
-    /// Adds what a message carries, unless that would cover something.
+    /// Adds the icon for a message's contents, unless the icon would cover something.
     pub(crate) fn try_contents(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
         if self.is_free(Rect::square(centre, 22.0)) {
             self.contents(marks, contents, centre);
         }
     }
 
-    /// Adds what a message carries, with the signs of the ring.
+    /// Adds the icon for a message's contents. The icons are the same as in the Ring view.
     pub(crate) fn contents(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
         const SIZE: f64 = 22.0;
         let stroke = |steps: &str| format!("M{}{steps}", pair(centre));
@@ -224,7 +225,7 @@ impl Scene {
         self.group().shapes.push(Shape::Text(text));
     }
 
-    /// Adds a text if there is room for it. Returns whether there was.
+    /// Adds a text if there is room for it. Returns whether the text was added.
     pub(crate) fn try_text(&mut self, text: Text) -> bool {
         let has_room = self.is_free(text.area());
         if has_room {
@@ -239,7 +240,7 @@ impl Scene {
         self.taken.push(area);
     }
 
-    /// Whether an area lies within the scene, and nothing has taken a part of it.
+    /// Whether an area lies within the scene and overlaps no reserved area.
     pub(crate) fn is_free(&mut self, area: Rect) -> bool {
         let area = area.moved(self.group().origin);
         area.is_within(self.size) && self.taken.iter().all(|taken| !taken.overlaps(area))

@@ -27,7 +27,7 @@ use ringside_viewer::{
 
 pub(crate) use steps::{A, B, C, D, E, at_ms, shown_view};
 
-/// The address of the app.
+/// The URL of the app.
 pub(crate) const PAGE: &str = "https://ringside.example/";
 
 /// The time between two animation frames, in milliseconds.

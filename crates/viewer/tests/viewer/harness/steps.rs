@@ -141,7 +141,7 @@ impl Tab {
         self.send(LayoutMessage::ShowPanel(Some(panel)));
     }
 
-    /// Chooses a speed as an address writes it, such as `1-30` or `auto~4`.
+    /// Chooses a speed as a URL writes it, such as `1-30` or `auto~4`.
     pub(crate) fn set_speed(&mut self, speed: &str) {
         self.send(TimeMessage::SetSpeed(SpeedChoice::read(speed).expect("a speed")));
     }

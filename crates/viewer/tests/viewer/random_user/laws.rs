@@ -39,7 +39,7 @@ impl Before {
 /// What the laws remember from step to step.
 #[derive(Default)]
 pub(super) struct Laws {
-    /// The last address that was opened in another tab, and the moment that it showed there.
+    /// The last URL that was opened in another tab, and the moment that it showed there.
     reopened: Option<(String, (Instant, String))>,
     /// The last notice, and the position of the run when it was last shown or renewed.
     notice: (String, (Instant, u64)),
@@ -65,7 +65,7 @@ impl Laws {
         if !is_paused(&view) || is_saving || lacks_code {
             return;
         }
-        // An untouched opening has no address of its own, and an unchanged scenario can go by its name.
+        // An untouched opening has no URL of its own, and an unchanged scenario can go by its name.
         if fragment.is_empty() || fragment.starts_with('?') {
             let mut commands = tab.viewer.lab().commands().iter();
             if commands.all(|(_, command)| matches!(command, Command::Plan(_))) {
@@ -131,7 +131,7 @@ fn is_paused(view: &View) -> bool {
 }
 
 fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
-    // Without the user's own commands, the address may name a scenario.
+    // Without the user's own commands, the URL may name a scenario.
     let has_commands =
         before.commands.iter().any(|(_, command)| !matches!(command, Command::Plan(_)));
     if matches!(action, Action::Reload)

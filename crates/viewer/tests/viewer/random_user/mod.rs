@@ -18,7 +18,7 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
     browser.reduced_motion = reduced_motion;
     let mut tab = browser.open(fragment);
     let mut laws = Laws::default();
-    // Last, she pauses and everything that is on its way arrives, so that every visit ends with a saved address.
+    // Last, she pauses and everything that is on its way arrives, so that every visit ends with a saved URL.
     for action in actions.iter().chain([&Action::Settle]) {
         let before = laws::Before::of(&tab);
         action.perform(&mut tab);
