@@ -16,13 +16,13 @@ use ringside_lab::scenario::{Event, Tokens};
 use ringside_lab::story::{Look, Moment, OfOperation, Step, Story, View};
 use ringside_lab::{BuiltIn, Scenario};
 
-/// The most writes that a run of the calculator makes.
+/// The maximum number of writes in a scenario that the calculator generates.
 const MOST_WRITES: u64 = 60;
-/// The most names that two clocks may have together.
+/// The maximum number of distinct node names in the two clocks together.
 const MOST_NAMES: usize = 26;
-/// The time from one write of such a run to the next.
+/// The time between two commands of a generated scenario.
 const GAP: Duration = Duration::from_ms(200);
-/// The key of such a run.
+/// The key that a generated scenario reads and writes.
 const KEY: &str = "note";
 /// The values of the two versions.
 const VALUES: [&str; 2] = ["first", "second"];
@@ -30,7 +30,7 @@ const VALUES: [&str; 2] = ["first", "second"];
 /// Two version vectors over the same names.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Clocks {
-    /// The names, in the order in which they were first written. Each stands for the node of its index.
+    /// The node names, in order of first appearance. A name's index is its `NodeId`.
     names: Vec<String>,
     vectors: [VersionVector; 2],
 }
@@ -40,24 +40,24 @@ pub struct Clocks {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum Relation {
-    /// The second one knows all that the first one knows, and more.
+    /// The second clock includes every write of the first clock, and at least one more.
     Before,
-    /// The first one knows all that the second one knows, and more.
+    /// The first clock includes every write of the second clock, and at least one more.
     After,
-    /// Both know the same.
+    /// Both clocks include the same writes.
     Equal,
-    /// Each knows something that the other does not.
+    /// Each clock includes a write that the other does not.
     Concurrent,
 }
 
 impl Relation {
-    /// Returns the name, as JSON has it.
+    /// Returns the relation's name as it is spelled in JSON.
     pub fn name(self) -> &'static str {
         self.into()
     }
 }
 
-/// A text that is no clock.
+/// An error in the text of a clock.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{}", if *second {
     text!("the second clock: {reason}")
@@ -65,18 +65,18 @@ impl Relation {
     text!("the first clock: {reason}")
 })]
 pub struct ClockError {
-    /// Whether it is the second of the two.
+    /// Whether the error is in the second clock rather than the first.
     second: bool,
     reason: String,
 }
 
 impl Clocks {
-    /// Reads two clocks such as `A:2,B:7`. Braces and brackets around them are ignored, and counters without a name
+    /// Parses two clocks such as `A:2,B:7`. Braces and brackets around them are ignored, and counters without a name
     /// belong to A, B, C and so on, as in `(2,7)`. Pairs can be written as in the Dynamo paper: `[(A,2),(B,7)]`.
     ///
     /// # Errors
     ///
-    /// Names the clock and the entry that can't be read.
+    /// Returns an error that names the invalid clock and entry.
     pub fn parse(first: &str, second: &str) -> Result<Self, ClockError> {
         let mut names = Vec::new();
         let mut read = |text: &str, second: bool| {
@@ -97,7 +97,7 @@ impl Clocks {
         }
     }
 
-    /// Returns the least clock that knows all that both know: for each name the greater counter.
+    /// Returns the merge of the two clocks, which has the greater counter for each name.
     pub fn merged(&self) -> SortedMap<String, u64> {
         let mut merged = self.vectors[0].clone();
         merged.merge(&self.vectors[1]);
@@ -105,8 +105,8 @@ impl Clocks {
         merged.iter().map(|(actor, counter)| (name(actor), counter)).collect()
     }
 
-    /// Returns the Lamport stamps of the two versions, if the writes that each of them knows were made one after
-    /// another. Of two stamps, the smaller one says only that its version does not follow from the other.
+    /// Returns the Lamport timestamps of the two versions, assuming that the writes in each clock were made one after
+    /// another. A smaller timestamp shows only that its version does not descend from the other version.
     pub fn lamport(&self) -> [u64; 2] {
         let stamp = |vector: &VersionVector| {
             vector.iter().fold(0_u64, |sum, (_, counter)| sum.saturating_add(counter))
@@ -114,7 +114,7 @@ impl Clocks {
         [stamp(&self.vectors[0]), stamp(&self.vectors[1])]
     }
 
-    /// Returns the answer in one or two sentences.
+    /// Describes the relation of the clocks in one or two sentences.
     pub fn words(&self) -> &'static str {
         self.answer().text()
     }
@@ -137,12 +137,12 @@ impl Clocks {
         }
     }
 
-    /// Returns a scenario in which a store gives two versions these clocks, with its story. Node A stands for the first
-    /// name, B for the second, and so on.
+    /// Builds a scenario, with a story, in which the store gives two versions these clocks. Node A represents the first
+    /// name, node B the second, and so on.
     ///
     /// # Errors
     ///
-    /// Refuses clocks that count too many writes.
+    /// Returns an error if both clocks are empty, or if they need too many writes.
     pub fn scenario(&self) -> Result<Scenario, ScenarioError> {
         let [first, second] = &self.vectors;
         let nodes = self.names.len().max(2) as u16;
@@ -166,7 +166,7 @@ impl Clocks {
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
         let mut run = Run { at: Duration::from_ms(500), events: Vec::new(), values: 0 };
         let is_conflict = ahead.iter().all(|it| !it.is_empty());
-        // The last common write is the older version itself, if the other one follows from it.
+        // Without a conflict, the last write that the clocks share is the older of the two versions.
         let common_last = (!is_conflict).then(|| VALUES[usize::from(ahead[1].is_empty())]);
         run.write(&counts(&common).collect::<Vec<_>>(), common_last);
         if is_conflict {
@@ -192,7 +192,7 @@ impl Clocks {
         Ok(scenario)
     }
 
-    /// Returns the story of the run.
+    /// Builds the story of the generated scenario.
     fn story(&self) -> Story {
         let written = |index: usize| Step {
             when: Moment::Succeeds(OfOperation {
@@ -236,7 +236,7 @@ impl Clocks {
         Story { steps, rules: vec![rule.to_owned()], suggestion: suggestion.to_owned() }
     }
 
-    /// Returns one of the clocks as the store writes it: `{A:2, B:7}`.
+    /// Formats the clock at `index` as the store does: `{A:2, B:7}`.
     fn text(&self, index: usize) -> String {
         self.vectors[index].to_string()
     }
@@ -248,12 +248,12 @@ impl Display for Clocks {
     }
 }
 
-/// The schedule of a run that makes clocks.
+/// A builder for the events of a generated scenario.
 struct Run {
     /// The time of the next command.
     at: Duration,
     events: Vec<Event>,
-    /// The number of values without a name that were written.
+    /// The number of filler values ("draft 1", "draft 2", ...) written so far.
     values: u32,
 }
 
@@ -263,8 +263,8 @@ impl Run {
         self.at = Duration::from_us(self.at.as_us() + GAP.as_us());
     }
 
-    /// Writes through each node as often as its counter says. Each writer reads first, so that it knows the writes
-    /// before its own. `last` is the value of the last write.
+    /// Schedules as many writes through each node as `counts` says. Each writer reads first, so that its write descends
+    /// from the earlier writes. `last` is the value of the last write.
     fn write(&mut self, counts: &[(NodeId, u64)], last: Option<&str>) {
         let total: u64 = counts.iter().map(|(_, counter)| counter).sum();
         let through = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));
@@ -281,7 +281,7 @@ impl Run {
     }
 }
 
-/// Returns the writes that both clocks know.
+/// Returns the writes that both clocks include: the smaller counter for each node.
 fn meet(first: &VersionVector, second: &VersionVector) -> VersionVector {
     let mut common = VersionVector::new();
     for (actor, counter) in first.iter() {
@@ -290,7 +290,7 @@ fn meet(first: &VersionVector, second: &VersionVector) -> VersionVector {
     common
 }
 
-/// Lists by how much a clock is ahead of another one, by node.
+/// Lists the nodes at which `clock` is ahead of `of`, each with the difference of the counters.
 fn ahead(clock: &VersionVector, of: &VersionVector) -> Vec<(NodeId, u64)> {
     let more = counts(clock).map(|(node, counter)| (node, counter - of.get(actor_of(node))));
     more.filter(|(_, more)| *more > 0).collect()
@@ -327,7 +327,7 @@ fn pairs_with_colons(text: &str) -> String {
     rewritten
 }
 
-/// Reads one clock; new names are added to `names`.
+/// Parses one clock, and appends any new node names to `names`.
 fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, String> {
     let is_around =
         |letter: char| letter.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(letter);

@@ -22,17 +22,17 @@ pub struct Theme {
 pub struct Card {
     /// The name of the scenario.
     pub scenario: String,
-    /// The sight that the card promises, in one sentence.
+    /// One sentence that says what the run shows.
     pub shows: String,
-    /// The condition of the step that shows it. If several steps of the story have this condition, the last one counts.
+    /// The condition of the story step that the card shows. If several steps have this condition, the last is used.
     pub when: Moment,
-    /// The view of the card's picture, or `None` for that of the step.
+    /// The view in the card's picture, or `None` to use the step's view.
     #[serde(default)]
     pub view: Option<View>,
 }
 
 impl Card {
-    /// Returns the scenario, or `None` if there is none of this name. A test ensures that there is.
+    /// Returns the card's built-in scenario, or `None` if the name is unknown. A test checks that every name is known.
     pub fn built_in(&self) -> Option<BuiltIn> {
         BuiltIn::find(&self.scenario)
     }
@@ -42,7 +42,7 @@ impl Card {
 ///
 /// # Errors
 ///
-/// None in practice: a test reads the file.
+/// Returns an error if the embedded file is invalid, which a test rules out.
 pub fn themes() -> Result<Vec<Theme>, ScenarioError> {
     serde_json::from_str(include_str!("../gallery.json"))
         .map_err(|error| ScenarioError::new("gallery.json", error))

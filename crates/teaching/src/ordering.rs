@@ -1,4 +1,4 @@
-//! Verdicts on sequential and causal consistency in words, with operations in the notation of textbooks.
+//! Describes verdicts on sequential and causal consistency, with operations in textbook notation.
 
 use ringside_lab::checker::ordering::{
     Cause, Contradiction, Explanation, Model, Precedence, Verdict, Why,
@@ -7,10 +7,10 @@ use ringside_lab::checker::{Call, Datum, History, OperationId};
 use ringside_lab::words::{Reason, capital};
 use ringside_language::text;
 
-/// The most operations of an order that a sentence lists.
+/// The maximum number of operations that a sentence lists.
 const MOST_LISTED: usize = 40;
 
-/// Writes an operation as textbooks do, without its process: `W(x)a`.
+/// Formats an operation as textbooks do, without its process: `W(x)a`.
 pub fn notation(history: &History<Datum, Datum>, id: OperationId) -> String {
     let Some(operation) = history.get(id) else { return String::new() };
     let word =
@@ -23,7 +23,7 @@ pub fn notation(history: &History<Datum, Datum>, id: OperationId) -> String {
     }
 }
 
-/// Writes an operation with its process: `P1:W(x)a`.
+/// Formats an operation with its process: `P1:W(x)a`.
 pub fn named(history: &History<Datum, Datum>, id: OperationId) -> String {
     let process = history.get(id).map(|operation| history.process_name(operation.process));
     format!("{}:{}", process.unwrap_or_default(), notation(history, id))
@@ -46,7 +46,8 @@ pub fn headline(model: Model, verdict: &Verdict) -> &'static str {
     }
 }
 
-/// Returns the orders that explain the reads, the steps of the contradiction, or the limit, as sentences.
+/// Explains a verdict in sentences. They give the orders of operations that explain the reads, the steps of the
+/// contradiction, or the reason why the checker could not decide.
 pub fn sentences(history: &History<Datum, Datum>, verdict: &Verdict) -> Vec<String> {
     match verdict {
         Verdict::Explained(explanations) => {

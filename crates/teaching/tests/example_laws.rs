@@ -1,4 +1,4 @@
-//! Random texts: each is either run or refused with its place, and none makes the program panic.
+//! Random texts: each is either run or refused with the error's location, and none makes the program panic.
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select};

@@ -1,4 +1,4 @@
-//! The commands of the lines after the setup, and what each line waits for.
+//! Turns the lines after the setup into commands, and waits for each line to finish.
 
 use ringside_lab::scenario::{Clock, DetailedRequest, Skew};
 use ringside_lab::words::{first_few, list, span};
@@ -14,7 +14,7 @@ use super::setup::Sizes;
 use super::statement::{Fault, Parsed, Statement};
 use super::words::Number;
 
-/// The state that the lines so far have left, as far as the cluster does not know it.
+/// Runs the action lines of a script, and holds the state that they need besides the cluster.
 pub(super) struct Actions<'script> {
     cast: &'script Cast,
     sizes: Sizes,
@@ -27,7 +27,7 @@ impl<'script> Actions<'script> {
         Self { cast, sizes, coordinators: [None; NodeId::MOST_PEOPLE] }
     }
 
-    /// Waits until the nodes that lines are about to use suspect nobody by mistake.
+    /// Waits until no node that the lines in `group` will use has an outdated view of which peers are up.
     pub(super) fn prepare(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -49,7 +49,8 @@ impl<'script> Actions<'script> {
         scheduler.wait_for_detectors(nodes)
     }
 
-    /// Gives the commands of a line. Returns what it does in sentences, unless it has an answer.
+    /// Issues the commands of a line, and returns a description of what the line does. The description is empty for a
+    /// request or a `show`, whose answer is displayed instead.
     pub(super) fn start(
         &mut self,
         scheduler: &mut Scheduler<'_>,
@@ -90,7 +91,7 @@ impl<'script> Actions<'script> {
         Ok(sentence)
     }
 
-    /// Gives the commands of a line that changes the network, a node or the ring.
+    /// Issues the commands of a line that changes the network, a node or the ring.
     fn intervene(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -138,7 +139,7 @@ impl<'script> Actions<'script> {
         Ok(sentence)
     }
 
-    /// Gives the command of a line that brings versions to replicas.
+    /// Issues the command of a `deliver` or `sync` line, which brings replicas up to date.
     fn repair(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -197,6 +198,7 @@ impl<'script> Actions<'script> {
         }
     }
 
+    /// Builds the command for a request line, after checking the replicas that the line names.
     fn request(
         &mut self,
         lab: &Lab,
@@ -271,7 +273,7 @@ impl<'script> Actions<'script> {
         })))
     }
 
-    /// Replaces any partition by one with these sides. Whoever is not listed is on the first side.
+    /// Replaces any current partition with a new partition into `sides`. Unlisted nodes and people join the first side.
     fn partition(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -301,7 +303,8 @@ impl<'script> Actions<'script> {
         if !scheduler.lab.cluster().cuts().is_empty() {
             scheduler.command(Command::Heal)?;
         }
-        // One side needs no command of its own. It is that with most nodes, because a command can't name all of them.
+        // Cutting off all other sides also isolates the last side. Leave out the side with the most nodes, because a
+        // partition command cannot name every node.
         let members =
             |group: &[NodeId]| group.iter().filter(|node| node.person().is_none()).count();
         let largest = (0..groups.len()).rev().max_by_key(|side| members(&groups[*side]));
@@ -313,7 +316,7 @@ impl<'script> Actions<'script> {
     }
 }
 
-/// Runs until the lines of a group have ended.
+/// Runs the simulation until all lines in `group` have finished.
 pub(super) fn finish(scheduler: &mut Scheduler<'_>, group: &[&Parsed]) -> Result<(), ExampleError> {
     for parsed in group {
         match &parsed.statement {
@@ -336,7 +339,7 @@ pub(super) fn finish(scheduler: &mut Scheduler<'_>, group: &[&Parsed]) -> Result
     scheduler.wait_for_messages()
 }
 
-/// Checks the R or W of one request.
+/// Checks the R or W that a single request sets for itself, and returns its value.
 fn own_quorum(lab: &Lab, line: &Line, quorum: &Number) -> Result<u16, ExampleError> {
     let n = lab.cluster().quorum().n();
     let nearest = quorum.value.clamp(1, n.into());
@@ -411,7 +414,7 @@ fn asked_nodes(lab: &Lab, key: &str, coordinator: NodeId) -> Vec<NodeId> {
     asked
 }
 
-/// Whether all running nodes and people have the same ring, in which nobody joins or leaves.
+/// Whether all running nodes and people agree on the ring, and no node is joining or leaving.
 fn is_ring_settled(lab: &Lab) -> bool {
     let cluster = lab.cluster();
     let staying = cluster
@@ -425,7 +428,7 @@ fn is_ring_settled(lab: &Lab) -> bool {
     })
 }
 
-/// Whether every running member holds only keys of which it is a replica.
+/// Whether every running member holds only the keys for which it is a replica.
 fn has_no_misplaced_keys(lab: &Lab) -> bool {
     let cluster = lab.cluster();
     let mut members = cluster.nodes().filter(|view| view.up && !view.disk.status().is_gone());

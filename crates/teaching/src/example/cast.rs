@@ -1,4 +1,4 @@
-//! The nodes, people and keys of an example. A name keeps the spelling of its first mention, and ignores case afterwards.
+//! The nodes, people and keys of an example. Names are case-insensitive, and keep the spelling of their first mention.
 
 use std::collections::BTreeMap;
 
@@ -14,19 +14,19 @@ use super::line::{Line, Token};
 use super::statement::{NewNode, Parsed, Statement};
 use super::words::RESERVED;
 
-/// The number of nodes if no line names them, and N is not greater.
+/// The number of nodes if no line lists them, unless N is greater.
 const DEFAULT_NODES: u32 = 3;
 
-/// All that an example names.
+/// The nodes, people and keys that an example mentions.
 #[derive(Debug, Default)]
 pub(super) struct Cast {
-    /// The names of the nodes, those that join last, and of the people.
+    /// The names of the nodes and the people. Nodes that join later come after the initial nodes.
     pub(super) names: Names,
     /// The number of nodes at the beginning.
     pub(super) first_nodes: u16,
-    /// The keys, by their spellings in lower case.
+    /// The first spelling of each key, indexed by the lowercase key.
     keys: BTreeMap<String, String>,
-    /// The nodes and people, by their spellings in lower case.
+    /// The ID of each node and person, indexed by the lowercase name.
     known: BTreeMap<String, NodeId>,
 }
 
@@ -160,12 +160,12 @@ impl Cast {
         Ok(())
     }
 
-    /// Returns a key as its first mention spells it.
+    /// Returns a key with the spelling of its first mention.
     pub(super) fn key(&self, key: &Token) -> String {
         self.keys[&key.text.to_lowercase()].clone()
     }
 
-    /// Finds a node among the first `nodes`.
+    /// Looks up a node by name. Only the first `nodes` nodes exist at this line.
     pub(super) fn node(
         &self,
         line: &Line,
@@ -187,7 +187,7 @@ impl Cast {
         })
     }
 
-    /// Finds a person, or a node among the first `nodes`.
+    /// Looks up a person or a node by name. Only the first `nodes` nodes exist at this line.
     pub(super) fn node_or_person(
         &self,
         line: &Line,
@@ -203,7 +203,7 @@ impl Cast {
         })
     }
 
-    /// Finds a person who makes a request somewhere in the text.
+    /// Looks up a person by name. A person exists if they make a request anywhere in the example.
     pub(super) fn person(&self, line: &Line, name: &Token) -> Result<Person, ExampleError> {
         let known =
             self.known.get(&name.text.to_lowercase()).and_then(|node| Person::of_node(*node));
@@ -226,7 +226,7 @@ fn check(line: &Line, name: &Token, longest: usize) -> Result<(), ExampleError> 
     })
 }
 
-/// Returns the error of an unknown name, with the most similar of the known ones in its place.
+/// Builds the error for an unknown name, and suggests the most similar known name.
 fn unknown(line: &Line, name: &Token, reason: String, known: &[String]) -> ExampleError {
     let known: Vec<&str> = known.iter().map(String::as_str).collect();
     match nearest(&name.text, &known).or(known.last().copied()) {

@@ -5,32 +5,32 @@ use std::fmt;
 use ringside_lab::words::{client_text, shortened};
 use ringside_language::text;
 
-/// A line that can't be understood or run.
+/// An error in a line that cannot be parsed or run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExampleError {
-    /// The number of the line, from 1.
+    /// The line number, starting at 1.
     pub line: u32,
-    /// The word at fault, or the last one if something is missing after it.
+    /// The offending word, or the last word of the line if something is missing after it.
     pub word: String,
     /// The reason, in whole sentences.
     pub reason: String,
-    /// The nearest valid line.
+    /// A valid line to suggest to the user.
     pub suggestion: Suggestion,
 }
 
-/// A valid line in place of one that is not.
+/// A valid line to suggest instead of an invalid line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Suggestion {
     /// The same line with a correction.
     Correction(String),
-    /// A line of the kind that seems to be meant.
+    /// A sample of the kind of line that the user probably meant.
     Sample(String),
-    /// No line would help, as with a text that is too long.
+    /// No suggestion would help, for example because the text is too long.
     Nothing,
 }
 
 impl ExampleError {
-    /// Returns the place and the reason, without the suggestion.
+    /// Formats the location and the reason, without the suggestion.
     pub fn finding(&self) -> String {
         let Self { line, reason, .. } = self;
         if self.word.is_empty() {
@@ -61,7 +61,7 @@ impl fmt::Display for ExampleError {
 
 impl std::error::Error for ExampleError {}
 
-/// Returns the candidate that a word is most likely a misspelling of, if any is near enough.
+/// Returns the candidate that `word` is most likely a misspelling of, or `None` if no candidate is similar enough.
 pub(super) fn nearest<'word>(word: &str, candidates: &[&'word str]) -> Option<&'word str> {
     let word = word.to_lowercase();
     let most = if word.chars().count() > 4 { 2 } else { 1 };
@@ -74,7 +74,7 @@ pub(super) fn nearest<'word>(word: &str, candidates: &[&'word str]) -> Option<&'
         .map(|(_, candidate)| candidate)
 }
 
-/// Says that a word stands for something that a Dynamo-style store does not have. Returns the reason with a valid line.
+/// If `word` names a feature that a Dynamo-style store lacks, returns an explanation and a sample of a valid line.
 pub(super) fn absent_feature(word: &str) -> Option<(&'static str, &'static str)> {
     let word = word.to_lowercase();
     let stem = word.split(['(', ':']).next().unwrap_or_default();

@@ -6,26 +6,26 @@ use ringside_language::text;
 use super::error::{ExampleError, Suggestion};
 use super::line::{check_size, normalized, without_marks};
 
-/// The most operations of a history.
+/// The maximum number of operations in a history.
 const MOST_OPERATIONS: usize = 10_000;
-/// The word of the line that gives the keys another initial value than `NIL`.
+/// The keyword of the line that gives the keys an initial value other than `NIL`.
 const INITIALLY: &str = "initially";
 
-/// A history that was typed.
+/// A history parsed from textbook notation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TextbookHistory {
-    /// The operations, each with its line. Those of one process are in their order; other orders mean nothing.
+    /// The operations, each with its line number. Only the order of operations within one process is meaningful.
     pub record: RecordedHistory,
     /// The value that all keys begin with, if a line gives one.
     pub initial: Option<Datum>,
-    /// Whether no line gives that value, but a read returns 0, which nobody writes.
+    /// Whether the initial value is assumed to be 0: no line gives a value, but a read returns a 0 that nobody wrote.
     is_zero_presumed: bool,
     /// The title, if a line gives one.
     pub title: Option<String>,
 }
 
 impl TextbookHistory {
-    /// Returns the value that all keys begin with, and a remark if it is presumed.
+    /// Returns the initial value of all keys, with a remark for the user if the value was assumed.
     pub fn beginning(&self) -> (Datum, Option<&'static str>) {
         if self.is_zero_presumed {
             return (
@@ -38,7 +38,8 @@ impl TextbookHistory {
         (self.initial.clone().unwrap_or_default(), None)
     }
 
-    /// Whether a text is meant as such a history: its first line with a colon has an operation after it.
+    /// Whether `text` looks like a textbook history: after any title and initial values, its first line starts with a
+    /// process name, a colon and an operation.
     pub fn is_one(text: &str) -> bool {
         let mut lines =
             text.lines().take(super::MOST_LINES).map(statement).filter(|line| !line.is_empty());
@@ -52,7 +53,7 @@ impl TextbookHistory {
     ///
     /// # Errors
     ///
-    /// Names the first line and word that can't be understood, or the limit that the text exceeds.
+    /// Returns an error at the first word that cannot be parsed, or if the text exceeds a size limit.
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
         check_size(&text)?;
@@ -126,12 +127,12 @@ impl TextbookHistory {
     }
 }
 
-/// The initial value, as lines such as `initially 0` and `x = y = 0` give it.
+/// The initial value of the keys, collected from lines such as `initially 0` and `x = y = 0`.
 #[derive(Default)]
 struct Starts {
-    /// The value, with the number of its line.
+    /// The value, and the number of the line that gives it.
     given: Option<(Datum, u32)>,
-    /// The keys that those lines name. If they name none, they mean all.
+    /// The keys that the lines name. An empty list means all keys.
     keys: Vec<Datum>,
 }
 
@@ -150,7 +151,7 @@ impl Starts {
         Ok(())
     }
 
-    /// Returns the value, after checking that it is meant for all keys.
+    /// Returns the initial value, after checking that it applies to every key in `history`.
     fn value(self, history: &History<Datum, Datum>) -> Result<Option<Datum>, ExampleError> {
         let Some((value, number)) = self.given else { return Ok(None) };
         let mut used = history.operations().iter().map(|operation| &operation.key);
@@ -165,13 +166,13 @@ fn one_value(number: u32, word: &str) -> ExampleError {
     error(number, word, text!("All keys must begin with the same value."), "initially 0")
 }
 
-/// Returns what a line says about initial values, if it is such a line.
+/// Returns the assignments in a line that sets initial values, or `None` for any other line.
 fn initial_values(line: &str) -> Option<&str> {
     after_word(line, INITIALLY)
         .or_else(|| (line.contains('=') && !line.contains([':', '('])).then_some(line))
 }
 
-/// Whether no read returns NIL, and one returns 0 from a key to which nobody writes it.
+/// Whether the keys appear to start at 0: no read returns NIL, and some read returns a 0 that nobody wrote to its key.
 fn begins_with_zero(history: &History<Datum, Datum>) -> bool {
     let operations = history.operations();
     let zero = Some(&Datum::Int(0));
@@ -186,17 +187,17 @@ fn begins_with_zero(history: &History<Datum, Datum>) -> bool {
             .any(|read| read.call.observed() == zero && !written.contains(&&read.key))
 }
 
-/// An operation at the beginning of a text.
+/// An operation parsed from the start of a string.
 struct Operation<'text> {
     is_write: bool,
     key: &'text str,
     value: &'text str,
-    /// The text after it.
+    /// The unparsed text after the operation.
     rest: &'text str,
 }
 
 impl<'text> Operation<'text> {
-    /// Reads `W(x)a`, `W(x)=a`, `R(x)->a`, `W(x,a)` or `W(x=a)`.
+    /// Parses `W(x)a`, `W(x)=a`, `R(x)->a`, `W(x,a)` or `W(x=a)`.
     fn read(text: &'text str) -> Option<Self> {
         let (is_write, inside) = opening(text)?;
         let (inside, after) = inside.split_once(')')?;
@@ -232,7 +233,8 @@ impl<'text> Operation<'text> {
     }
 }
 
-/// Reads the beginning of an operation up to its bracket: `W(`, `r1(` or `read(`. Returns whether it writes, and the rest.
+/// Parses the start of an operation: `W(`, `r1(` or `read(`. Returns whether the operation is a write, and the text
+/// after the bracket.
 fn opening(text: &str) -> Option<(bool, &str)> {
     let (verb, rest) = text.split_once('(')?;
     match verb.trim_end().trim_end_matches(char::is_numeric).to_lowercase().as_str() {
@@ -253,13 +255,13 @@ fn is_separator(letter: char) -> bool {
     letter.is_whitespace() || matches!(letter, ',' | ';')
 }
 
-/// Returns a line without its comment, its bullet and a full stop.
+/// Strips the bullet, the comment and any final full stop from a line.
 fn statement(line: &str) -> &str {
     let line = without_marks(line.trim_start_matches('\u{feff}'));
     line.split('#').next().unwrap_or_default().trim_end().trim_end_matches('.')
 }
 
-/// Returns the rest of a line that begins with a keyword.
+/// If `line` begins with `keyword`, returns the rest of the line.
 fn after_word<'line>(line: &'line str, keyword: &str) -> Option<&'line str> {
     let (first, rest) = line.split_once(char::is_whitespace)?;
     first.eq_ignore_ascii_case(keyword).then(|| rest.trim())

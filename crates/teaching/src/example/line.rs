@@ -1,24 +1,24 @@
-//! Splits lines into words, and strips what a slide, an email or a word processor has added.
+//! Splits lines into tokens, and strips the formatting that slides, emails and word processors add.
 
 use ringside_lab::scenario::LONGEST_EXAMPLE;
 use ringside_language::text;
 
 use super::error::{ExampleError, Suggestion};
 
-/// The most lines of a text.
+/// The maximum number of lines in an example.
 pub const MOST_LINES: usize = 2_000;
-/// The longest line, in bytes.
+/// The maximum length of a line, in bytes.
 const LONGEST_LINE: usize = 5_000;
 
-/// Bullets of slides, and the quote mark of mails.
+/// The bullets that slides use, and the `>` that quotes a line in an email.
 const MARKS: [char; 11] = [
     '>', '*', '-', '\u{2013}', '\u{2014}', '\u{2022}', '\u{25e6}', '\u{25aa}', '\u{25cf}',
     '\u{b7}', '\u{f0b7}',
 ];
 const DOUBLE_QUOTES: [char; 6] = ['"', '\u{201c}', '\u{201d}', '\u{201e}', '\u{ab}', '\u{bb}'];
-/// These begin a text only at the beginning of a word, because they are also apostrophes.
+/// Single quotes are also apostrophes, so they open a quoted string only at the start of a word.
 const SINGLE_QUOTES: [char; 4] = ['\'', '\u{2018}', '\u{2019}', '\u{201a}'];
-/// The signs, each with its spellings.
+/// Each spelling of a punctuation token, with its kind.
 const SIGNS: [(&str, Kind); 7] = [
     ("=", Kind::Equals),
     (":=", Kind::Equals),
@@ -33,7 +33,7 @@ const SIGNS: [(&str, Kind); 7] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Word,
-    /// A text in quotes or brackets. It is never a keyword.
+    /// A string in quotes or brackets, which is never treated as a keyword.
     Quoted,
     Equals,
     Comma,
@@ -41,7 +41,7 @@ pub(super) enum Kind {
     Question,
 }
 
-/// A word or a sign, with the bytes that it takes in its line.
+/// A word or a punctuation mark, with its byte range in the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Token {
     pub(super) kind: Kind,
@@ -52,13 +52,13 @@ pub(super) struct Token {
 }
 
 impl Token {
-    /// Whether it is one of some keywords, which are separated by spaces.
+    /// Whether the token is one of the space-separated `keywords`, ignoring case.
     pub(super) fn is(&self, keywords: &str) -> bool {
         self.kind == Kind::Word
             && keywords.split(' ').any(|keyword| self.text.eq_ignore_ascii_case(keyword))
     }
 
-    /// Whether it can be a name, a key or a value.
+    /// Whether the token can be a name, a key or a value.
     pub(super) const fn is_text(&self) -> bool {
         matches!(self.kind, Kind::Word | Kind::Quoted)
     }
@@ -72,7 +72,7 @@ pub(super) struct Line {
     pub(super) tokens: Vec<Token>,
 }
 
-/// Returns a text with plain line ends, and without invisible characters.
+/// Converts all line endings to `\n`, and removes invisible characters.
 pub fn normalized(text: &str) -> String {
     let plain = |letter: char| match letter {
         '\r' | '\u{b}' | '\u{c}' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some('\n'),
@@ -82,7 +82,7 @@ pub fn normalized(text: &str) -> String {
     text.replace("\r\n", "\n").chars().filter_map(plain).collect()
 }
 
-/// Refuses a text that is too long.
+/// Checks that the text is within the size limits and has no control characters.
 pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
     let mut bytes = 0;
     for (line, number) in text.lines().zip(1..) {
@@ -108,7 +108,7 @@ pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
     Ok(())
 }
 
-/// Splits a normalized text into the lines that have a statement.
+/// Tokenizes each line of a normalized text, and drops the lines that have no tokens.
 pub(super) fn lines(text: &str) -> Result<Vec<Line>, ExampleError> {
     check_size(text)?;
     let mut lines = Vec::new();
@@ -119,7 +119,7 @@ pub(super) fn lines(text: &str) -> Result<Vec<Line>, ExampleError> {
     Ok(lines)
 }
 
-/// Returns a line without the bullets, numbers and quote marks at its beginning.
+/// Strips leading bullets, list numbers and email quote marks from a line.
 pub(super) fn without_marks(mut line: &str) -> &str {
     loop {
         line = line.trim_start();
@@ -147,7 +147,7 @@ impl Line {
             line.tokens.push(Token { kind, text: inner.to_owned(), start, end: start + length });
             rest = rest[length..].trim_start();
         }
-        // A slide may end the line as a sentence.
+        // A line from a slide may end with a full stop or a semicolon, which is not part of the last word.
         if let Some(last) = line.tokens.last_mut()
             && last.kind == Kind::Word
             && last.text.ends_with(['.', ';'])
@@ -160,7 +160,8 @@ impl Line {
         Ok(line)
     }
 
-    /// Returns the kind, the text and the length of the token at the beginning of `rest`.
+    /// Scans the token at the start of `rest`, and returns its kind, its text and its length in bytes. `start` is the
+    /// offset of `rest` in the line.
     fn token<'text>(
         &self,
         start: usize,
@@ -203,7 +204,7 @@ impl Line {
             ));
         };
         let length = at + closer.len_utf8();
-        // Brackets are a part of the value.
+        // Brackets are part of the value, but quotes are not.
         let inner = if closers.len() == 1 { &rest[..length] } else { &rest[first.len_utf8()..at] };
         Ok((Kind::Quoted, inner, length))
     }
@@ -216,7 +217,7 @@ impl Line {
         }
     }
 
-    /// Returns an error at a token, with a line of the right kind.
+    /// Builds an error at `token` that suggests `sample` as a valid line.
     pub(super) fn error(
         &self,
         token: &Token,
@@ -231,7 +232,7 @@ impl Line {
         }
     }
 
-    /// Returns an error at a token, with the line in which `replacement` stands for that token.
+    /// Builds an error at `token` that suggests this line with the token replaced by `replacement`.
     pub(super) fn correct(
         &self,
         token: &Token,
@@ -259,7 +260,7 @@ fn sign(text: &str) -> Option<(&'static str, Kind)> {
     SIGNS.into_iter().find(|(sign, _)| text.starts_with(sign))
 }
 
-/// Reads a title, which is the rest of its line up to a comment.
+/// Scans a title, which extends to a comment or to the end of the line.
 fn title(rest: &str) -> (Kind, &str, usize) {
     let title = rest.split(" #").next().unwrap_or_default().trim_end();
     (Kind::Quoted, title, title.len())

@@ -9,9 +9,9 @@
 //! assert_eq!(answers_of(example.scenario).unwrap()[1].words, "v1");
 //! ```
 //!
-//! A text becomes an ordinary scenario in four steps. `line` splits it into words, and `statement` and `request` parse
-//! each line. `setup` makes the cluster from the first lines. `schedule` gives each further line its commands and its time,
-//! for which it runs the lines before it. docs/examples.md describes the format.
+//! A text becomes an ordinary scenario in four steps. `line` splits it into tokens, and `statement` and `request` parse
+//! each line. `setup` builds the cluster from the first lines. `schedule` runs the remaining lines to find their
+//! commands and start times. docs/examples.md describes the format.
 //!
 //! The parser is written by hand, because most of it consists of error messages with corrections.
 
@@ -41,36 +41,36 @@ use statement::{Parsed, Statement};
 /// The version of the format of typed examples.
 pub const FORMAT: u32 = 1;
 
-/// A typed example whose lines are understood.
+/// A typed example that has been parsed but not yet run.
 #[derive(Debug)]
 pub struct Script {
     text: String,
     lines: Vec<Parsed>,
 }
 
-/// A typed example as a scenario.
+/// A typed example that has been compiled into a scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Example {
-    /// The scenario. It contains the text.
+    /// The scenario, which includes the example's source text.
     pub scenario: Scenario,
     /// The lines after the setup.
     pub steps: Vec<Step>,
-    /// The moment at which the starting values are in place, and no line has begun.
+    /// The time at which the starting values are stored and no action has begun.
     pub begins: Instant,
 }
 
-/// A line in which something happens.
+/// An action line of an example, with its start and end times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// The number of the line, from 1.
+    /// The line number, starting at 1.
     pub line: u32,
-    /// The moment at which it begins. A `meanwhile` line shares both moments with the line before.
+    /// The time at which the action begins. A `meanwhile` line has the same start and end as the previous line.
     pub start: Instant,
-    /// The moment at which it has ended, and its messages have arrived.
+    /// The time by which the action has ended and its messages have arrived.
     pub end: Instant,
-    /// Whether its answer is hidden until the class has guessed.
+    /// Whether the answer is hidden until the class has guessed.
     pub is_question: bool,
-    /// What it does, in sentences, unless it is a request or a `show`. Those have an answer.
+    /// A description of the action. It is empty for a request or a `show`, whose answer is displayed instead.
     pub sentence: String,
 }
 
@@ -79,7 +79,7 @@ impl Script {
     ///
     /// # Errors
     ///
-    /// Names the first line and word that can't be understood, or the limit that the text exceeds.
+    /// Returns an error at the first word that cannot be parsed, or if the text exceeds a size limit.
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
         let lines =
@@ -87,30 +87,31 @@ impl Script {
         Ok(Self { lines: lines.map_err(statement::with_valid_suggestion)?, text })
     }
 
-    /// Returns the cluster and the settings that the first lines describe, without any event. `title` is used if the text
-    /// has none.
+    /// Builds a scenario with the cluster and settings that the setup lines describe, but no events. `title` is used if
+    /// the text has no title.
     ///
     /// # Errors
     ///
-    /// Names the line and the word that contradict another line.
+    /// Returns an error at the word that contradicts another line.
     pub fn setup(&self, title: &str) -> Result<Scenario, ExampleError> {
         setup::scenario(&self.lines, &Cast::of(&self.lines)?, title)
     }
 
-    /// Makes the scenario of the whole text.
+    /// Builds the complete scenario, with its setup and its events.
     ///
     /// # Errors
     ///
-    /// As [`Script::setup`] and [`Script::compile_on`].
+    /// Returns the errors of [`Script::setup`] and [`Script::compile_on`].
     pub fn compile(&self, title: &str) -> Result<Example, ExampleError> {
         self.compile_on(self.setup(title)?)
     }
 
-    /// Adds the text's lines as events to its [setup](Script::setup), in which the caller may have changed settings.
+    /// Adds the action lines as events to the [setup](Script::setup) scenario, whose settings the caller may have
+    /// changed.
     ///
     /// # Errors
     ///
-    /// Names the line that is impossible after the lines before it, such as a second crash of one node.
+    /// Returns an error at the first line that cannot be run, such as a crash of a node that is already down.
     pub fn compile_on(&self, setup: Scenario) -> Result<Example, ExampleError> {
         let cast = Cast::of(&self.lines)?;
         let names = setup.names.clone();
@@ -118,8 +119,8 @@ impl Script {
     }
 }
 
-/// Whether a text is meant as a typed example or a textbook history, even if it has mistakes: some line is a request, a
-/// `show` or a list of nodes, or the first line is that of a history.
+/// Whether `text` looks like a typed example or a textbook history, even if it has mistakes: some line is a request, a
+/// `show` or a list of nodes, or the text starts like a history.
 pub fn is_typed(text: &str) -> bool {
     let beginning: String = text.chars().take(20_000).collect();
     let beginning = normalized(&beginning);
@@ -140,7 +141,7 @@ pub fn statement_of(line: &str) -> String {
     line::Line::read(1, line).map_or_else(|_| line.trim().to_owned(), |line| line.code().to_owned())
 }
 
-/// Returns a scenario in which nothing happens, so that a link can carry a text that has no run.
+/// Wraps `text` in a scenario without events, so that a link can carry a text that cannot be run.
 pub fn carrier(text: &str, title: &str) -> Scenario {
     let example = Some(ExampleText { text: text.to_owned(), lines: Vec::new() });
     Scenario { title: title.to_owned(), example, ..Scenario::default() }

@@ -1,4 +1,4 @@
-//! The lines of requests: `Ann writes x = v1 via C, lost to A`.
+//! Parses request lines such as `Ann writes x = v1 via C, lost to A`.
 
 use ringside_lab::Operation;
 use ringside_language::text;
@@ -13,7 +13,7 @@ const DELETES: &str = "deletes delete";
 /// The words that begin a clause.
 const CLAUSES: &str = "via only from lost late reply";
 
-/// A request as it is typed.
+/// A parsed request, whose names have not been looked up yet.
 #[derive(Debug)]
 pub(super) struct Request {
     pub(super) person: Token,
@@ -22,7 +22,7 @@ pub(super) struct Request {
     pub(super) value: Option<Token>,
     pub(super) via: Option<Token>,
     pub(super) from: Vec<Token>,
-    /// Whether the messages to all other replicas are lost.
+    /// Whether the messages to all replicas that are not in `from` are lost.
     pub(super) is_only_from: bool,
     pub(super) lost_to: Vec<Token>,
     pub(super) late_to: Vec<Token>,
@@ -30,7 +30,7 @@ pub(super) struct Request {
     pub(super) quorum: Option<Number>,
 }
 
-/// Returns the operation that a verb stands for.
+/// Returns the operation that `verb` names, or `None` if it is not a known verb.
 pub(super) fn operation(verb: &Token) -> Option<Operation> {
     let verbs = [
         (WRITES, Operation::Put),
@@ -43,7 +43,7 @@ pub(super) fn operation(verb: &Token) -> Option<Operation> {
     verbs.into_iter().find(|(words, _)| verb.is(words)).map(|(_, operation)| operation)
 }
 
-/// Reads a request after its verb.
+/// Parses the part of a request that follows the verb.
 pub(super) fn parse(
     words: &mut Words<'_>,
     person: Token,
@@ -93,7 +93,7 @@ pub(super) fn parse(
     }
 }
 
-/// Reads `x`, or `x = v1` for a write.
+/// Parses `x`, or `x = v1` for a write.
 fn key_and_value(
     words: &mut Words<'_>,
     operation: Operation,
@@ -109,7 +109,7 @@ fn key_and_value(
     Ok((key, (operation == Operation::Put).then(|| words.value()).transpose()?))
 }
 
-/// Reads `2 to likes` or `milk from cart`.
+/// Parses the operands of an update: `2 to likes` or `milk from cart`.
 fn update(
     words: &mut Words<'_>,
     operation: Operation,
@@ -122,7 +122,7 @@ fn update(
     Ok((words.key()?, Some(value)))
 }
 
-/// Reads one clause. Returns `false` if the next word begins none.
+/// Parses one clause into `request`. Returns `false` if the next word does not begin a clause.
 fn clause(words: &mut Words<'_>, request: &mut Request) -> Result<bool, ExampleError> {
     let line = words.line;
     let is_read = request.operation == Operation::Get;

@@ -1,4 +1,5 @@
-//! The times of an example's lines. A line starts when the one before has ended, so the lines are run to find their times.
+//! Assigns times to an example's lines. Each line starts after the previous line has ended, so the lines are run to
+//! find their times.
 
 use ringside_lab::scenario::{Event, ExampleText, MOST_EVENTS};
 use ringside_lab::settings::Order;
@@ -17,16 +18,18 @@ use super::{Example, Step};
 
 /// The time between the end of a line and the start of the next.
 const GAP: Duration = Duration::from_us(200);
-/// The time between two looks at the failure detectors or the ring, and the longest wait for them.
+/// The interval at which `wait_until` checks its condition.
 const LOOK: Duration = Duration::from_ms(100);
+/// The time after which `wait_until` gives up.
 const PATIENCE: Duration = Duration::from_secs(120);
-/// The most journal entries of an example. Only gossip during long waits comes near it.
+/// The maximum number of journal entries in an example's run. Only gossip during long waits comes near this limit.
 const MOST_ENTRIES: u64 = 3_000_000;
 
-/// A run in which the commands of the lines are noted with their times.
+/// A run that records each command with its time and its source line.
 pub(super) struct Scheduler<'script> {
     pub(super) lab: Lab,
     events: Vec<Event>,
+    /// The source line of each event in `events`.
     lines: Vec<u32>,
     /// The line that is being run.
     current: Option<&'script Parsed>,
@@ -62,7 +65,7 @@ pub(super) fn schedule(
                 .command(Command::Preload { key: cast.key(key), value: value.text.clone() })?;
         }
     }
-    // The starting values are older than any clock lags.
+    // Wait out the largest clock lag, so that the starting values have older timestamps than any later write.
     let lag_us = lines.iter().map(|parsed| match parsed.statement {
         Statement::Clock(_, skew) if setup.store.versions.order == Order::LastWriteWins => {
             skew.0.min(0).unsigned_abs()
@@ -111,7 +114,7 @@ pub(super) fn schedule(
     Ok(Example { scenario, steps, begins })
 }
 
-/// Returns the error of a line that the cluster can't carry out, for a reason that is a clause.
+/// Builds the error for a line that the cluster cannot run. `reason` is a clause, which is turned into a sentence.
 fn failure(parsed: Option<&Parsed>, reason: &str) -> ExampleError {
     let reason = format!("{}.", capital(reason));
     match parsed {
@@ -125,7 +128,7 @@ fn failure(parsed: Option<&Parsed>, reason: &str) -> ExampleError {
 }
 
 impl Scheduler<'_> {
-    /// Gives a command now, as a part of the current line.
+    /// Issues a command now, and records it as part of the current line.
     pub(super) fn command(&mut self, command: Command) -> Result<(), ExampleError> {
         if self.events.len() == MOST_EVENTS {
             return Err(failure(
@@ -159,7 +162,7 @@ impl Scheduler<'_> {
         ))
     }
 
-    /// Runs until all messages have arrived, and all requests have ended that do not wait for a late message.
+    /// Runs until all messages have arrived and all requests have ended, except requests that wait for a late message.
     pub(super) fn wait_for_messages(&mut self) -> Result<(), ExampleError> {
         while self.is_busy()
             && let Some(due) = self.lab.cluster().next_due()
@@ -191,7 +194,7 @@ impl Scheduler<'_> {
         is_moving || self.open.iter().any(is_open)
     }
 
-    /// Runs until a condition holds, or for two minutes. Returns whether it holds.
+    /// Runs until a condition holds, for at most two minutes. Returns whether the condition holds.
     pub(super) fn wait_until(
         &mut self,
         holds: &mut dyn FnMut(&Lab) -> bool,
@@ -206,7 +209,8 @@ impl Scheduler<'_> {
         Ok(true)
     }
 
-    /// Runs until each of these nodes suspects exactly the members that it can't hear.
+    /// Runs until each of `nodes` suspects exactly the members that it cannot hear. Does nothing without hinted
+    /// handoff.
     pub(super) fn wait_for_detectors(
         &mut self,
         mut nodes: Vec<NodeId>,

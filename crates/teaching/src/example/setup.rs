@@ -13,17 +13,18 @@ use super::line::{Line, Token};
 use super::statement::{Mechanism, Parsed, Statement};
 use super::words::Number;
 
-/// The time of a message between nodes, and between a person and a node. It is that of a local network, so that a clock
-/// that is off by a few milliseconds has the effect that a slide expects.
+/// The latency of every message, between nodes or between a person and a node. The value is typical of a local network,
+/// so that a clock that is off by a few milliseconds has the effect that a slide expects.
 const LATENCY: Duration = Duration::from_us(200);
-/// The positions for each node on a ring that the text does not describe.
+/// The distance between neighbouring tokens if the example does not give their positions.
 const SPACING: u32 = 100;
 const MOST_POSITIONS: u32 = 1_000_000_000;
 
-/// N, and R and W if a line has set them. Otherwise they are a majority.
+/// The quorum sizes N, R and W.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sizes {
     n: u16,
+    /// R and W, if a line has set them. Each defaults to a majority of N.
     chosen: [Option<u16>; 2],
 }
 
@@ -41,7 +42,7 @@ impl Sizes {
         last.map_or(Ok(sizes), |parsed| sizes.check(parsed).map(|()| sizes))
     }
 
-    /// Takes the sizes of a line, in a cluster of `nodes` nodes.
+    /// Applies the sizes that a line gives, after checking them against the number of nodes.
     pub(super) fn set(
         &mut self,
         line: &Line,
@@ -84,7 +85,7 @@ impl Sizes {
     }
 }
 
-/// Returns the index of the first line that ends the setup. Quorum sizes and clocks can be a part of the setup.
+/// Returns the index of the first line after the setup. Lines that set quorum sizes or clocks do not end the setup.
 pub(super) fn first_action(lines: &[Parsed]) -> usize {
     let is_action = |parsed: &Parsed| {
         !parsed.statement.is_setup()
@@ -93,7 +94,7 @@ pub(super) fn first_action(lines: &[Parsed]) -> usize {
     lines.iter().position(is_action).unwrap_or(lines.len())
 }
 
-/// Returns the scenario without its events.
+/// Builds the scenario that the setup describes, without any events.
 pub(super) fn scenario(
     lines: &[Parsed],
     cast: &Cast,
@@ -142,7 +143,7 @@ pub(super) fn scenario(
     Ok(scenario)
 }
 
-/// Gives keys their types, and checks that all starting values and requests fit them.
+/// Records the declared type of each key, and checks that all starting values and requests suit their key's type.
 fn declare_types(
     lines: &[Parsed],
     cast: &Cast,
@@ -191,7 +192,7 @@ fn declare_types(
     Ok(())
 }
 
-/// Checks that the setup comes before the actions, and that no line of it repeats another.
+/// Checks that the setup comes before the actions, and that no setup line repeats an earlier line.
 fn check_order(lines: &[Parsed]) -> Result<(), ExampleError> {
     if let Some(late) =
         lines[first_action(lines)..].iter().find(|parsed| parsed.statement.is_setup())
@@ -229,7 +230,7 @@ fn check_order(lines: &[Parsed]) -> Result<(), ExampleError> {
     Ok(())
 }
 
-/// Switches a mechanism on, with whatever it needs.
+/// Enables a mechanism and the settings that it depends on.
 const fn switch_on(mechanism: Mechanism, scenario: &mut Scenario) {
     let store = &mut scenario.store;
     match mechanism {
@@ -250,10 +251,10 @@ const fn switch_on(mechanism: Mechanism, scenario: &mut Scenario) {
     }
 }
 
-/// The ring with one token for each node.
+/// The layout of the ring, which has one token for each node.
 struct Ring {
     tokens: PlacedTokens,
-    /// Whether the text gives the positions. Otherwise the nodes stand evenly, in their order.
+    /// Whether the example gives the positions. Otherwise the nodes are evenly spaced, in order.
     is_given: bool,
 }
 
@@ -316,7 +317,8 @@ impl Ring {
         Ok(Self { tokens: PlacedTokens { ring, at }, is_given: true })
     }
 
-    /// Places the first nodes evenly. A node that joins halves the longest arc, the last one first.
+    /// Spaces the initial nodes evenly. Each node that joins splits the longest arc in half; of equal arcs, it splits
+    /// the last.
     fn even(cast: &Cast) -> Self {
         let ring = SPACING * u32::from(cast.first_nodes);
         let mut tokens = PlacedTokens { ring, at: (0..ring).step_by(SPACING as usize).collect() };
@@ -331,7 +333,7 @@ impl Ring {
         Self { tokens, is_given: false }
     }
 
-    /// Places the key of a line `x at 14` or `x on B C D`.
+    /// Places a key on the ring, as a line such as `x at 14` or `x on B C D` asks.
     fn place(
         &self,
         parsed: &Parsed,
@@ -390,7 +392,7 @@ impl Ring {
     }
 }
 
-/// Returns the length of the arc that ends at the token at `end`.
+/// Returns the distance from the previous token to the token at position `end`.
 fn arc_before(tokens: &[u32], ring: u32, end: u32) -> u32 {
     tokens.iter().map(|other| (end + ring - other - 1) % ring + 1).min().unwrap_or(ring)
 }

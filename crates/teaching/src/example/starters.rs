@@ -1,17 +1,17 @@
-//! The examples that the editor offers as a start.
+//! The starter examples that the editor offers.
 
 use ringside_language::{Label, label};
 
 /// An example to start from.
 #[derive(Clone, Copy, Debug)]
 pub struct Starter {
-    /// Its name in a list.
+    /// The name that the editor lists.
     pub name: Label,
-    /// Its text.
+    /// The source text of the example.
     pub text: &'static str,
 }
 
-/// The starters. The editor first opens with the first one.
+/// The starter examples. The editor opens with the first example by default.
 pub const STARTERS: [Starter; 5] = [
     Starter { name: label!("A quorum read"), text: include_str!("../../starters/quorum-read.txt") },
     Starter {

@@ -11,7 +11,7 @@ use super::line::{Kind, Line, Token};
 use super::request::{self, Request};
 use super::words::{Number, Words};
 
-/// The words that begin a statement, each with a valid line.
+/// The keywords that begin a statement, each with a sample line for error messages.
 const KEYWORDS: [(&str, &str); 17] = [
     ("title", "title A quorum read"),
     ("format", "format 1"),
@@ -32,7 +32,7 @@ const KEYWORDS: [(&str, &str); 17] = [
     ("show", "show x"),
 ];
 
-/// The mechanisms, each with its name.
+/// The accepted names of the mechanisms. Some mechanisms have several names.
 const MECHANISMS: [(&str, Mechanism); 13] = [
     ("read repair", Mechanism::ReadRepair),
     ("blocking read repair", Mechanism::BlockingReadRepair),
@@ -54,9 +54,9 @@ const MECHANISMS: [(&str, Mechanism); 13] = [
 pub(super) struct Parsed {
     pub(super) line: Line,
     pub(super) statement: Statement,
-    /// Whether it starts together with the line before.
+    /// Whether the line begins with "meanwhile", and so starts together with the previous line.
     pub(super) is_meanwhile: bool,
-    /// Whether it ends with a question mark.
+    /// Whether the line ends with a question mark.
     pub(super) is_question: bool,
 }
 
@@ -82,7 +82,7 @@ pub(super) enum Statement {
     Type {
         key: Token,
         data_type: DataType,
-        /// The first members of a set, or the first number of a counter.
+        /// The initial members of a set, or the initial value of a counter.
         values: Vec<Token>,
     },
     /// N, R and W.
@@ -132,7 +132,7 @@ pub(super) enum Fault {
 }
 
 impl Statement {
-    /// Lists the starting values that it gives, each with its key.
+    /// Lists the starting values that the statement sets, as pairs of key and value.
     pub(super) fn starting_values(&self) -> Vec<(&Token, &Token)> {
         match self {
             Self::Value { key, value } => vec![(key, value)],
@@ -141,7 +141,7 @@ impl Statement {
         }
     }
 
-    /// Whether it describes the beginning, and so must come before the first action.
+    /// Whether the statement is part of the setup, and so must come before the first action.
     pub(super) const fn is_setup(&self) -> bool {
         matches!(
             self,
@@ -159,7 +159,7 @@ impl Statement {
 }
 
 impl Parsed {
-    /// Returns an error at the line's first word.
+    /// Builds an error at the line's first word.
     pub(super) fn error(
         &self,
         reason: impl Into<String>,
@@ -169,7 +169,7 @@ impl Parsed {
     }
 }
 
-/// Replaces the correction of an error by a sample, unless it is the whole cure.
+/// Checks that the corrected line in an error parses. If it does not, suggests a sample line instead.
 pub(super) fn with_valid_suggestion(mut error: ExampleError) -> ExampleError {
     if let Suggestion::Correction(corrected) = &error.suggestion {
         error.suggestion = match Line::read(error.line, corrected).and_then(parse) {
@@ -276,7 +276,7 @@ fn statement(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
     Err(unknown_statement(words, first))
 }
 
-/// Returns the error of a line whose first two words fit no statement.
+/// Builds the error for a line whose first two words match no statement.
 fn unknown_statement(words: &mut Words<'_>, first: &Token) -> ExampleError {
     let line = words.line;
     let reason = text!("This word is not known here.");
@@ -292,7 +292,7 @@ fn unknown_statement(words: &mut Words<'_>, first: &Token) -> ExampleError {
         ) {
             return line.correct(second, reason, verb);
         }
-        // "C crashes"
+        // The user may have written "C crashes" for "crash C".
         if let Some(keyword) = nearest(&second.text, &["crash", "restart", "join", "leave"]) {
             let both = Token { start: first.start, ..second.clone() };
             return line.correct(
@@ -382,7 +382,7 @@ fn after_keyword(words: &mut Words<'_>, keyword: &str) -> Result<Statement, Exam
     })
 }
 
-/// Reads `likes is a counter` or `cart is a set with milk, eggs`.
+/// Parses `likes is a counter` or `cart is a set with milk, eggs`.
 fn declaration(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
     words.sample = "cart is a set with milk, eggs";
     let key = words.key()?;
@@ -404,7 +404,7 @@ fn declaration(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
     Ok(Statement::Type { key, data_type, values })
 }
 
-/// Reads `x`, `x with clocks` or `clocks of x`.
+/// Parses the text after "show": `x`, `x with clocks` or `clocks of x`.
 fn show(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
     const CLOCKS: &str = "clocks clock timestamps";
     if words.peek(1).is_some() && words.keyword(CLOCKS).is_some() {
@@ -458,7 +458,7 @@ fn starting_value(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
     Ok(Statement::Value { key, value })
 }
 
-/// Reads the mechanisms after "with". Their words may be joined by hyphens, and the last may be a plural.
+/// Parses the mechanisms after "with". A mechanism's name may be hyphenated or plural.
 fn mechanisms(words: &mut Words<'_>) -> Result<Vec<Mechanism>, ExampleError> {
     let letters =
         |text: &str| text.to_lowercase().replace([' ', '-'], "").trim_end_matches('s').to_owned();

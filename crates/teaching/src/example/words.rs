@@ -1,4 +1,4 @@
-//! A reader of a line's words, one after the other.
+//! A cursor that reads the tokens of a line from left to right.
 
 use ringside_lab::Duration;
 use ringside_lab::scenario::Skew;
@@ -7,10 +7,10 @@ use ringside_language::text;
 use super::error::{ExampleError, absent_feature, nearest};
 use super::line::{Kind, Line, Token};
 
-/// The words that end a list of nodes, so no node can have them as its name.
+/// The space-separated words that end a list of nodes, and so cannot be node names.
 pub(super) const RESERVED: &str = "and at via through only from lost late reply to hints";
 
-/// The longest time that a line can name, in microseconds: 30 days.
+/// The maximum time that a line can specify, in microseconds: 30 days.
 const LONGEST_US: u64 = 30 * 86_400_000_000;
 
 /// A whole number with its token.
@@ -20,11 +20,11 @@ pub(super) struct Number {
     pub(super) token: Token,
 }
 
-/// The tokens of a line that are not read yet.
+/// A cursor over the tokens of a line that have not been read yet.
 pub(super) struct Words<'line> {
     pub(super) line: &'line Line,
     tokens: &'line [Token],
-    /// A valid line of the kind that is being read, for errors.
+    /// A valid line of the kind that is being parsed, which errors suggest.
     pub(super) sample: &'static str,
 }
 
@@ -33,12 +33,12 @@ impl<'line> Words<'line> {
         Self { line, tokens, sample: "Ann writes x = v1" }
     }
 
-    /// Returns the token that follows after `skipped` others.
+    /// Looks ahead by `skipped` tokens without consuming any. An argument of 0 returns the next token.
     pub(super) fn peek(&self, skipped: usize) -> Option<&'line Token> {
         self.tokens.get(skipped)
     }
 
-    /// Reads the next token if `accepts` accepts it.
+    /// Consumes the next token if it satisfies `accepts`.
     pub(super) fn take_if(&mut self, accepts: impl FnOnce(&Token) -> bool) -> Option<&'line Token> {
         let (first, rest) = self.tokens.split_first().filter(|(first, _)| accepts(first))?;
         self.tokens = rest;
@@ -49,12 +49,12 @@ impl<'line> Words<'line> {
         self.take_if(|_| true);
     }
 
-    /// Reads the next token if it is one of some keywords.
+    /// Consumes the next token if it is one of the space-separated `keywords`.
     pub(super) fn keyword(&mut self, keywords: &str) -> Option<&'line Token> {
         self.take_if(|token| token.is(keywords))
     }
 
-    /// Reads the next token if it is this sign.
+    /// Consumes the next token if it is of this kind. Returns whether it did.
     pub(super) fn sign(&mut self, kind: Kind) -> bool {
         self.take_if(|token| token.kind == kind).is_some()
     }
@@ -69,7 +69,7 @@ impl<'line> Words<'line> {
         self.peek(1).is_some_and(|token| token.kind == Kind::Equals)
     }
 
-    /// Returns an error at the next token, or at the last one if the line has ended.
+    /// Builds an error at the next token, or at the last token if the line has ended.
     pub(super) fn error(&self, reason: impl Into<String>) -> ExampleError {
         let Some(token) = self.peek(0).or(self.line.tokens.last()) else {
             unreachable!("a statement has a token");
@@ -77,7 +77,7 @@ impl<'line> Words<'line> {
         self.line.error(token, reason, self.sample)
     }
 
-    /// Reads a name, a key or a value. `missing` is the reason of the error if there is none.
+    /// Reads a name, a key or a value. `missing` is the error message to use if there is none.
     pub(super) fn text(&mut self, missing: &str) -> Result<Token, ExampleError> {
         self.take_if(Token::is_text).cloned().ok_or_else(|| self.error(missing))
     }
@@ -116,7 +116,7 @@ impl<'line> Words<'line> {
         self.text(text!("The value is missing. A value with a # needs quotes."))
     }
 
-    /// Reads one name or more, up to the next keyword or sign.
+    /// Reads one or more names, up to the next reserved word or punctuation mark.
     pub(super) fn names(&mut self) -> Result<Vec<Token>, ExampleError> {
         let mut names = Vec::new();
         while !self.is_assignment()
@@ -180,7 +180,7 @@ impl<'line> Words<'line> {
         u64::try_from(self.time()?.0).map(Duration::from_us).map_err(|_| negative)
     }
 
-    /// Returns the error of a word that is none of the `expected` ones.
+    /// Builds the error for a next token that is not one of the space-separated `expected` keywords.
     pub(super) fn unexpected(&self, expected: &str) -> ExampleError {
         if let Some(error) = self.absent_feature() {
             return error;
@@ -195,7 +195,7 @@ impl<'line> Words<'line> {
         }
     }
 
-    /// Returns an error if the rest of the line names something that this store does not have.
+    /// Returns an error if the rest of the line names a feature that this store lacks.
     pub(super) fn absent_feature(&self) -> Option<ExampleError> {
         self.tokens.iter().filter(|token| token.kind == Kind::Word).find_map(|token| {
             let (reason, sample) = absent_feature(&token.text)?;
@@ -214,7 +214,7 @@ impl<'line> Words<'line> {
         Err(self.absent_feature().unwrap_or_else(|| self.line.correct(&surplus, reason, "")))
     }
 
-    /// Returns the error of a value that goes on after its first word.
+    /// Builds the error for a value of several words that lacks quotes.
     pub(super) fn unquoted(&self, value: &Token) -> ExampleError {
         let more = self.tokens.iter().take_while(|token| !token.is(RESERVED) || token.is("and"));
         let end = more.filter(|token| token.is_text()).last().map_or(value.end, |token| token.end);

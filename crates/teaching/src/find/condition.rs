@@ -1,4 +1,4 @@
-//! Conditions as text: `backward-read`, `stale-read key=cart`, or the JSON of the story format.
+//! Parses search conditions: `backward-read`, `stale-read key=cart`, or JSON in the story format.
 
 use ringside_store::Operation;
 use serde_json::{Map, Value, json};
@@ -7,39 +7,39 @@ use thiserror::Error;
 
 use ringside_lab::story::{Any, Moment, OfNode, OfOperation};
 
-/// A text that is no condition.
+/// An error in the text of a condition.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum ConditionError {
-    /// There is no text.
+    /// No condition was given.
     #[error("a condition is missing; the conditions are {}", conditions().join(", "))]
     Empty,
-    /// There is no condition of this name.
+    /// No condition has this name.
     #[error("there is no condition {}; the conditions are {}", .0, conditions().join(", "))]
     Unknown(String),
-    /// A time is no condition.
+    /// The condition is a time, which every run reaches.
     #[error("every run reaches that time: name an event instead")]
     Time,
-    /// A part after the name is no filter.
+    /// An argument after the name is not of the form `field=value`.
     #[error("{0:?} is not a filter: write a field and its value, such as key=cart")]
     Filter(String),
-    /// A filter is impossible.
+    /// The condition has an invalid field or value.
     #[error("{name}: {reason}")]
     Impossible {
         /// The name of the condition.
         name: String,
-        /// The reason.
+        /// The explanation of the error.
         reason: String,
     },
 }
 
-/// Lists the names of the conditions, as text has them.
+/// Lists the names of the conditions, as a user types them.
 pub fn conditions() -> Vec<String> {
     let names = Moment::VARIANTS.iter().filter(|name| **name != "at");
-    // Files spell a lost write `lost_update`, which is the field's term for another anomaly.
+    // Files call a lost write `lost_update`. Users see `lost-write`, because a lost update is a different anomaly.
     names.map(|name| name.replace("lost_update", "lost_write").replace('_', "-")).collect()
 }
 
-/// Reads a condition: its name and any filters as one text or as several, or its JSON in the format of stories.
+/// Parses a condition. `texts` holds a name and its filters, in one string or several, or JSON in the story format.
 ///
 /// ```
 /// use ringside_teaching::find::parse;
@@ -51,24 +51,24 @@ pub fn conditions() -> Vec<String> {
 ///
 /// # Errors
 ///
-/// Names what is wrong, with the names or fields that there are.
+/// Returns an error for an invalid name or filter. If a name or field is unknown, the error lists the valid choices.
 pub fn parse<T: AsRef<str>>(texts: &[T]) -> Result<Moment, ConditionError> {
     let texts: Vec<&str> = texts.iter().map(AsRef::as_ref).collect();
     let moment = match texts[..] {
         [json] if json.trim_start().starts_with('{') => read(json)?,
-        // A value may have spaces if it is a text of its own.
+        // A single string is split at spaces, so a filter whose value has spaces must be a separate string.
         [all] => from_words(&all.split_whitespace().collect::<Vec<_>>())?,
         _ => from_words(&texts)?,
     };
     if matches!(moment, Moment::At(_)) { Err(ConditionError::Time) } else { Ok(moment) }
 }
 
-/// Writes a condition as JSON, which [`parse`] reads.
+/// Serializes a condition as JSON that [`parse`] accepts.
 pub fn written(condition: &Moment) -> String {
     serde_json::to_string(condition).unwrap_or_default()
 }
 
-/// Lists conditions to choose from, the most instructive first: those that no scenario meets at once.
+/// Lists the conditions that the app offers, most instructive first. Conditions that a run meets at once are left out.
 pub fn choices() -> Vec<Moment> {
     let (of, node) = (OfOperation::default, OfNode::default);
     vec![
@@ -130,7 +130,7 @@ fn from_words(words: &[&str]) -> Result<Moment, ConditionError> {
     })
 }
 
-/// Returns the name of a condition as files have it.
+/// Resolves a typed name or an alias to the condition's name in files.
 fn known(name: &str) -> Result<&'static str, ConditionError> {
     let plain = name.trim().replace('-', "_").to_lowercase();
     // The JSON of `ringside quorum` has these names for the same anomalies.

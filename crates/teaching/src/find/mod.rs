@@ -19,15 +19,15 @@ use ringside_lab::frame::LogLine;
 use ringside_lab::story::{Look, Moment, Search, Step, Story, ToldStep};
 use ringside_lab::words::capital;
 
-/// The number of seeds that are tried unless another one is given.
+/// The default number of seeds to try.
 pub const SEEDS: u32 = 1_000;
 
-/// A condition that is searched for in the runs of a scenario.
+/// A condition to search for, with the scenario whose runs are searched.
 #[derive(Clone, Debug)]
 pub struct Query {
-    /// The scenario, whose story is the condition.
+    /// The scenario to search. Its story is replaced by a single step that waits for the condition.
     told: Scenario,
-    /// The duration of the scenario itself, which its links have.
+    /// The scenario's original duration, which the links to the results use.
     duration: Duration,
     condition: Moment,
 }
@@ -46,14 +46,14 @@ pub enum Progress {
     Searching,
     /// The run met the condition.
     Found(Found),
-    /// The run is over without it.
+    /// The search ended without meeting the condition.
     Nothing,
 }
 
 /// A run that meets a condition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Found {
-    /// The seed.
+    /// The seed of the run.
     pub seed: u64,
     /// The first moment at which the condition is met.
     pub at: Instant,
@@ -63,16 +63,16 @@ pub struct Found {
     pub key: Option<String>,
     /// The event, as the event log describes it.
     pub caption: String,
-    /// The text of the link that opens the run at this moment.
+    /// The link that opens the run at this moment.
     pub link: String,
 }
 
 impl Query {
-    /// Creates a search for a condition in the runs of a scenario, up to a time or to the scenario's end.
+    /// Creates a query that searches each run of `scenario` up to `until`, or to the scenario's end.
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn new(
         scenario: &Scenario,
         condition: Moment,
@@ -93,17 +93,16 @@ impl Query {
         Ok(Self { told, duration: scenario.duration, condition })
     }
 
-    /// Creates a search in the scenario that leads to the present state of a run: with what the user has done by hand,
-    /// if anything.
+    /// Creates a query for the scenario of a running lab, including any commands that the user has given.
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn of_run(lab: &Lab, condition: Moment) -> Result<Self, ScenarioError> {
         Self::new(&scenario_of(lab), condition, None)
     }
 
-    /// The condition.
+    /// Returns the condition that is searched for.
     pub const fn condition(&self) -> &Moment {
         &self.condition
     }
@@ -112,7 +111,7 @@ impl Query {
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn begin(&self, seed: u64) -> Result<SeedSearch, ScenarioError> {
         let scenario = Scenario { seed, ..self.told.clone() };
         let nothing = || ScenarioError::new("story", "there is no condition");
@@ -120,11 +119,11 @@ impl Query {
         Ok(SeedSearch { seed, search })
     }
 
-    /// Searches a run on, but stops once about `most` journal entries are examined.
+    /// Continues the search of a run for about `most` journal entries.
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn advance(&self, run: &mut SeedSearch, most: u64) -> Result<Progress, ScenarioError> {
         if !run.search.advance(most) {
             return Ok(Progress::Searching);
@@ -133,7 +132,7 @@ impl Query {
         self.found(run.seed, step).map(Progress::Found)
     }
 
-    /// Describes the run in which the moment of the condition came.
+    /// Replays the run of `seed` up to `step`, where the condition is met, and builds the result.
     fn found(&self, seed: u64, step: &ToldStep) -> Result<Found, ScenarioError> {
         let (at, request, key) = (step.at, step.request, step.key.clone());
         let scenario = Scenario { seed, story: None, duration: self.duration, ..self.told.clone() };
@@ -152,7 +151,7 @@ impl Query {
 }
 
 impl Found {
-    /// Returns the fragment of the page's address that opens the run at this moment with its operation selected.
+    /// Returns the URL fragment that opens the run at this moment, with the operation selected.
     pub fn address(&self) -> String {
         ringside_lab::address(&self.link, self.key.as_deref(), self.request)
     }
@@ -162,7 +161,7 @@ impl Found {
 #[derive(Debug)]
 pub struct Scan {
     query: Query,
-    /// The next seed.
+    /// The seed that is being searched, or that will be searched next.
     next: u64,
     searched: u32,
     /// The number of seeds to try.
@@ -171,22 +170,22 @@ pub struct Scan {
 }
 
 impl Scan {
-    /// Creates a search through this number of seeds, from `from` on.
+    /// Creates a search through `seeds` consecutive seeds, starting at `from`.
     pub const fn new(query: Query, from: u64, seeds: u32) -> Self {
         Self { query, next: from, searched: 0, seeds, run: None }
     }
 
-    /// The number of seeds whose runs are over.
+    /// Returns the number of seeds that have been searched without a match.
     pub const fn searched(&self) -> u32 {
         self.searched
     }
 
-    /// Searches on, but stops once about `most` journal entries are examined, or a run is over. The result is
+    /// Continues the search for about `most` journal entries, or until the current run ends. Returns
     /// [`Progress::Nothing`] once no seed is left.
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn advance(&mut self, most: u64) -> Result<Progress, ScenarioError> {
         if self.searched >= self.seeds {
             return Ok(Progress::Nothing);
@@ -199,7 +198,7 @@ impl Scan {
             Progress::Searching => self.run = Some(run),
             Progress::Nothing => {
                 self.searched += 1;
-                // Seeds go round, so that any first one has as many after it.
+                // Seeds wrap around, so that a scan can start at any seed.
                 self.next = self.next.wrapping_add(1);
             }
             found @ Progress::Found(_) => return Ok(found),
@@ -209,7 +208,7 @@ impl Scan {
     }
 }
 
-/// Returns the scenario in which a run's conditions are searched: its own, with the user's commands in its schedule.
+/// Returns the scenario to search for a running lab: the lab's scenario, with the user's commands added as events.
 pub fn scenario_of(lab: &Lab) -> Scenario {
     if lab.commands().is_empty() { lab.scenario().clone() } else { lab.to_scenario() }
 }

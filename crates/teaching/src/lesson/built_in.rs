@@ -3,13 +3,13 @@
 use super::{Lesson, Text};
 use ringside_lab::ScenarioError;
 
-/// Lists the lessons. The files of a lesson's structure and of its texts have its name.
+/// Embeds the lessons. Each lesson has two files that are named after it: its structure and its English texts.
 macro_rules! lessons {
     ($($name:literal),+ $(,)?) => {
         /// The names of the built-in lessons, in the order in which they build on each other.
         pub const LESSONS: &[&str] = &[$($name),+];
 
-        /// Returns the texts of a lesson's files: its structure, and its English.
+        /// Returns the contents of a lesson's two files: its structure and its English texts.
         fn files(name: &str) -> Option<[&'static str; 2]> {
             match name {
                 $($name => Some([
@@ -27,11 +27,11 @@ lessons! {
     "linearizable", "gossip", "durability", "slo",
 }
 
-/// Reads a built-in lesson, or returns `None` if there is none of this name.
+/// Parses a built-in lesson, or returns `None` if no lesson has this name.
 ///
 /// # Errors
 ///
-/// None in practice: a test reads every lesson.
+/// Returns an error if an embedded file is invalid, which a test rules out.
 pub fn built_in(name: &str) -> Option<Result<Lesson, ScenarioError>> {
     let [structure, text] = files(name)?;
     Some(

@@ -1,4 +1,4 @@
-//! Checks of lessons: values, texts, and that the runs show what the texts explain.
+//! Validates lessons: their fields, their texts, and whether their runs show what the texts explain.
 
 use std::sync::Arc;
 
@@ -15,24 +15,24 @@ use ringside_lab::ScenarioError;
 use ringside_lab::scenario::bounds::{between, short};
 use ringside_lab::scenario::read_json;
 
-/// The most runs, and the most questions of a run.
+/// The maximum number of runs in a lesson, and of questions in a run.
 const MOST: usize = 20;
-/// The longest text, in bytes.
+/// The maximum length of a text, in bytes.
 const LONGEST: usize = 2_000;
-/// The longest name of a lesson, in bytes.
+/// The maximum length of a lesson's name, in bytes.
 const LONGEST_NAME: usize = 60;
 
-/// A flaw of a lesson that only its runs show, with the place.
+/// A problem that [`Lesson::examine`] finds in a lesson, with the path of the field at fault.
 pub type Flaw = ScenarioError;
 
-/// The findings on a lesson.
+/// The result of examining a lesson.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Report {
     /// The number of questions.
     pub questions: usize,
-    /// The real time in which the stories are told at the default pace, in milliseconds, without the questions.
+    /// The real time that the stories take at the default pace, in milliseconds, excluding the questions.
     pub stories_ms: f64,
-    /// The flaws.
+    /// The problems that were found.
     pub flaws: Vec<Flaw>,
 }
 
@@ -41,14 +41,14 @@ impl Lesson {
     ///
     /// # Errors
     ///
-    /// The line and column of invalid JSON, or the field at fault.
+    /// Returns an error with the line and column of invalid JSON, or with the path of the invalid field.
     pub fn parse(text: &str) -> Result<Self, ScenarioError> {
         let lesson: Self = ringside_lab::scenario::deserialize(&read_json(text)?)?;
         lesson.check()?;
         Ok(lesson)
     }
 
-    /// The number of questions.
+    /// Returns the number of questions in all runs.
     pub fn questions(&self) -> usize {
         self.runs.iter().map(|run| run.questions.len()).sum()
     }
@@ -89,13 +89,13 @@ impl Lesson {
             .map_err(|error| error.within("challenge"))
     }
 
-    /// Runs the whole lesson, and lists its flaws: texts that are missing or not used, questions whose run makes none of
-    /// the choices right or another one than the text explains, a challenge that its own solution does not meet, and one
-    /// that is met without doing anything.
+    /// Runs the whole lesson and reports its flaws. A flaw is a missing or unused text, a story step that the run does
+    /// not reach, a question whose run contradicts the explained answer, a challenge that its own solution fails, or a
+    /// challenge that passes without any action.
     ///
     /// # Errors
     ///
-    /// Names the field that is impossible.
+    /// Returns an error that names the invalid field.
     pub fn examine(&self) -> Result<Report, ScenarioError> {
         let mut report = Report { questions: self.questions(), ..Report::default() };
         report.flaws.extend(self.texts());
@@ -137,11 +137,11 @@ impl Lesson {
         Ok(report)
     }
 
-    /// Returns the link of a run of the challenge with these commands.
+    /// Runs the challenge with `commands`, and returns the link that a student would hand in.
     ///
     /// # Errors
     ///
-    /// Names the command that is refused, or says that the lesson has no challenge.
+    /// Returns an error if a command is refused, or if the lesson has no challenge.
     pub fn attempt(&self, commands: &[(Instant, Command)]) -> Result<String, ScenarioError> {
         let challenge =
             self.challenge.as_ref().ok_or_else(|| ScenarioError::new("", Refused::NoChallenge))?;
@@ -155,6 +155,7 @@ impl Lesson {
         Ok(format!("{}?lesson={}", lab.link(), super::challenge_mark(&self.name)))
     }
 
+    /// Checks that the challenge passes with its solution, and fails without any commands.
     fn try_challenge(&self) -> Result<Vec<Flaw>, ScenarioError> {
         let Some(Challenge { solution, .. }) = &self.challenge else { return Ok(Vec::new()) };
         let solution: Vec<(Instant, Command)> = solution
@@ -180,7 +181,7 @@ impl Lesson {
         Ok(flaws)
     }
 
-    /// Lists the texts that are missing, too long, or not used.
+    /// Returns a flaw for each text that is missing, too long or unused.
     fn texts(&self) -> Vec<Flaw> {
         let mut wanted: SortedSet<String> =
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
@@ -214,11 +215,11 @@ impl Lesson {
 }
 
 impl Text {
-    /// Parses texts from a file.
+    /// Parses a lesson's texts from the contents of a JSON file.
     ///
     /// # Errors
     ///
-    /// The line and column of invalid JSON, or the field that is no text.
+    /// Returns an error if the JSON is invalid or is not an object.
     pub fn parse(text: &str) -> Result<Self, ScenarioError> {
         ringside_lab::scenario::deserialize(&read_json(text)?)
     }

@@ -1,4 +1,4 @@
-//! Conditions on a stretch of a run.
+//! Conditions that decide a lesson's questions and challenges.
 
 use ringside_language::text;
 use ringside_store::NodeId;
@@ -12,15 +12,15 @@ use ringside_lab::promises::QuorumFacts;
 use ringside_lab::story::Moment;
 use ringside_lab::words::{joined, list, rounded};
 
-/// A condition on a stretch of a run.
+/// A condition on an interval of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Condition {
-    /// The moment comes.
+    /// The event happens during the interval.
     Happens(Moment),
-    /// The moment does not come.
+    /// The event does not happen during the interval.
     Never(Moment),
-    /// The last get that is answered returns exactly these values.
+    /// The last successful read returns exactly these values.
     Returns(Returned),
     /// At the end a node holds exactly these values of a key.
     Holds(Held),
@@ -28,7 +28,7 @@ pub enum Condition {
     Replicas {
         /// The key.
         key: String,
-        /// The nodes.
+        /// The expected replicas.
         nodes: Vec<NodeId>,
     },
     /// At the end all replicas of the key hold the same versions.
@@ -36,14 +36,14 @@ pub enum Condition {
         /// The key.
         key: String,
     },
-    /// The run has kept an invariant so far, judged by the history of a key.
+    /// The run has not violated an invariant so far, according to the history of a key.
     Keeps {
         /// The invariant.
         invariant: Invariant,
         /// The key.
         key: String,
     },
-    /// At the end a figure is within bounds.
+    /// At the end a metric is within bounds.
     Figure(Bounds),
     /// Two clocks are in this relation.
     Clocks {
@@ -51,34 +51,34 @@ pub enum Condition {
         first: String,
         /// The second clock.
         second: String,
-        /// The relation of the first to the second.
+        /// The expected relation of the first clock to the second.
         are: Relation,
     },
-    /// N, R and W have this property.
+    /// A choice of N, R and W has the given properties.
     Quorum(Choice),
-    /// All of these hold.
+    /// All of these conditions hold.
     All(Vec<Self>),
-    /// One of these holds, or several.
+    /// At least one of these conditions holds.
     Any(Vec<Self>),
-    /// This does not hold.
+    /// The inner condition does not hold.
     Not(Box<Self>),
 }
 
-/// The values that a get returns.
+/// The values that a read is expected to return.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Returned {
-    /// The key, or `None` for any.
+    /// The key of the read, or `None` for any key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The node that was asked, or `None` for any.
+    /// The coordinator of the read, or `None` for any node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub through: Option<NodeId>,
-    /// The values, in any order; none if the key has no value.
+    /// The values, in any order. The list is empty if the key has no value.
     pub values: Vec<String>,
 }
 
-/// The values that a node holds.
+/// The values that a node is expected to hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Held {
@@ -86,25 +86,25 @@ pub struct Held {
     pub key: String,
     /// The node.
     pub node: NodeId,
-    /// The values, in any order; none if it holds no value.
+    /// The values, in any order. The list is empty if the node holds no value.
     pub values: Vec<String>,
 }
 
-/// A figure and its bounds.
+/// The range that a metric is expected to be in.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Bounds {
-    /// The figure.
+    /// The metric to check.
     pub of: Figure,
-    /// The least value, or `None` for no limit.
+    /// The minimum value, or `None` for no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min: Option<f64>,
-    /// The greatest value, or `None` for no limit.
+    /// The maximum value, or `None` for no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max: Option<f64>,
 }
 
-/// A choice of N, R and W with a property.
+/// A choice of N, R and W, with the properties that it is expected to have. Properties that are `None` are not checked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Choice {
@@ -114,22 +114,22 @@ pub struct Choice {
     pub r: u16,
     /// The number of acknowledgements that a write needs.
     pub w: u16,
-    /// Whether every read meets every acknowledged write, if it matters.
+    /// Whether every read quorum overlaps every write quorum.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overlaps: Option<bool>,
-    /// The least chance that a read misses the last write, if it matters.
+    /// A lower bound on the probability that a read misses the last write.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub miss_min: Option<f64>,
-    /// The greatest chance, if it matters.
+    /// An upper bound on the probability that a read misses the last write.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub miss_max: Option<f64>,
-    /// The number of nodes that both reads and writes survive, if it matters.
+    /// The number of failed nodes that both reads and writes tolerate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub survives: Option<u16>,
 }
 
 impl Bounds {
-    /// Whether a value is within the bounds. A figure without a value is not.
+    /// Whether `value` is within the bounds. `None` never is.
     pub(super) fn contains(&self, value: Option<f64>) -> bool {
         value.is_some_and(|value| {
             self.min.is_none_or(|min| value >= min) && self.max.is_none_or(|max| value <= max)
@@ -138,7 +138,7 @@ impl Bounds {
 }
 
 impl Choice {
-    /// Whether N, R and W have the property.
+    /// Whether N, R and W have all the expected properties.
     pub(super) fn holds(&self) -> Result<bool, ScenarioError> {
         let facts = QuorumFacts::new(self.n, self.r, self.w)?;
         let survived = facts.reads_survive.min(facts.writes_survive);
@@ -154,7 +154,7 @@ impl Condition {
     ///
     /// # Errors
     ///
-    /// Names the value that is impossible.
+    /// Returns an error that names the invalid value.
     pub(super) fn check(&self) -> Result<(), ScenarioError> {
         match self {
             Self::Clocks { first, second, .. } => Clocks::parse(first, second)
@@ -169,7 +169,8 @@ impl Condition {
         }
     }
 
-    /// Lists the conditions without others inside them, in order.
+    /// Appends the leaves of the condition tree to `leaves`, in order. A leaf is any condition but `All`, `Any` and
+    /// `Not`.
     pub(super) fn leaves<'a>(&'a self, leaves: &mut Vec<&'a Self>) {
         match self {
             Self::All(all) | Self::Any(all) => all.iter().for_each(|it| it.leaves(leaves)),
@@ -178,7 +179,7 @@ impl Condition {
         }
     }
 
-    /// Whether it depends on the run, and not on arithmetic alone.
+    /// Whether the condition depends on the run, rather than on arithmetic alone.
     pub(super) fn is_about_run(&self) -> bool {
         let mut leaves = Vec::new();
         self.leaves(&mut leaves);

@@ -4,12 +4,12 @@ use ringside_store::Instant;
 
 use super::condition::Condition;
 
-/// Whether a condition holds, with the time from which on that is so.
+/// Whether a condition holds, and when that was decided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// Whether it holds.
+    /// Whether the condition holds.
     pub holds: bool,
-    /// The moment that decided it: when it happened, or else the end of the stretch.
+    /// The time of the event that decided the condition, or the end of the interval if no event did.
     pub at: Instant,
 }
 
@@ -18,7 +18,7 @@ impl Finding {
         Self { holds, at }
     }
 
-    /// Combines the findings on the conditions inside one. All must hold, or else one of them.
+    /// Combines the findings of subconditions. If `all` is true, all of them must hold; otherwise at least one must.
     fn combine(findings: &[Self], all: bool, end: Instant) -> Self {
         let decisive = findings.iter().filter(|it| it.holds != all).map(|it| it.at).min();
         match decisive {
@@ -29,7 +29,7 @@ impl Finding {
 }
 
 impl Condition {
-    /// Combines the findings on the leaves, in their order, into that on the condition.
+    /// Evaluates the condition tree. `found` yields the finding for each leaf, in order.
     pub(super) fn judge(&self, found: &mut dyn Iterator<Item = Finding>, end: Instant) -> Finding {
         match self {
             Self::All(all) | Self::Any(all) => {

@@ -1,4 +1,4 @@
-//! Figures of a run that conditions name.
+//! The metrics of a run that conditions and scores can refer to.
 
 use ringside_language::text;
 use ringside_store::Ring;
@@ -7,7 +7,7 @@ use strum::{IntoStaticStr, VariantNames};
 
 use ringside_lab::Lab;
 
-/// A figure that the instruments measure from the beginning of a run.
+/// A metric that is measured from the beginning of a run.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantNames,
 )]
@@ -18,17 +18,17 @@ pub enum Figure {
     StaleShare,
     /// The number of stale reads.
     StaleReads,
-    /// The staleness age that one read in twenty exceeds, in milliseconds.
+    /// The 95th percentile of staleness age, in milliseconds.
     AgeP95Ms,
-    /// The staleness age that one read in a hundred exceeds, in milliseconds.
+    /// The 99th percentile of staleness age, in milliseconds.
     AgeP99Ms,
     /// The median latency of reads, in milliseconds.
     ReadP50Ms,
-    /// The latency that one read in a hundred exceeds, in milliseconds.
+    /// The 99th percentile of read latency, in milliseconds.
     ReadP99Ms,
     /// The median latency of writes, in milliseconds.
     WriteP50Ms,
-    /// The latency that one write in a hundred exceeds, in milliseconds.
+    /// The 99th percentile of write latency, in milliseconds.
     WriteP99Ms,
     /// The number of operations that succeeded.
     Succeeded,
@@ -44,17 +44,17 @@ pub enum Figure {
     Conflicts,
     /// The number of reads that went back in time for their client.
     BackwardReads,
-    /// The number of pairs of key and replica that differ now.
+    /// The repair backlog: the number of pairs of key and replica in which the replica is currently stale.
     Debt,
-    /// The greatest number of hints that waited at one time.
+    /// The peak number of undelivered hints.
     HintsMost,
-    /// The number of hints that wait now.
+    /// The current number of undelivered hints.
     Hints,
     /// The number of replicas that reads have repaired.
     ReadRepairs,
-    /// The number of keys at which Merkle exchanges have repaired a replica.
+    /// The number of times that a Merkle exchange has repaired a key at a replica.
     MerkleRepairs,
-    /// The share of the ring whose replicas have changed since the question, from 0 to 1.
+    /// The share of the ring whose replicas have changed since the question was asked, from 0 to 1.
     RingMoved,
     /// The greatest share of the ring that a node holds, divided by the mean.
     RingPeak,
@@ -63,12 +63,13 @@ pub enum Figure {
 }
 
 impl Figure {
-    /// Returns the name, as files have it.
+    /// Returns the metric's name as it is spelled in lesson files.
     pub fn name(self) -> &'static str {
         self.into()
     }
 
-    /// Returns the value now, or `None` if nothing was measured. `before` is the ring at the question.
+    /// Returns the current value, or `None` if nothing was measured. `before` is the placement when the question was
+    /// asked.
     pub(super) fn value(self, lab: &Lab, before: &Placement) -> Option<f64> {
         let count = |number: u64| Some(number as f64);
         match self {
@@ -103,7 +104,7 @@ impl Figure {
         }
     }
 
-    /// Returns the unit after a value, with a space before it.
+    /// Returns the unit to append to a value, with a leading space, or an empty string if there is no unit.
     pub const fn unit(self) -> &'static str {
         match self {
             Self::AgeP95Ms
@@ -116,7 +117,7 @@ impl Figure {
         }
     }
 
-    /// Returns the figure in words, without its unit.
+    /// Describes the metric in a phrase, without its unit.
     pub fn words(self) -> &'static str {
         match self {
             Self::StaleShare => text!("the share of stale reads"),
@@ -146,7 +147,7 @@ impl Figure {
     }
 }
 
-/// The replicas of every place on the ring.
+/// A snapshot of the ring and of N, which together decide the replicas of every key.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Placement {
     ring: Option<std::sync::Arc<Ring>>,
@@ -154,7 +155,7 @@ pub(super) struct Placement {
 }
 
 impl Placement {
-    /// Returns the present placement of a run.
+    /// Takes a snapshot of the lab's current placement.
     pub(super) fn of(lab: &Lab) -> Self {
         Self {
             ring: Some(std::sync::Arc::clone(lab.cluster().ring())),
@@ -162,10 +163,10 @@ impl Placement {
         }
     }
 
-    /// Returns the share of the ring, from 0 to 1, at which another placement has other replicas.
+    /// Returns the share of the ring, from 0 to 1, whose replicas differ between this placement and `other`.
     fn moved(&self, other: &Self) -> f64 {
         let (Some(ring), Some(now)) = (&self.ring, &other.ring) else { return 0.0 };
-        // Between two neighbouring tokens of either ring nothing changes.
+        // The replicas can change only at a token of either ring, so one comparison for each arc is enough.
         let mut places: Vec<u64> =
             ring.tokens().iter().chain(now.tokens()).map(|token| token.position).collect();
         ringside_sorted::sort_few(&mut places);
@@ -181,7 +182,7 @@ impl Placement {
                 nodes
             };
             if same(ring, self.n) != same(now, other.n) {
-                // A single place is the whole ring.
+                // With a single token, the arc is the whole ring.
                 moved += if places.len() == 1 { 1 << 64 } else { u128::from(width) };
             }
         }

@@ -14,60 +14,62 @@ use ringside_lab::LinkError;
 use ringside_lab::clean_link;
 use ringside_lab::words::{capital, rounded};
 
-/// The parameter of a link that names the lesson.
+/// The URL parameter that names the lesson.
 const PARAMETER: &str = "lesson";
 
-/// The end of a lesson's mark. Earlier versions wrote a number in its place, which is not read any more.
+/// The suffix that marks a link as an attempt at a lesson's challenge. Older links have a number after the `~`, which
+/// is ignored.
 const CHALLENGE: &str = "~challenge";
 
-/// Returns the value of the parameter `lesson` in the links of a lesson's challenge.
+/// Returns the value of the `lesson` parameter for links to the challenge of the lesson `name`.
 pub fn challenge_mark(name: &str) -> String {
     format!("{name}{CHALLENGE}")
 }
 
-/// Returns the name of the lesson whose challenge a value of the parameter `lesson` marks, or `None` if it marks none.
+/// Extracts the lesson's name from a value of the `lesson` parameter, or returns `None` if the value lacks the
+/// challenge suffix.
 pub fn marked_challenge(value: &str) -> Option<&str> {
     Some(value.rsplit_once('~')?.0)
 }
 
-/// The grade of a link.
+/// The result of grading a link.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Grading {
-    /// The criteria, in order.
+    /// The verdict on each criterion, in order.
     pub judged: Vec<Judged>,
-    /// The figure that a good solution keeps low, in words, if the challenge has one.
+    /// The challenge's score as text, if it has a score. Lower values are better.
     pub score: Option<String>,
 }
 
-/// A criterion that was judged.
+/// The verdict on one criterion of a challenge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judged {
-    /// The criterion in words.
+    /// A description of the criterion.
     pub words: String,
-    /// Whether it is met.
+    /// Whether the criterion is met.
     pub met: bool,
-    /// The moment that decided it.
+    /// The time at which the verdict was decided.
     pub at: Instant,
 }
 
-/// A link that is not graded.
+/// The reason why a link cannot be graded.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Refused {
-    /// It can't be opened.
+    /// The link cannot be opened.
     #[error("{0}")]
     Link(#[from] LinkError),
-    /// It was made for another lesson.
+    /// The link was made for another lesson.
     #[error("{}", text!(
         "this link was made for the lesson \u{201c}{found}\u{201d}, not for \
          \u{201c}{wanted}\u{201d}"
     ))]
     OtherLesson {
-        /// The lesson that it names.
+        /// The lesson that the link names.
         found: String,
-        /// The lesson that is graded.
+        /// The lesson that is being graded.
         wanted: String,
     },
-    /// The challenge begins with another run since the link was made.
+    /// The challenge's scenario has changed since the link was made.
     #[error("{}", text!(
         "the challenge of \u{201c}{name}\u{201d} has changed since this link was made: solve it \
          again"
@@ -76,7 +78,7 @@ pub enum Refused {
         /// The name of the lesson.
         name: String,
     },
-    /// Its run has another scenario.
+    /// The link has a different scenario than the challenge.
     #[error("{}", text!(
         "this link has a different scenario, \u{201c}{found}\u{201d}, but the challenge uses \
          \u{201c}{wanted}\u{201d}",
@@ -84,7 +86,7 @@ pub enum Refused {
         wanted = translated(wanted)
     ))]
     OtherScenario {
-        /// The title of its scenario.
+        /// The title of the link's scenario.
         found: String,
         /// The title of the challenge's scenario.
         wanted: String,
@@ -92,12 +94,12 @@ pub enum Refused {
     /// The lesson has no challenge.
     #[error("{}", text!("this lesson has no challenge"))]
     NoChallenge,
-    /// The challenge itself is impossible.
+    /// The challenge's own scenario is invalid.
     #[error("{}", text!("the challenge of this lesson can't be run: {reason}", reason = .0))]
     Challenge(String),
 }
 
-/// Returns the name of the lesson for whose challenge a link was made, if it says so.
+/// Returns the name of the lesson whose challenge the link attempts, if the link names a lesson.
 fn lesson_of(link: &str) -> Option<&str> {
     let view = link.split_once('?')?.1;
     let mut parameters = view.split('&').filter_map(|it| it.split_once('='));
@@ -110,13 +112,13 @@ impl Grading {
         self.judged.iter().all(|it| it.met)
     }
 
-    /// The criterion that failed first, if any did.
+    /// Returns the criterion that failed earliest, if any failed.
     pub fn failed(&self) -> Option<&Judged> {
         self.judged.iter().filter(|it| !it.met).min_by_key(|it| it.at)
     }
 }
 
-/// The grading of a link, which repeats its run. It can be interrupted, so that a page stays responsive.
+/// Grades a link by replaying its run. The replay advances in slices, so that the app stays responsive.
 #[derive(Debug)]
 pub struct Grader {
     lesson: Arc<Lesson>,
@@ -126,14 +128,14 @@ pub struct Grader {
 }
 
 impl Grader {
-    /// Opens the run of a link for the criteria of a lesson's challenge.
+    /// Opens the run in `link` to grade it against the lesson's challenge.
     ///
-    /// The link must begin as the challenge does. Everything else is taken from the challenge as it is now: its texts may
-    /// have been corrected since the link was made, and so may its goals, by which the run is judged then.
+    /// The link's scenario must produce the same run as the challenge's scenario. The texts and goals come from the
+    /// current challenge, so corrections since the link was made apply to the grade.
     ///
     /// # Errors
     ///
-    /// Refuses a link that can't be opened, and one that was made for something else.
+    /// Returns an error if the link cannot be opened or was not made for this challenge.
     pub fn new(lesson: Arc<Lesson>, link: &str) -> Result<Self, Refused> {
         let challenge = lesson.challenge.as_ref().ok_or(Refused::NoChallenge)?;
         let link = clean_link(link);
@@ -159,12 +161,12 @@ impl Grader {
         Ok(Self { lesson, moment, trial })
     }
 
-    /// Runs on, but stops once about `most` journal entries are examined. Returns whether the run is over.
+    /// Continues the replay for about `most` journal entries. Returns whether the run is over.
     pub fn advance(&mut self, most: u64) -> bool {
         self.trial.advance(most)
     }
 
-    /// Returns the grade, once the run is over.
+    /// Returns the grade. Call this after [`Self::advance`] has returned `true`.
     pub fn grading(&self) -> Grading {
         let Self { lesson, moment, trial } = self;
         let Some(challenge) = &lesson.challenge else { unreachable!("only a challenge is graded") };
@@ -204,11 +206,11 @@ impl Grader {
     }
 }
 
-/// Repeats the run of a link, and judges it by the challenge of a lesson.
+/// Replays the run in `link`, and grades it against the lesson's challenge.
 ///
 /// # Errors
 ///
-/// Refuses a link that can't be opened, and one that was made for something else.
+/// Returns an error if the link cannot be opened or was not made for this challenge.
 pub fn grade(lesson: &Arc<Lesson>, link: &str) -> Result<Grading, Refused> {
     let mut grader = Grader::new(Arc::clone(lesson), link)?;
     while !grader.advance(u64::MAX) {}

@@ -47,17 +47,17 @@ use ringside_lab::story::{Look, Moment, Step, Story};
 /// The version of the lesson format that this program reads.
 pub const FORMAT: u32 = 1;
 
-/// A lesson.
+/// A lesson: a series of runs with questions, a scenario to explore, and an optional challenge.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
     /// The version of the lesson format: 1.
     pub format: u32,
-    /// The name of the lesson on the command line and in addresses.
+    /// The name of the lesson on the command line and in URLs.
     pub name: String,
-    /// The time that the lesson takes, without the challenge.
+    /// The number of minutes that the lesson takes, without the challenge.
     pub minutes: u16,
-    /// The names of the lessons that come before this one.
+    /// The names of the lessons that this lesson builds on.
     #[serde(default)]
     pub after: Vec<String>,
     /// The runs, in order.
@@ -67,21 +67,21 @@ pub struct Lesson {
     /// The challenge at the end, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub challenge: Option<Challenge>,
-    /// The texts.
+    /// The lesson's texts, by key.
     #[serde(default)]
     pub text: Text,
 }
 
-/// A run of a lesson: a scenario whose story is told, with questions.
+/// One run of a lesson: a scenario with a story and questions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Run {
     /// The name of a built-in scenario, or a whole scenario.
     pub scenario: Value,
-    /// The fields of the scenario that are changed, by their paths.
+    /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub set: Map<String, Value>,
-    /// The steps of the story, or nothing for the scenario's own story.
+    /// The steps of the story. If the list is empty, the scenario's own story is used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<LessonStep>,
     /// The questions, in the order of their steps.
@@ -89,29 +89,29 @@ pub struct Run {
     pub questions: Vec<Question>,
 }
 
-/// A step of a lesson's own story.
+/// A step of a story that the lesson defines itself.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LessonStep {
-    /// The moment of the step.
+    /// The event that triggers the step.
     pub when: Moment,
-    /// The key of the caption among the texts.
+    /// The key of the step's caption in the lesson's texts.
     pub says: String,
-    /// The view from this step on.
+    /// The view, key and nodes to show from this step on.
     #[serde(default)]
     pub look: Look,
-    /// The real time in which the run goes on to this step, as in a story.
+    /// The real time that playback takes to reach this step, as in a story.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub over: Option<Duration>,
 }
 
-/// A challenge: a run that the viewer changes by hand, with criteria that are judged on it.
+/// A challenge: a run in which the student gives commands to meet a set of criteria.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Challenge {
     /// The name of a built-in scenario, or a whole scenario.
     pub scenario: Value,
-    /// The fields of the scenario that are changed, by their paths.
+    /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub set: Map<String, Value>,
     /// The virtual time that the run must have reached.
@@ -119,15 +119,15 @@ pub struct Challenge {
     /// The moment at which the app opens the run, if the scenario has to set something up first.
     #[serde(default, skip_serializing_if = "is_default")]
     pub begins: Duration,
-    /// The names of the commands that are allowed, or nothing if all are.
+    /// The names of the allowed commands. An empty list allows all commands.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub allowed: Vec<String>,
     /// The criteria, which must all be met.
     pub goals: Vec<Goal>,
-    /// The figure that a good solution keeps low, if any.
+    /// The metric that scores a solution, if any. Lower values are better.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub score: Option<Figure>,
-    /// Commands that meet the criteria: the key for the teacher, and a proof that the challenge can be solved.
+    /// Commands that meet the criteria. They are the teacher's answer key, and prove that the challenge can be solved.
     pub solution: Vec<Event>,
 }
 
@@ -135,9 +135,9 @@ pub struct Challenge {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Goal {
-    /// The key of its words among the texts.
+    /// The key of the goal's description in the lesson's texts.
     pub id: String,
-    /// The condition.
+    /// The condition that the run must meet.
     pub when: Condition,
 }
 
@@ -146,7 +146,7 @@ impl Run {
     ///
     /// # Errors
     ///
-    /// Names the field that is impossible.
+    /// Returns an error that names the invalid field.
     pub fn scenario(&self, text: &Text) -> Result<Scenario, ScenarioError> {
         let mut scenario = source::read(&self.scenario, &self.set)?;
         let mut story = if self.steps.is_empty() {
@@ -159,7 +159,7 @@ impl Run {
             let steps = self.steps.iter().map(|step| step.told(text));
             Story { steps: steps.collect(), rules: Vec::new(), suggestion: String::new() }
         };
-        // The lesson has its own.
+        // The lesson has its own rules and suggestion, so drop the story's.
         (story.rules, story.suggestion) = (Vec::new(), String::new());
         for question in &self.questions {
             if let Some(step) = story.steps.get_mut(question.index()) {
@@ -197,23 +197,23 @@ impl Challenge {
     ///
     /// # Errors
     ///
-    /// Names the field that is impossible.
+    /// Returns an error that names the invalid field.
     pub fn scenario(&self) -> Result<Scenario, ScenarioError> {
         let mut scenario = source::read(&self.scenario, &self.set)?;
         scenario.story = None;
-        // It would tell the solution.
+        // The description would give away the solution.
         scenario.description = String::new();
         scenario.duration = scenario.duration.max(self.lasts);
         Ok(scenario)
     }
 
-    /// Whether a command may be used. What the page adds by itself always may.
+    /// Whether the challenge allows a command. Commands that the app issues by itself are always allowed.
     pub fn allows(&self, command: &Command) -> bool {
         let is_allowed = |name: &str| self.allowed.iter().any(|it| it == name);
         match command {
             Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
             Command::Plan(planned) => self.allows(&planned.command),
-            // Its own quorum and faults are more than a put or a get.
+            // A detailed request can set its own quorum and faults, so allowing `put` or `get` does not allow it.
             Command::Request(_) => self.allowed.is_empty() || is_allowed(command.name()),
             command => {
                 let operation = command.request().map(|it| it.operation.to_string());

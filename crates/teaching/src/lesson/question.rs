@@ -11,52 +11,53 @@ use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::story::{Look, Telling};
 
-/// A question. The run stands still while it is asked.
+/// A multiple-choice question. The run pauses while the question is asked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
-    /// The key of the question among the texts.
+    /// The key of the question in the lesson's texts.
     pub id: String,
-    /// The number of the step after which it is asked, from 1 on.
+    /// The number of the step after which the question is asked, starting at 1.
     pub after: u16,
-    /// The view and the key that it is about. Without them, it is asked over the view of its step; a question that
-    /// arithmetic answers is then asked without a picture.
+    /// The view and the key to show with the question. By default the step's view is shown, or no picture if arithmetic
+    /// alone answers the question.
     #[serde(default, skip_serializing_if = "Look::is_default")]
     pub look: Look,
-    /// The number of the step that shows its answer, or `None` for the first step by which the run has decided it.
+    /// The number of the step that shows the answer, or `None` for the first step by which the run has decided it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shown_by: Option<u16>,
-    /// The virtual time that the answer takes, or `None` if the next step shows it.
+    /// The virtual time to simulate to find the answer, or `None` to simulate up to the next step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within: Option<Duration>,
-    /// The choices.
+    /// The possible answers.
     pub choices: Vec<Choice>,
-    /// The choice that the explanation takes for the right one. If the run contradicts it, the lesson is flawed.
+    /// The ID of the choice that the lesson's text explains as correct. If the run contradicts it, the lesson is
+    /// flawed.
     pub explains: String,
 }
 
-/// A choice of a question.
+/// A possible answer to a question.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Choice {
-    /// The key of the choice among the texts.
+    /// The key of the choice in the lesson's texts.
     pub id: String,
     /// The condition on the run under which the choice is right.
     pub when: Condition,
-    /// The built-in scenario that refutes a wrong choice, or `None` if the run of the question does.
+    /// The built-in scenario that refutes a wrong choice, or `None` if the question's own run refutes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refuted_by: Option<String>,
 }
 
-/// The answer to a question, as the run gives it.
+/// The answer to a question, as decided by the run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
-    /// The finding on each choice, in order.
+    /// Whether each choice's condition holds, in the order of the choices.
     pub findings: Vec<Finding>,
 }
 
 impl Answer {
-    /// Returns the index of the right choice, or `None` if the run makes none of them right, or several.
+    /// Returns the index of the correct choice, or `None` unless exactly one choice is correct.
     pub fn right(&self) -> Option<usize> {
         let mut right = self.findings.iter().enumerate().filter(|(_, it)| it.holds);
         let first = right.next()?.0;
@@ -70,27 +71,27 @@ impl Question {
         self.choices.iter().any(|choice| choice.when.is_about_run())
     }
 
-    /// Whether it is asked over a picture of the run.
+    /// Whether a picture of the run is shown with the question.
     pub fn has_picture(&self) -> bool {
         self.look.lens.is_some() || self.is_about_run()
     }
 
-    /// The index of the step that shows its answer, if it names one.
+    /// Returns the index of the step that shows the answer, if the question specifies that step.
     pub fn shown_index(&self) -> Option<usize> {
         self.shown_by.map(|step| usize::from(step).saturating_sub(1))
     }
 
-    /// The index of the step after which it is asked.
+    /// Returns the index of the step after which the question is asked.
     pub const fn index(&self) -> usize {
         (self.after as usize).saturating_sub(1)
     }
 
-    /// Begins the trial that answers the question: the scenario runs on from the question's step. `telling` is the story
-    /// of the same scenario, with its moments.
+    /// Starts the trial that answers the question by simulating ahead from the question's step. `telling` is the
+    /// scenario's story, with the time of each step.
     ///
     /// # Errors
     ///
-    /// Names the field that is impossible, or the step that the run did not come to.
+    /// Returns an error if the scenario is invalid, or if the run does not reach a step that the question names.
     pub fn ask(&self, scenario: Scenario, telling: &Telling) -> Result<Trial, ScenarioError> {
         let missing = || {
             let reason = text!("the run does not reach step {step}", step = self.after);

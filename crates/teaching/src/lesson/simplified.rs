@@ -5,15 +5,15 @@ use serde::Deserialize;
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::{deserialize, read_json};
 
-/// A difference between this store and one in production.
+/// A difference between this store and a production store.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Simplified {
     /// The subject in a few words.
     pub about: String,
-    /// The way of Ringside.
+    /// How Ringside behaves.
     pub here: String,
-    /// The way of a store in production, or what it has to cope with.
+    /// How a production store behaves, or what it has to cope with.
     pub there: String,
 }
 
@@ -21,7 +21,7 @@ pub struct Simplified {
 ///
 /// # Errors
 ///
-/// None in practice: a test reads the file.
+/// Returns an error if the embedded file is invalid, which a test rules out.
 pub fn simplified() -> Result<Vec<Simplified>, ScenarioError> {
     deserialize(&read_json(include_str!("../../lessons/en/simplified.json"))?)
 }

@@ -10,29 +10,29 @@ use ringside_lab::ScenarioError;
 use ringside_lab::scenario::{read_json, set};
 use ringside_lab::{BuiltIn, Scenario};
 
-/// A scenario of a lesson.
+/// A scenario as a lesson file specifies it: a base scenario and overrides.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Source {
     /// The name of a built-in scenario, or a whole scenario.
     pub scenario: Value,
-    /// The fields that are changed, by their paths, such as `cluster.r`.
+    /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub set: Map<String, Value>,
 }
 
 impl Source {
-    /// Returns the scenario with its changes. A built-in one has its story.
+    /// Builds the scenario with the overrides applied. A built-in scenario includes its story.
     ///
     /// # Errors
     ///
-    /// Names the field that is impossible.
+    /// Returns an error that names the invalid field.
     pub fn scenario(&self) -> Result<Scenario, ScenarioError> {
         read(&self.scenario, &self.set)
     }
 }
 
-/// Reads a scenario with its changes. A built-in one has its story.
+/// Builds a scenario from a built-in name or from JSON, and applies `changes`. A built-in scenario includes its story.
 pub(super) fn read(named: &Value, changes: &Map<String, Value>) -> Result<Scenario, ScenarioError> {
     let built_in = match named {
         Value::String(name) => Some(BuiltIn::find(name).ok_or_else(|| {

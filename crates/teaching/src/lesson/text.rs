@@ -5,19 +5,20 @@ use serde_json::{Map, Value};
 
 /// The texts of a lesson in one language, by key.
 ///
-/// The keys are `title`, `goal`, `rule.1` and so on, `try`, `challenge`, and those that the steps, questions, choices and
-/// goals name. `<choice>.why` explains why a choice is right or wrong, and `note.1` and so on are the teacher's notes.
+/// The keys are `title`, `goal`, `rule.1` and so on, `try`, `challenge`, and the keys that the steps, questions,
+/// choices and goals name. `<choice>.why` explains why a choice is right or wrong, and `note.1` and so on are the
+/// teacher's notes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Text(Map<String, Value>);
 
 impl Text {
-    /// Returns a text, or the key itself if there is none. A check ensures that there is.
+    /// Returns the text for `key`, or the key itself if the text is missing. Examining a lesson reports missing texts.
     pub fn get<'a>(&'a self, key: &'a str) -> &'a str {
         self.find(key).unwrap_or(key)
     }
 
-    /// Returns a text, or `None` if there is none of this key.
+    /// Returns the text for `key`, or `None` if the text is missing.
     pub fn find(&self, key: &str) -> Option<&str> {
         self.0.get(key)?.as_str()
     }

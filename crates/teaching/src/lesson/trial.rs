@@ -18,40 +18,41 @@ use ringside_lab::story::{Moment, Seen, Watched};
 
 /// The number of journal entries that are examined at once.
 const SLICE: u64 = 2_000;
-/// The time from one look at the figures to the next.
+/// The interval at which metrics are sampled.
 const LOOK_EVERY: Duration = Duration::from_ms(1_000);
 
-/// A run that goes on from a moment, while conditions are judged. It can be interrupted, so that a page stays responsive.
+/// A run that evaluates conditions over an interval. It advances in slices, so that the app stays responsive.
 #[derive(Debug)]
 pub struct Trial {
     lab: Lab,
     conditions: Vec<Condition>,
-    /// The conditions without others inside them, in order, each with what is known of it.
+    /// The leaves of all condition trees, in order.
     leaves: Vec<Leaf>,
     watched: Watched,
     from: Instant,
     until: Instant,
-    /// The next look at the figures, if any condition names one.
+    /// The next time at which to sample the metrics, or `None` if no condition uses a metric.
     look: Option<Instant>,
+    /// The placement of replicas at `from`, or `None` until the run has reached that time.
     before: Option<Placement>,
 }
 
-/// A condition without others inside it.
+/// A condition without subconditions, and the evidence collected for it so far.
 #[derive(Debug)]
 struct Leaf {
     condition: Condition,
-    /// The moment that decided it, if that has come.
+    /// The time of the event that decided the condition, if that event has happened.
     decided: Option<Instant>,
-    /// For values that a get returned: those of the last one.
+    /// The values of the latest matching read, for a `Condition::Returns`.
     returned: Option<Vec<String>>,
 }
 
 impl Trial {
-    /// Opens a scenario for the conditions on the stretch after `from` up to `until`.
+    /// Opens a scenario to evaluate `conditions` on the interval after `from`, up to `until`.
     ///
     /// # Errors
     ///
-    /// Names the field of the scenario that is impossible.
+    /// Returns an error that names the invalid field of the scenario.
     pub fn new(
         scenario: Scenario,
         from: Instant,
@@ -61,7 +62,7 @@ impl Trial {
         Ok(Self::of(Lab::open(scenario)?, from, until, conditions))
     }
 
-    /// Takes a run at time zero.
+    /// Creates a trial from a lab that is still at time zero.
     pub(super) fn of(lab: Lab, from: Instant, until: Instant, conditions: Vec<Condition>) -> Self {
         let mut found = Vec::new();
         conditions.iter().for_each(|condition| condition.leaves(&mut found));
@@ -74,12 +75,12 @@ impl Trial {
         Self { lab, conditions, leaves, watched, from, until, look, before: None }
     }
 
-    /// The moment up to which the run goes.
+    /// Returns the time at which the trial ends.
     pub const fn until(&self) -> Instant {
         self.until
     }
 
-    /// Runs on, but stops once about `most` journal entries are examined. Returns whether the trial is over.
+    /// Continues the run for about `most` journal entries. Returns whether the trial is over.
     pub fn advance(&mut self, most: u64) -> bool {
         let stop = self.lab.written().saturating_add(most);
         loop {
@@ -115,13 +116,13 @@ impl Trial {
         Answer { findings: self.findings() }
     }
 
-    /// Returns the finding on each condition, once the trial is over.
+    /// Returns the finding for each condition. Call this after [`Self::advance`] has returned `true`.
     pub fn findings(&self) -> Vec<Finding> {
         let mut leaves = self.leaves.iter().map(|leaf| self.judge(leaf));
         self.conditions.iter().map(|condition| condition.judge(&mut leaves, self.until)).collect()
     }
 
-    /// The run of the trial.
+    /// Returns the lab in which the trial runs.
     pub const fn lab(&self) -> &Lab {
         &self.lab
     }
@@ -148,7 +149,7 @@ impl Trial {
         }
     }
 
-    /// Notes since when figures are beyond their bounds.
+    /// Samples each bounded metric, and records since when it has been out of bounds.
     fn measure(&mut self, now: Instant) {
         let (lab, Some(before)) = (&self.lab, &self.before) else { return };
         for leaf in &mut self.leaves {
@@ -194,7 +195,8 @@ impl Trial {
         Finding::new(holds, at)
     }
 
-    /// Returns the time at which the run broke an invariant, or `None` if it has kept it.
+    /// Returns the time at which the run violated an invariant, or `None` if the invariant holds. An undecided
+    /// invariant counts as violated at the end of the trial.
     fn broken(&self, invariant: Invariant, key: &str) -> Option<Instant> {
         let verdict = self.lab.verdict(key)?;
         let list = self.lab.invariants(Some(&verdict));
@@ -235,7 +237,7 @@ impl Leaf {
     }
 }
 
-/// Returns the values of a key at one of its replicas, or `None` if the node is none of them.
+/// Returns the values of a key at `node`, or `None` if the node is not a replica of the key.
 fn held(frame: &KeyFrame, node: NodeId) -> Option<Vec<String>> {
     let replica = frame.replicas.iter().find(|replica| replica.node == node)?;
     Some(replica.versions.iter().filter_map(|version| version.value.clone()).collect())
