@@ -1,6 +1,6 @@
 //! Findings: the single measurements of the oracle.
 
-/// One measurement of the oracle, for the instruments to count.
+/// One measurement by the oracle, which the meters count.
 ///
 /// All times are in microseconds of virtual time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,8 +39,8 @@ pub enum Finding {
         /// The number of pairs of key and replica.
         pairs: u32,
     },
-    /// Pairs of key and replica owe nothing any more, though the replica received nothing: the write is lost or
-    /// its value is gone, or the node is no longer a replica of the key.
+    /// Pairs of key and replica left the repair backlog although the replica received nothing: the write is lost or its
+    /// value is gone, or the node is no longer a replica of the key.
     WrittenOff {
         /// The number of pairs.
         pairs: u32,
@@ -107,16 +107,16 @@ pub enum OperationKind {
 /// The state of a run at one moment, as opposed to its events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Gauges {
-    /// Divergent pairs of key and intended replica: the repair debt.
+    /// The repair backlog: the number of divergent pairs of key and intended replica.
     pub debt: u64,
     /// Acknowledged writes that have not converged.
     pub pending: u64,
-    /// The instant at which the oldest of them was acknowledged, in microseconds of virtual time.
+    /// The time at which the oldest pending write was acknowledged, in microseconds of virtual time.
     pub oldest_pending: Option<u64>,
     /// Hints that nodes hold for others.
     pub hints: u64,
-    /// Their size in bytes.
+    /// The total size of the hints, in bytes.
     pub hint_bytes: u64,
-    /// Since when the oldest one is held, in microseconds of virtual time.
+    /// The time at which the oldest hint was stored, in microseconds of virtual time.
     pub oldest_hint: Option<u64>,
 }

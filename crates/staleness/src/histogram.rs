@@ -2,7 +2,7 @@
 //!
 //! The crate has three histograms, because none of them suits every purpose:
 //!
-//! | type | of what | why |
+//! | type | used for | why |
 //! |---|---|---|
 //! | [`Histogram`] | the totals of a run | the format of HDR histograms: any `u64`, three digits, JSON |
 //! | `Bins` | a second, or a window of the series | hundreds are held at once: 8 KB at most, and earlier counts can be subtracted |
@@ -15,27 +15,27 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The number of significant digits.
 const DIGITS: u8 = 3;
-/// Values below this power of two have a bucket each.
+/// Each value below this power of two has its own bucket.
 const SINGLE: u64 = 2_048;
-/// The number of buckets in each doubling of the value above that.
+/// The number of buckets for each doubling of the value, from `SINGLE` upwards.
 const PER_DOUBLING: u64 = SINGLE / 2;
-/// The number of buckets for all values of 64 bits.
+/// The number of buckets that cover all 64-bit values.
 const BUCKETS: u64 = bucket(u64::MAX) + 1;
 
-/// Counts of whole numbers, to three digits.
+/// A histogram of integers, precise to three significant digits.
 ///
-/// Merging two histograms gives the one that would have counted all values itself, so that counts from
-/// several runs, threads and machines lose nothing when they are joined. Quantiles can't be joined so.
+/// Merging two histograms gives the same result as recording all values in one histogram, so results from several runs,
+/// threads and machines can be combined without loss. Quantiles cannot be combined in this way.
 ///
-/// As JSON it is an array of steps through the buckets, from zero on: a positive number is the count of a
-/// bucket, and a negative number `-k` stands for `k` empty buckets. Values below 2,048 have a bucket each,
-/// and above that each doubling has 1,024 buckets of equal size.
+/// The JSON form is an array that covers the buckets in order, from zero: a positive number is the count of a bucket,
+/// and a negative number `-k` skips `k` empty buckets. Each value below 2,048 has its own bucket, and above that each
+/// doubling has 1,024 buckets of equal size.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Histogram(Hdr<u64>);
 
 impl Default for Histogram {
     fn default() -> Self {
-        // The histogram widens by itself.
+        // The histogram resizes automatically.
         Self(Hdr::new(DIGITS).expect("three digits are possible"))
     }
 }
@@ -56,13 +56,12 @@ impl Histogram {
         self.0.add(&other.0).expect("a histogram that widens by itself takes all values");
     }
 
-    /// The number of values counted.
+    /// Returns the number of recorded values.
     pub fn count(&self) -> u64 {
         self.0.len()
     }
 
-    /// Returns the smallest value, to three digits, that at least a share of all values does not exceed,
-    /// or `None` if there are no values.
+    /// Returns the quantile `share`, from 0 to 1, to three digits, or `None` if there are no values.
     pub fn quantile(&self, share: f64) -> Option<u64> {
         (!self.0.is_empty()).then(|| self.0.value_at_quantile(share))
     }
@@ -79,7 +78,7 @@ impl Histogram {
 }
 
 impl From<Hdr<u64>> for Histogram {
-    /// Converts a histogram of any number of digits: each of its values is counted to three.
+    /// Converts an HDR histogram of any precision by recording its values to three digits.
     fn from(other: Hdr<u64>) -> Self {
         if other.sigfig() == DIGITS && other.low() == 1 && other.is_auto_resize() {
             return Self(other);
@@ -137,12 +136,12 @@ impl<'de> Deserialize<'de> for Histogram {
     }
 }
 
-/// Returns the number of the bucket that holds a value.
+/// Returns the index of the bucket that holds a value.
 const fn bucket(value: u64) -> u64 {
     if value < SINGLE {
         return value;
     }
-    // The number of doublings by which the value is above those that have a bucket each.
+    // Count how many times the value must be halved to fall below `SINGLE`.
     let doublings = (u64::BITS - value.leading_zeros() - SINGLE.ilog2()) as u64;
     doublings * PER_DOUBLING + (value >> doublings)
 }

@@ -18,8 +18,8 @@ pub struct Monitor<S: StoreModel> {
 }
 
 impl<S: StoreModel> Monitor<S> {
-    /// Creates the instruments of a run that begins at time zero with an empty store. One of the two boards
-    /// has all durations of the SLO divided by `compression`, which is 1 or more.
+    /// Creates a monitor for a run that begins at time zero with an empty store. The SLO is evaluated twice: in full,
+    /// and with all its durations divided by `compression`, which is 1 or more.
     pub fn new(ring: S::Ring, limits: OracleLimits, slo: Slo, compression: f64) -> Self {
         Self { oracle: Oracle::new(ring, limits), meters: Meters::new(slo, compression) }
     }
@@ -84,7 +84,7 @@ impl<S: StoreModel> Monitor<S> {
         self.meters.board(timescale)
     }
 
-    /// Returns how often an alert of a board began or ended; see [`Meters::alert_changes`].
+    /// Returns how often an alert has begun or ended on a timescale; see [`Meters::alert_changes`].
     pub const fn alert_changes(&self, timescale: Timescale) -> u64 {
         self.meters.alert_changes(timescale)
     }
@@ -99,7 +99,7 @@ impl<S: StoreModel> Monitor<S> {
         self.meters.restart_curve();
     }
 
-    /// The SLO of the boards.
+    /// Returns the SLO that is monitored.
     pub const fn slo(&self) -> &Slo {
         self.meters.slo()
     }

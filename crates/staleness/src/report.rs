@@ -13,13 +13,13 @@ pub struct Measured {
     pub staleness: Staleness,
     /// The time that acknowledged writes took to reach all their replicas.
     pub convergence_ms: Convergence,
-    /// Siblings that reads returned and that merges left.
+    /// The conflicts that reads returned and that merges created.
     pub conflicts: Conflicts,
     /// Operations that met their quorum, and those that did not.
     pub quorums: Quorums,
     /// Replica lag when writes are acknowledged.
     pub replica_lag: ReplicaLag,
-    /// Divergent pairs of key and replica.
+    /// The repair backlog: divergent pairs of key and replica.
     pub debt: Debt,
     /// Hints that nodes hold for others.
     pub hint_queue: HintQueue,
@@ -34,13 +34,13 @@ pub struct Measured {
 pub struct Staleness {
     /// Reads that met their quorum.
     pub reads: u64,
-    /// Those that were stale.
+    /// Reads that were stale.
     pub stale: u64,
-    /// Their share, from 0 to 1, or `None` without reads.
+    /// The share of stale reads, from 0 to 1, or `None` without reads.
     pub stale_rate: Option<f64>,
-    /// Staleness age over all reads; a fresh one's is zero.
+    /// Staleness age over all reads. A fresh read has an age of zero.
     pub age_ms: Ages,
-    /// Version lag over all reads; a fresh one's is zero.
+    /// Version lag over all reads. A fresh read has a lag of zero.
     pub version_lag: Lags,
 }
 
@@ -49,11 +49,11 @@ pub struct Staleness {
 pub struct Ages {
     /// The median.
     pub p50: Option<f64>,
-    /// One in twenty is older.
+    /// The 95th percentile.
     pub p95: Option<f64>,
-    /// One in a hundred is older.
+    /// The 99th percentile.
     pub p99: Option<f64>,
-    /// The oldest.
+    /// The maximum.
     pub max: Option<f64>,
 }
 
@@ -62,9 +62,9 @@ pub struct Ages {
 pub struct Lags {
     /// The mean over all reads.
     pub mean: Option<f64>,
-    /// One in a hundred is further behind.
+    /// The 99th percentile.
     pub p99: Option<u64>,
-    /// The furthest behind.
+    /// The maximum.
     pub max: Option<u64>,
 }
 
@@ -75,34 +75,34 @@ pub struct Convergence {
     pub writes: u64,
     /// The median.
     pub p50: Option<f64>,
-    /// One in a hundred took longer.
+    /// The 99th percentile.
     pub p99: Option<f64>,
-    /// One in a thousand took longer.
+    /// The 99.9th percentile.
     #[serde(rename = "p99.9")]
     pub p99_9: Option<f64>,
-    /// The slowest.
+    /// The maximum.
     pub max: Option<f64>,
     /// Acknowledged writes that have not converged yet.
     pub pending: u64,
-    /// The time since the oldest of them was acknowledged.
+    /// The time since the oldest pending write was acknowledged.
     pub oldest_pending: Option<f64>,
-    /// Acknowledged writes that are gone from every node, also those that had converged: merged away, or lost with their
-    /// disks.
+    /// Acknowledged writes that are gone from every node, because they were merged away or their disks were lost. This
+    /// includes writes that had converged.
     pub lost: u64,
-    /// Those of the lost writes that had converged.
+    /// Lost writes that had converged before they were lost.
     pub lost_later: u64,
-    /// Writes given up before they converged, because too many were pending.
+    /// Writes that the oracle stopped tracking before they converged, because too many were pending.
     pub given_up: u64,
 }
 
-/// Siblings that reads returned and that merges left.
+/// The conflicts that reads returned and that merges created.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Conflicts {
     /// Reads that returned two siblings or more.
     pub reads: u64,
-    /// Merges at replicas that left more siblings than there were.
+    /// Merges at replicas that increased the number of siblings.
     pub merges: u64,
-    /// The surviving branches of them all.
+    /// The total number of siblings in these reads and merges.
     pub conflict_versions_total: u64,
 }
 
@@ -111,9 +111,9 @@ pub struct Conflicts {
 pub struct Quorums {
     /// Reads and writes that met their quorum.
     pub met: u64,
-    /// Reads that did not, were refused, or were not answered in time.
+    /// Reads that missed their quorum, were refused, or timed out.
     pub failed_reads: u64,
-    /// Writes that did not, were refused, or were not answered in time.
+    /// Writes that missed their quorum, were refused, or timed out.
     pub failed_writes: u64,
 }
 
@@ -127,36 +127,36 @@ pub struct ReplicaLag {
     pub writes: Vec<u64>,
 }
 
-/// Repair debt: divergent pairs of key and intended replica.
+/// The repair backlog: divergent pairs of key and intended replica.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Debt {
-    /// The pairs now.
+    /// The current number of divergent pairs.
     pub pairs: u64,
-    /// The most pairs at any time.
+    /// The peak number of divergent pairs.
     pub most: u64,
-    /// The number of pairs that began to diverge since the run began.
+    /// The number of pairs that have entered the backlog since the run began.
     pub accrued: u64,
-    /// The number of pairs whose replica received what it lacked since the run began.
+    /// The number of pairs that have been repaired since the run began.
     pub paid: u64,
-    /// The number of pairs that stopped diverging otherwise: the write is lost or its value is gone, or the node
+    /// The number of pairs that left the backlog without a repair: the write is lost or its value is gone, or the node
     /// is no longer a replica of the key.
     pub written_off: u64,
-    /// The rate at which pairs accrue, over the last minute.
+    /// The rate at which pairs entered the backlog over the last minute.
     pub accrual_per_s: f64,
-    /// The rate at which pairs are paid, over the last minute.
+    /// The rate at which pairs were repaired over the last minute.
     pub payoff_per_s: f64,
 }
 
 /// Hints that nodes hold for others.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct HintQueue {
-    /// The hints held now.
+    /// The current number of hints.
     pub held: u64,
-    /// Their size in bytes.
+    /// The total size of the hints, in bytes.
     pub bytes: u64,
-    /// The age of the oldest one.
+    /// The age of the oldest hint.
     pub oldest_ms: Option<f64>,
-    /// The most hints held at any time.
+    /// The peak number of hints.
     pub most: u64,
 }
 
@@ -167,18 +167,18 @@ pub struct Repairs {
     pub read_repairs: u64,
     /// Differing keys that Merkle exchanges found.
     pub merkle_found: u64,
-    /// Keys at which Merkle exchanges brought a replica versions that it lacked.
+    /// The number of times that a Merkle exchange gave a replica missing versions of a key.
     pub merkle_fixed: u64,
 }
 
 /// Violations of session guarantees (Terry et al., 1994).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sessions {
-    /// Reads that lacked what their client had read before.
+    /// Reads that missed a version that their client had read before.
     pub monotonic_reads: u64,
-    /// Reads that lacked what their client had written before.
+    /// Reads that missed an earlier write of their own client.
     pub read_your_writes: u64,
-    /// The same by client, for the clients with a violation, most violations first.
+    /// The counts for each client that has a violation, sorted by descending number of violations.
     pub clients: Vec<ClientSessions>,
 }
 
@@ -187,9 +187,9 @@ pub struct Sessions {
 pub struct ClientSessions {
     /// The client's number.
     pub client: u64,
-    /// Reads that lacked what it had read before.
+    /// Reads that missed a version that the client had read before.
     pub monotonic_reads: u64,
-    /// Reads that lacked what it had written before.
+    /// Reads that missed an earlier write of the client.
     pub read_your_writes: u64,
 }
 
@@ -202,31 +202,31 @@ pub struct Window {
     pub to_ms: f64,
     /// Reads that met their quorum.
     pub reads: u64,
-    /// Those that were stale.
+    /// Reads that were stale.
     pub stale: u64,
-    /// Staleness age over its reads.
+    /// Staleness age over the window's reads.
     pub age_ms: Ages,
-    /// Writes that converged in it.
+    /// Writes that converged during the window.
     pub converged: u64,
-    /// The time that they took: median, 99% and 99.9%.
+    /// The time that these writes took to converge: p50, p99 and p99.9.
     pub convergence_ms: [Option<f64>; 3],
-    /// Acknowledged writes that had not converged when it ended.
+    /// Acknowledged writes that had not converged at the end of the window.
     pub pending: u64,
-    /// The age of the oldest of them when it ended.
+    /// The age of the oldest pending write at the end of the window.
     pub oldest_pending_ms: Option<f64>,
     /// Reads that returned siblings.
     pub conflicts: u64,
-    /// Merges that left more siblings than there were.
+    /// Merges that increased the number of siblings.
     pub conflict_merges: u64,
-    /// Divergent pairs when it ended.
+    /// The size of the repair backlog at the end of the window.
     pub debt: u64,
-    /// Pairs that began to diverge in it.
+    /// Pairs of key and replica that entered the backlog during the window.
     pub accrued: u64,
-    /// Pairs that stopped diverging in it.
+    /// Pairs of key and replica that were repaired during the window.
     pub paid: u64,
-    /// Hints held when it ended.
+    /// The number of hints at the end of the window.
     pub hints: u64,
-    /// Their size in bytes when it ended.
+    /// The total size of the hints at the end of the window, in bytes.
     pub hint_bytes: u64,
     /// Reads and writes that met no quorum.
     pub failed: u64,
@@ -241,14 +241,14 @@ pub struct Window {
 /// One point of the measured staleness curve: the reads that began within a range of times after a commit.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CurvePoint {
-    /// The least time after the newest write's commit.
+    /// The start of the range, measured from the newest write's commit.
     pub from_ms: f64,
-    /// The end of the times after the commit, exclusive.
+    /// The end of the range, exclusive.
     pub to_ms: f64,
-    /// The mean of the times of its reads.
+    /// The mean time from the commit to the start of a read.
     pub mean_ms: f64,
     /// The number of reads.
     pub reads: u64,
-    /// The share of fresh reads, with its interval.
+    /// The share of fresh reads, with its confidence interval.
     pub fresh: Share,
 }

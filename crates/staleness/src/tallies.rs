@@ -1,15 +1,14 @@
-//! The counts of a run, in a form that adds up over runs.
+//! The counts of a run, in a form that can be summed over runs.
 
 use serde::{Deserialize, Serialize};
 
 use crate::histogram::Histogram;
 use crate::pbs::Share;
 
-/// The counts of the instruments over a whole run, or over several runs together.
+/// The counts and histograms of a whole run, or of several runs together.
 ///
-/// [`crate::Measured`] has quantiles and shares, which can't be joined. This has the counts and
-/// histograms behind them: those of two runs add up to those of both. Times are in microseconds of
-/// virtual time.
+/// [`crate::Measured`] has quantiles and shares, which cannot be combined across runs. This type has the underlying
+/// counts and histograms, which can be merged. Times are in microseconds of virtual time.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Tallies {
@@ -19,43 +18,43 @@ pub struct Tallies {
     pub writes: OperationTally,
     /// Reads that were stale.
     pub stale: u64,
-    /// Staleness age of all reads that met their quorum; a fresh one's is zero.
+    /// Staleness age of all reads that met their quorum. A fresh read has an age of zero.
     pub age_us: Histogram,
-    /// Version lag of all reads that met their quorum; a fresh one's is zero.
+    /// Version lag of all reads that met their quorum. A fresh read has a lag of zero.
     pub lag: Histogram,
     /// The time that acknowledged writes took to reach all their replicas.
     pub convergence_us: Histogram,
     /// Acknowledged writes that had not converged at the end.
     pub pending: u64,
-    /// Acknowledged writes that were dropped: all their replicas agree, without them.
+    /// Acknowledged writes that are gone from every node, because they were merged away or their disks were lost.
     pub lost: u64,
-    /// Writes given up before they converged, because too many were pending.
+    /// Writes that the oracle stopped tracking before they converged, because too many were pending.
     pub given_up: u64,
     /// Reads that returned two siblings or more.
     pub conflicts: u64,
-    /// Merges at replicas that left more siblings than there were.
+    /// Merges at replicas that increased the number of siblings.
     pub conflict_merges: u64,
-    /// The surviving branches of them all.
+    /// The total number of siblings in conflicting reads and merges.
     pub conflict_versions: u64,
-    /// Divergent pairs of key and intended replica at the end.
+    /// The size of the repair backlog at the end, in divergent pairs of key and intended replica.
     pub debt: u64,
     /// Hints held at the end.
     pub hints: u64,
-    /// Reads that lacked what their client had read before.
+    /// Reads that missed a version that their client had read before.
     pub monotonic_reads: u64,
-    /// Reads that lacked what their client had written before.
+    /// Reads that missed an earlier write of their own client.
     pub read_your_writes: u64,
 }
 
-/// The operations of one kind.
+/// The counts and latencies of one kind of operation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OperationTally {
     /// Operations that met their quorum.
     pub ok: u64,
-    /// Operations that did not, were refused, or were not answered in time.
+    /// Operations that missed their quorum, were refused, or timed out.
     pub failed: u64,
-    /// The latency of those that met it.
+    /// The latency of the operations that met their quorum.
     pub latency_us: Histogram,
 }
 
@@ -78,7 +77,7 @@ impl OperationTally {
 impl Tallies {
     /// Adds the counts of another run.
     pub fn merge(&mut self, other: &Self) {
-        // Each field is named, so that a new one can't be forgotten.
+        // Destructure every field, so that the compiler reports a new field that is not merged.
         let Self {
             reads,
             writes,
@@ -126,7 +125,7 @@ impl Tallies {
     }
 }
 
-/// Adds up without a wrap: a file may claim any count.
+/// Adds with saturation, because a file may contain any count.
 fn add(sum: &mut u64, more: u64) {
     *sum = sum.saturating_add(more);
 }

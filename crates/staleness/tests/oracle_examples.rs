@@ -161,7 +161,7 @@ fn a_wiped_replica_misses_all_writes() {
     assert_eq!(scenario.found(), [Finding::Accrued { pairs: 1 }]);
     let read = scenario.read(1_000, 2, &nothing());
     assert_eq!((read.lag, read.age_us, read.branches), (3, 990, 0));
-    // All three had converged before: the wipe makes debt, and no write pending again.
+    // All three had converged before, so the wipe adds to the backlog but makes no write pending again.
     assert_eq!(scenario.oracle.gauges().pending, 0);
 }
 
@@ -259,7 +259,7 @@ fn a_write_that_a_fallback_holds_is_late_and_not_lost() {
     scenario.oracle.hinted(1_020, D, &KEY, &nothing());
     assert_eq!(scenario.oracle.gauges().pending, 0);
 
-    // The same if the fallback has it as a copy of its own.
+    // The result is the same if the fallback stores the version as its own data.
     let mut scenario = Scenario::new();
     scenario.write(10, 1, &v[0], &[A, B, C]);
     scenario.hold(15, D, &v[1]);
@@ -372,7 +372,7 @@ fn the_oldest_of_too_many_concurrent_writes_is_given_up() {
     let gauges = scenario.oracle.gauges();
     assert_eq!((gauges.pending, gauges.oldest_pending, gauges.debt), (64, Some(36), 2));
     assert_eq!(scenario.oracle.given_up(), 36);
-    // A replica that has the writes of the frontier adds no debt.
+    // A replica that has the writes of the frontier adds nothing to the backlog.
     let newest = (36..100).fold(nothing(), |all, write| all.merged(&Versions::of(write, [])));
     for node in [A, B, C] {
         scenario.hold(200, node, &newest);

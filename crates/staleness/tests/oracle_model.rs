@@ -118,7 +118,7 @@ fn compare_deep(late: &[u8], reads: &[(u16, u8, u8)]) -> Result<(), TestCaseErro
     order.sort_by_key(|write| write + usize::from(late[*write]));
     let mut oracle = Oracle::<Toy>::new(first_ring(), OracleLimits::default());
     let mut open: Vec<(usize, u32, usize)> = Vec::new();
-    // The place from which on clients knew each version.
+    // The position in the order from which clients knew each version.
     let mut known: BTreeMap<usize, usize> = BTreeMap::new();
     for (at, write) in order.iter().enumerate() {
         let starting =

@@ -138,7 +138,7 @@ fn more_than_ten_bad_minutes_in_a_row_page() {
     assert_eq!(run.standing(AGE).state, Severity::Page);
     assert!(run.alert(AGE, Severity::Warning).is_some_and(|it| it.until_ms.is_none()), "it stays");
 
-    // A minute that is fine ends the page, and the warning stays.
+    // A minute that is fine ends the paging alert, and the warning stays.
     let page = run.with_findings(60, &[fresh()]);
     assert_eq!(page.standing(AGE).state, Severity::Warning);
     let alert = page.alert(AGE, Severity::Page).expect("a page that ended");
@@ -309,7 +309,7 @@ fn rules_run_sixty_times_as_fast_on_the_compressed_board() {
 
 #[test]
 fn at_most_a_hundred_alerts_are_kept() {
-    // The page on ages begins and ends once in 13 s.
+    // The paging alert on ages begins and ends once in 13 s.
     let mut run = Run::new();
     for _ in 0..120 {
         run = run.with_findings(11, &[stale_by(600)]).with_findings(2, &[fresh()]);

@@ -1,4 +1,4 @@
-//! The writes that each writer of a key had seen, according to what its client received.
+//! Tracks which writes each writer of a key had seen, according to what its client received.
 //!
 //! The store keeps clocks for the same purpose, but they are what is being tested: plain version vectors claim more than a
 //! writer had seen, and truncated clocks claim less. So the oracle keeps its own graph, with an edge from each write to
@@ -20,26 +20,27 @@ use smallvec::SmallVec;
 
 use super::StoreModel;
 
-/// The most vertices of a key. Beyond that, the oldest write is forgotten although it is open.
+/// The maximum number of vertices for a key. Beyond this limit, the oldest write is forgotten even if it is open.
 const VERTICES_MAX: usize = 1_000_000;
 
-/// The numbers of vertices, in ascending order.
+/// A list of vertex IDs. Vertices are numbered in the order in which they are added.
 type Numbers = SmallVec<[u64; 2]>;
 
-/// The graph of the writes of one key.
+/// The causal graph of the writes to one key.
 #[derive(Clone, Debug)]
 pub(super) struct Causality<S: StoreModel> {
     vertices: VecDeque<Vertex>,
-    /// The number of the first vertex.
+    /// The ID of the first vertex in `vertices`.
     first: u64,
-    /// The value of `first` when the two maps were last cleaned.
+    /// The value of `first` when forgotten vertices were last removed from the two maps.
     cleaned: u64,
+    /// The vertex ID of each write, by its announced name.
     names: SortedMap<S::Announced, u64>,
     /// The vertices that each client has received.
     received: SortedMap<S::Client, Numbers>,
 }
 
-/// A write, or a summary of all that a client had received.
+/// A write, or a summary of all the writes that a client had received.
 #[derive(Clone, Debug)]
 struct Vertex {
     /// The request of the write, or `None` for a summary.
@@ -48,16 +49,16 @@ struct Vertex {
     is_open: bool,
 }
 
-/// The writes that some versions are, or that their writers had seen.
+/// The causal past of a set of versions: their own writes, and the writes that their writers had seen.
 #[derive(Debug)]
 pub(super) struct Past {
-    /// The number of the oldest vertex that was looked at.
+    /// The ID of the oldest vertex that the search covered.
     first: u64,
     is_seen: Vec<bool>,
 }
 
 impl Past {
-    /// Whether the write with a number is among them, or `None` if it is older than all that were looked at.
+    /// Whether the write with this vertex ID is in the past, or `None` if the search did not cover the write.
     pub(super) fn has(&self, number: u64) -> Option<bool> {
         self.is_seen.get(number.checked_sub(self.first)? as usize).copied()
     }
@@ -78,7 +79,8 @@ impl<S: StoreModel> Causality<S> {
     pub(super) fn begin(&mut self, request: u64, client: S::Client) {
         let mut parents = Numbers::new();
         if let Some(received) = self.received.get_mut(&client) {
-            // A client whose writes fail would otherwise copy an ever longer list into each of them.
+            // Replace a long list by one summary vertex. Otherwise a client whose writes fail would copy an ever longer
+            // list into each write.
             if received.len() > received.inline_size() {
                 let summary = self.first + self.vertices.len() as u64;
                 let parents = std::mem::replace(received, Numbers::from_slice(&[summary]));
@@ -90,7 +92,7 @@ impl<S: StoreModel> Causality<S> {
         self.forget();
     }
 
-    /// Records that a write is based on these versions alone, whatever else its client has received.
+    /// Records that a write is based only on `versions`, regardless of what else its client has received.
     pub(super) fn base(&mut self, request: u64, versions: &S::Copy) {
         let parents = self.numbers(versions).collect();
         if let Some(index) = self.index_of(request) {
@@ -111,7 +113,7 @@ impl<S: StoreModel> Causality<S> {
         self.add_received(client, &numbers);
     }
 
-    /// Records that a client was told of the writes that `is_told` accepts.
+    /// Records that a client has learned, without a read, of the writes that satisfy `is_told`.
     pub(super) fn tell(&mut self, client: S::Client, is_told: &dyn Fn(S::Announced) -> bool) {
         let told = self.names.iter().filter(|(name, _)| is_told(**name));
         let numbers = told.map(|(_, number)| *number).collect();
@@ -126,7 +128,7 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Closes an acknowledged write, about which nothing will be asked any more.
+    /// Closes an acknowledged write that the oracle no longer needs to query.
     pub(super) fn close(&mut self, write: S::Write) {
         if let Some(number) = self.number(write) {
             self.vertices[(number - self.first) as usize].is_open = false;
@@ -134,13 +136,13 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Returns the number of a write, or `None` if it is forgotten.
+    /// Returns the vertex ID of a write, or `None` if the write is forgotten.
     pub(super) fn number(&self, write: S::Write) -> Option<u64> {
         self.names.get(&S::announced(write)).copied().filter(|number| *number >= self.first)
     }
 
-    /// Returns the past of some versions, back to the write with the number `first`, which must not be forgotten. The time
-    /// grows with the number of writes since then.
+    /// Returns the causal past of `versions`, back to the vertex `first`, which must not be forgotten. The cost is
+    /// linear in the number of writes since that vertex.
     pub(super) fn past(&self, versions: &S::Copy, first: u64) -> Past {
         let skipped = (first - self.first) as usize;
         let mut is_seen = vec![false; self.vertices.len() - skipped];
@@ -189,7 +191,7 @@ impl<S: StoreModel> Causality<S> {
             self.vertices.pop_front();
             self.first += 1;
         }
-        // The maps are cleaned so seldom that this takes a constant time for each vertex.
+        // Clean the maps only occasionally, so that the amortized cost for each vertex is constant.
         let first = self.first;
         if 2 * (first - self.cleaned) > (self.names.len() + self.received.len()) as u64 {
             self.cleaned = first;

@@ -4,7 +4,7 @@ use super::StoreModel;
 use super::store_model::is_empty;
 use super::write_history::NEVER;
 
-/// The most writes that a frontier holds.
+/// The maximum number of writes in a frontier.
 const WRITES_MAX: usize = 64;
 
 /// The acknowledged writes of a key that no other acknowledged write follows. Each of its intended
@@ -18,7 +18,7 @@ pub(super) struct Frontier<S: StoreModel> {
 struct FrontierWrite<S: StoreModel> {
     write: S::Write,
     request: u64,
-    /// A copy with this version alone, which shows what it follows.
+    /// A version set with only this write's version, which shows which writes it follows.
     copy: S::Copy,
     vanishes: u64,
 }
@@ -28,8 +28,8 @@ impl<S: StoreModel> Frontier<S> {
         Self { writes: Vec::new() }
     }
 
-    /// Adds an acknowledged write, unless the frontier already has writes that follow it, and returns the
-    /// earliest instant at which it or one of those vanishes. Drops the oldest write of a full frontier.
+    /// Adds an acknowledged write, unless a write in the frontier already follows it. Returns the earliest time at
+    /// which the write, or a write that follows it, vanishes. If the frontier is full, its oldest write is dropped.
     pub(super) fn add(
         &mut self,
         request: u64,
@@ -49,7 +49,7 @@ impl<S: StoreModel> Frontier<S> {
         vanishes
     }
 
-    /// Records that the writes that a copy has are deleted from an instant on.
+    /// Records that the writes that `copy` has are deleted from time `at` on.
     pub(super) fn vanish(&mut self, copy: &S::Copy, at: u64) {
         for it in self.writes.iter_mut().filter(|it| S::has(copy, it.write)) {
             it.vanishes = it.vanishes.min(at);
@@ -66,8 +66,9 @@ impl<S: StoreModel> Frontier<S> {
         self.writes.retain(|it| it.write != write);
     }
 
-    /// Removes the writes that `is_gone` accepts, each with whether its value has vanished, and returns whether
-    /// there were any. `on_lost` gets the requests of those whose values had not.
+    /// Removes the writes that satisfy `is_gone`, whose second argument says whether the write's value has vanished.
+    /// Calls `on_lost` with the request of each removed write that had not vanished. Returns whether any write was
+    /// removed.
     pub(super) fn remove_gone(
         &mut self,
         at: u64,
@@ -85,7 +86,7 @@ impl<S: StoreModel> Frontier<S> {
         self.writes.len() < before
     }
 
-    /// Whether a copy lacks one of the writes. An empty copy does not lack a write that has vanished.
+    /// Whether a version set lacks a write of the frontier. An empty set does not lack a write that has vanished.
     pub(super) fn is_lacked_by(&self, copy: &S::Copy, at: u64) -> bool {
         if is_empty::<S>(copy) {
             return self.writes.iter().any(|it| it.vanishes > at);

@@ -13,15 +13,15 @@ use super::write_chain::{PendingWrite, WriteChain};
 use super::write_history::{AcknowledgedWrite, NEVER, WriteHistory};
 use crate::Finding;
 
-/// The most chains of pending writes that a key has.
+/// The maximum number of chains of pending writes for a key.
 const CHAINS_MAX: usize = 64;
 
 #[derive(Clone, Debug)]
 pub(super) struct KeyState<S: StoreModel> {
-    /// Its number among the keys.
+    /// The key's index in the oracle's list of keys.
     index: u32,
     pub(super) history: WriteHistory<S>,
-    /// The intended replicas, in the ring's order, and after them all other nodes that hold a copy.
+    /// The intended replicas in ring order, followed by all other nodes that hold versions of the key.
     nodes: SmallVec<[NodeCopy<S>; 4]>,
     /// The number of intended replicas.
     n: usize,
@@ -31,22 +31,22 @@ pub(super) struct KeyState<S: StoreModel> {
     pub(super) updates: Option<Box<Updates>>,
     pub(super) frontier: Frontier<S>,
     pub(super) overwrites: Overwrites<S>,
-    /// The pending writes; one empty chain is kept for the next one.
+    /// The pending writes, in causal chains. One empty chain is kept for reuse.
     chains: SmallVec<[WriteChain<S>; 1]>,
-    /// Whether a write was lost with its disks, and none was acknowledged since.
+    /// Whether a write was lost with its disks, and no write has been acknowledged since.
     pub(super) is_lost: bool,
-    /// The number of operations on it.
+    /// The number of operations on the key.
     pub(super) asked: u32,
-    /// The scheduled instant at which the passing of time alone changes something.
+    /// The next time at which the key must be re-examined because a value vanishes, or `NEVER`.
     pub(super) wake: u64,
 }
 
-/// A node's copy of a key.
+/// The versions of a key that one node holds.
 #[derive(Clone, Debug)]
 struct NodeCopy<S: StoreModel> {
     node: S::Node,
     copy: S::Copy,
-    /// Since when it is an intended replica that lacks a write of the frontier; `None` while it is not.
+    /// The time since which the node has been an intended replica that lacks a write of the frontier, or `None`.
     diverges: Option<u64>,
 }
 
@@ -70,13 +70,13 @@ impl<S: StoreModel> KeyState<S> {
         }
     }
 
-    /// Lists the intended replicas in the ring's order, each with its copy and, if it lacks a write of the
-    /// frontier, since when it does.
+    /// Lists the intended replicas in ring order, each with its versions and the time since which it has diverged, if
+    /// it has.
     pub(super) fn replicas(&self) -> impl Iterator<Item = (S::Node, &S::Copy, Option<u64>)> {
         self.nodes[..self.n].iter().map(|held| (held.node, &held.copy, held.diverges))
     }
 
-    /// Records a node's new copy.
+    /// Records the versions that a node now holds.
     pub(super) fn hold(&mut self, at: u64, node: S::Node, copy: &S::Copy, ledger: &mut Ledger) {
         let branches = S::branches(copy);
         let slot = match self.nodes.iter().position(|it| it.node == node) {
@@ -94,7 +94,7 @@ impl<S: StoreModel> KeyState<S> {
         }
         let is_collected = branches == 0 && before > 0 && !S::has_value(&dropped);
         if is_collected {
-            // A delete that is dropped has taken effect, whether or not its client has an answer.
+            // A collected tombstone shows that the delete took effect, whether or not its client got an answer.
             self.chains.iter_mut().for_each(|chain| chain.vanish(&dropped, at));
             self.frontier.vanish(&dropped, at);
         }
@@ -135,7 +135,7 @@ impl<S: StoreModel> KeyState<S> {
         }
     }
 
-    /// Records that a node has lost its copy and its hints, and returns whether it had any.
+    /// Records that a node has lost its versions and its hints, and returns whether it had any.
     pub(super) fn wipe(&mut self, at: u64, node: S::Node, ledger: &mut Ledger) -> bool {
         let nothing = S::Copy::default();
         let had_hints = self.hints.iter().any(|(holder, _)| *holder == node);
@@ -150,7 +150,7 @@ impl<S: StoreModel> KeyState<S> {
         had_copy || had_hints
     }
 
-    /// Records the acknowledged write of a request, of which `copy` is a copy with that version alone.
+    /// Records an acknowledged write. `copy` contains only that write's version.
     pub(super) fn acknowledge(
         &mut self,
         request: S::Request,
@@ -186,8 +186,7 @@ impl<S: StoreModel> KeyState<S> {
         self.settle_all(at, ledger);
     }
 
-    /// Whether no write is pending and no intended replica diverges. Most events find a key like this, and
-    /// leave it so.
+    /// Whether no write is pending and no intended replica diverges. This is the common case, which has a fast path.
     fn is_settled(&self) -> bool {
         let is_idle = match &self.chains[..] {
             [] => true,
@@ -197,8 +196,8 @@ impl<S: StoreModel> KeyState<S> {
         is_idle && self.nodes[..self.n].iter().all(|held| held.diverges.is_none())
     }
 
-    /// Whether all intended replicas have a write that was just acknowledged, and every other write of the
-    /// frontier. Its replicas must be settled.
+    /// Whether all intended replicas have a write that was just acknowledged, and every other write of the frontier.
+    /// The key must be settled.
     fn is_everywhere(&self, write: S::Write, at: u64) -> bool {
         let has = |held: &NodeCopy<S>| {
             contains::<S>(&held.copy, write) && !self.frontier.is_lacked_by(&held.copy, at)
@@ -206,7 +205,8 @@ impl<S: StoreModel> KeyState<S> {
         self.n > 0 && self.nodes[..self.n].iter().all(has)
     }
 
-    /// Returns the chain that a write belongs to: of those that it follows, the one with the newest tail.
+    /// Returns the index of the chain to append a write to. Of the chains that the write follows, this is the chain
+    /// with the newest tail. If the write follows no chain, a new chain is started.
     fn chain_for(&mut self, copy: &S::Copy, ledger: &mut Ledger) -> usize {
         let chains = self.chains.iter().enumerate();
         let following = chains.filter(|(_, chain)| chain.precedes(copy));
@@ -250,7 +250,7 @@ impl<S: StoreModel> KeyState<S> {
         self.settle_all(at, ledger);
     }
 
-    /// Advances time to the next instant at which this alone changes something.
+    /// Advances to a wake-up time, at which a value vanishes.
     pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger) {
         for slot in 0..self.n {
             if is_empty::<S>(&self.nodes[slot].copy) {
@@ -261,7 +261,7 @@ impl<S: StoreModel> KeyState<S> {
         self.pop_converged(at, ledger);
     }
 
-    /// Returns the next instant at which the passing of time alone changes something.
+    /// Returns the next time at which a vanishing value can change the key's state, or `NEVER`.
     pub(super) fn next_wake(&self, at: u64) -> u64 {
         if !self.nodes[..self.n].iter().any(|it| is_empty::<S>(&it.copy)) {
             return NEVER;
@@ -270,7 +270,7 @@ impl<S: StoreModel> KeyState<S> {
         chains.fold(self.frontier.next_vanishing(at), u64::min)
     }
 
-    /// Stops following a pending write.
+    /// Stops tracking a pending write.
     pub(super) fn give_up(&mut self, number: u64, ledger: &mut Ledger) {
         if let Some(write) = self.chains.iter_mut().find_map(|chain| chain.remove(number)) {
             self.overwrites.leave_pending(write.write);
@@ -279,15 +279,15 @@ impl<S: StoreModel> KeyState<S> {
         self.drop_empty_chains();
     }
 
-    /// Compares an intended replica's copy with the pending writes. `merged` is whether it replaced another
-    /// copy.
+    /// Compares an intended replica's versions with the pending writes. `merged` is whether they replaced other
+    /// versions.
     fn compare_chains(&mut self, slot: usize, at: u64, merged: bool) {
         let copy = &self.nodes[slot].copy;
         self.chains.iter_mut().for_each(|chain| chain.compare(slot, copy, at, merged));
     }
 
-    /// Compares an intended replica's copy with the frontier. `is_new` is whether the replica has just received
-    /// the copy.
+    /// Compares an intended replica's versions with the frontier, and updates the backlog. `is_new` is whether the
+    /// replica has just received the versions.
     fn compare_frontier(&mut self, slot: usize, at: u64, ledger: &mut Ledger, is_new: bool) {
         let held = &mut self.nodes[slot];
         let diverges = self.frontier.is_lacked_by(&held.copy, at);
@@ -302,7 +302,7 @@ impl<S: StoreModel> KeyState<S> {
         }
     }
 
-    /// Compares all intended replicas with the pending writes and the frontier, and removes what is over.
+    /// Compares all intended replicas with the pending writes and the frontier, and removes converged and lost writes.
     fn settle_all(&mut self, at: u64, ledger: &mut Ledger) {
         (0..self.n).for_each(|slot| self.compare_chains(slot, at, false));
         self.pop_ended(at, ledger);
@@ -312,8 +312,8 @@ impl<S: StoreModel> KeyState<S> {
         (0..self.n).for_each(|slot| self.compare_frontier(slot, at, ledger, false));
     }
 
-    /// Removes the writes that have converged or are lost, and the debt that nobody can pay any more. `changed` is
-    /// the intended replica whose copy is new.
+    /// Removes the writes that have converged or are lost, and the backlog that can no longer be repaired. `changed` is
+    /// the slot of the intended replica whose versions have changed, if any.
     fn settle(&mut self, at: u64, changed: Option<usize>, ledger: &mut Ledger) {
         let lost = self.pop_ended(at, ledger);
         let mut replicas = self.nodes[..self.n].iter().enumerate();
@@ -336,7 +336,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes the writes that have converged or are lost. Returns whether the frontier has changed.
     fn pop_ended(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         if self.chains.iter().any(WriteChain::differs) && self.agree() {
-            // Equal copies have the same writes, also where a pruned clock hides some.
+            // Replicas with equal versions have the same writes, even if a pruned clock hides some of them.
             self.chains.iter_mut().for_each(WriteChain::level);
         }
         self.pop_converged(at, ledger);
@@ -349,8 +349,8 @@ impl<S: StoreModel> KeyState<S> {
         copies.next().is_none_or(|first| copies.all(|copy| S::same_versions(first, copy)))
     }
 
-    /// Removes the pending writes that all intended replicas have. One that was replaced by a version that had no right to
-    /// replace it is lost.
+    /// Removes the pending writes that all intended replicas have. A write counts as lost instead of converged if the
+    /// store replaced it against the rule of its `WriteOrder`.
     fn pop_converged(&mut self, at: u64, ledger: &mut Ledger) {
         let Self { nodes, n, chains, overwrites, history, .. } = self;
         let copies = nodes[..*n].iter().map(|held| &held.copy).filter(|copy| !is_empty::<S>(copy));
@@ -370,8 +370,8 @@ impl<S: StoreModel> KeyState<S> {
         self.drop_empty_chains();
     }
 
-    /// Removes the writes that a store with siblings has let a writer replace who had not seen them. Returns whether there
-    /// were any.
+    /// Removes the writes that a store with siblings has wrongly replaced, by a write whose writer had not seen them.
+    /// Returns whether there were any.
     fn pop_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let hints = self.hints.iter().map(|(_, copy)| copy);
         let copies = self.nodes.iter().map(|held| &held.copy).chain(hints);
@@ -409,8 +409,8 @@ impl<S: StoreModel> KeyState<S> {
         lost
     }
 
-    /// Removes the writes of the frontier that no node has any more and that no hint can bring back: nobody can
-    /// give them to a replica that lacks them. Returns whether there were any.
+    /// Removes the writes of the frontier that no node holds and no hint can restore, because they can never be
+    /// repaired. Returns whether there were any.
     fn forget_gone(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let Self { nodes, hints, frontier, is_lost, .. } = self;
         let is_gone = |write, has_vanished| {
@@ -434,7 +434,7 @@ impl<S: StoreModel> KeyState<S> {
     }
 }
 
-/// Whether a hint can bring a write back.
+/// Whether a hint can restore a write.
 fn is_hinted<S: StoreModel>(hints: &[(S::Node, S::Copy)], write: S::Write) -> bool {
     hints.iter().any(|(_, copy)| S::has(copy, write))
 }

@@ -62,13 +62,13 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         self.state.replicas().filter_map(lacks)
     }
 
-    /// Lists the intended replicas that lack a write of the frontier, each with since when it does: this
-    /// key's part of the debt.
+    /// Lists the intended replicas that lack a write of the frontier, each with the time since which it has lacked the
+    /// write. They are this key's share of the repair backlog.
     pub fn debtors(&self) -> impl Iterator<Item = (S::Node, u64)> {
         self.state.replicas().filter_map(|(node, _, since)| Some((node, since?)))
     }
 
-    /// Lists, for each write of the frontier, the debtors that lack it.
+    /// Lists, for each write of the frontier, the divergent replicas that lack it.
     pub fn debtors_by_write(&self) -> impl Iterator<Item = impl Iterator<Item = S::Node>> {
         self.state.frontier.writes().map(|write| {
             let debtors = self.state.replicas().filter(|(_, _, since)| since.is_some());
@@ -81,7 +81,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         self.state.is_lost
     }
 
-    /// Whether a copy has everything that any intended replica has.
+    /// Whether a version set has everything that any intended replica has.
     fn is_whole(&self, copy: &S::Copy) -> bool {
         let all = self.state.replicas().map(|(_, other, _)| other);
         all.flat_map(S::writes).all(|write| S::has(copy, write))

@@ -11,11 +11,11 @@ use crate::units::SECOND_US;
 #[derive(Clone, Debug)]
 pub(super) struct Ledger {
     pub(super) findings: Vec<Finding>,
-    /// Divergent pairs of key and intended replica.
+    /// The repair backlog: the number of divergent pairs of key and intended replica.
     pub(super) debt: u64,
     /// Pairs that began to diverge in this call.
     accrued: u32,
-    /// Pairs that a new copy stopped diverging in this call.
+    /// Pairs that stopped diverging in this call because the replica received new versions.
     paid: u32,
     /// Pairs that stopped diverging in this call for any other reason.
     written_off: u32,
@@ -89,13 +89,13 @@ impl Ledger {
         self.accrued += 1;
     }
 
-    /// Records that a pair stopped diverging: the replica has a new copy.
+    /// Records that a pair stopped diverging because the replica received new versions.
     pub(super) const fn pay(&mut self) {
         self.debt -= 1;
         self.paid += 1;
     }
 
-    /// Records that a pair stopped diverging, though the replica has the same copy as before.
+    /// Records that a pair stopped diverging, although the replica's versions have not changed.
     pub(super) const fn write_off(&mut self) {
         self.debt -= 1;
         self.written_off += 1;

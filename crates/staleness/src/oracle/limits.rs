@@ -1,17 +1,16 @@
 //! The oracle's memory limits.
 
-/// The limits of what the oracle remembers. Whatever exceeds one is counted as its field describes, never
-/// guessed.
+/// The limits on what the oracle remembers. Each field says how the oracle counts anything beyond its limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OracleLimits {
-    /// The most acknowledged writes, over all keys. The newest ones are kept, and the newest one of each
-    /// key in any case. An answer that is older than all remembered writes of its key counts as behind by those
+    /// The maximum number of acknowledged writes, over all keys. The newest writes are kept, and always the newest
+    /// write of each key. An answer that is older than all remembered writes of its key counts as missing the writes
     /// that began after such an answer was first read.
     pub writes: usize,
-    /// The most acknowledged writes that have not converged. Beyond that, the oldest is given up.
+    /// The maximum number of acknowledged writes that have not converged. Beyond this limit, the oldest is given up.
     pub pending: usize,
-    /// The most pairs of client and key whose session is followed. Beyond that, one is forgotten that was
-    /// not used since it began or was last considered; a later use starts it afresh.
+    /// The maximum number of sessions, each a pair of client and key. Beyond this limit, a session that has not been
+    /// used recently is evicted, and starts afresh if it is used again.
     pub sessions: usize,
 }
 

@@ -5,44 +5,46 @@
 //!
 //! # Definitions
 //!
-//! A write is *acknowledged* when its client learns of its success. A key's acknowledged writes are
-//! numbered from 1 in that order. A read *begins* when its client invokes it.
+//! A write is *acknowledged* when its client learns of its success. A key's acknowledged writes are numbered from 1 in
+//! that order. A read *begins* when its client invokes it. A *version set* is what a node holds of a key, or the answer
+//! to a read.
 //!
-//! - An answer is *known* since a client first received all that it shows, by the acknowledgement of a write or by
-//!   the answer to a read. An answer without a value is known since the latest delete was acknowledged, and
+//! - An answer becomes *known* when clients have first received all of its versions, by the acknowledgement of a write
+//!   or by the answer to a read. An answer without a value becomes known when the latest delete is acknowledged, and is
 //!   not yet known while some delete or expiry may still take effect.
-//! - A read is *stale* when it misses a write: an acknowledged one above the highest number that its answer has
-//!   ([`StoreModel::has`]), of those acknowledged before the read began, that was invoked after the answer was
-//!   known. An earlier one overlapped the answer's own write and may have come first. The writes from the first
-//!   missed one on are its *version lag*, and its *age* counts from the acknowledgement of the first.
+//! - A read is *stale* when it misses a write. It *misses* a write that was acknowledged before the read began, has a
+//!   higher number than any write that the answer has ([`StoreModel::has`]), and was invoked after the answer became
+//!   known. A write that was invoked earlier overlapped the answer's own write, and may have come first. The read's
+//!   *version lag* counts the writes from the first missed write on, and its *age* is measured from the acknowledgement
+//!   of that write.
 //! - A read of a counter or a set is stale when it lacks any update that was acknowledged before it began. It breaks a
-//!   session guarantee when it lacks one that its client had made or read.
-//! - A read breaks a session guarantee when its answer lacks what an earlier operation of its client showed, and
-//!   that operation was invoked after the answer was known. A value that was known before its client wrote lacks that
-//!   write, whatever the clocks of the store say. Of the client's own writes that overlapped, any may be the last: its reads
-//!   must agree on which.
+//!   session guarantee when it lacks an update that its client had made or read.
+//! - A read breaks a session guarantee when its answer lacks a version from an earlier operation of its client, and
+//!   that operation was invoked after the answer became known. A value that was known before the client wrote lacks
+//!   that write, whatever the store's clocks say. If the client's own writes overlapped, any of them may be the last,
+//!   but the client's reads must agree on which.
 //! - A write *vanishes* when its value is deleted or expires. An empty answer has all writes up to the
 //!   highest number that had vanished when the read began.
-//! - A write *converges* when all its intended replicas have it at once. An empty copy has a write that
-//!   has vanished, or that is followed by one that has vanished; of the writes that follow it, those
-//!   acknowledged after it count, and those in the frontier when it was acknowledged.
-//! - The *frontier* of a key is the set of its acknowledged writes that no other acknowledged write
-//!   follows. A pair of key and intended replica *diverges* while that replica lacks one of them; an empty
-//!   copy does not lack what has vanished. All such pairs are the *debt*.
-//! - A writer *had seen* a write if its client had received that write before, by a read or as its own acknowledgement, or
-//!   had received a version whose writer had seen it. The store's clocks have no say in this.
-//! - A pending write is *lost* when no node anywhere has it, and either an intended replica had it and merged
-//!   it away, or no hint has it: a write that a fallback holds is late, not lost. A write that had converged is lost when the
-//!   last copy of it, or of something after it, is lost with its disk. A write is also lost when the store replaces it
-//!   against the rule of its [`WriteOrder`].
-//! - A pair's debt is *written off* when it ends though the replica received nothing. A write of the frontier that
-//!   no node has any more, and that no hint can bring back, is owed by nobody.
+//! - A write *converges* when all its intended replicas have it at the same time. An empty version set has a write if
+//!   the write has vanished, or if a write that follows it has vanished. For this rule, the following write must have
+//!   been acknowledged later, or have been in the frontier when the earlier write was acknowledged.
+//! - The *frontier* of a key is the set of its acknowledged writes that no other acknowledged write follows. A pair of
+//!   key and intended replica *diverges* while the replica lacks a write of the frontier; an empty version set does not
+//!   lack a write that has vanished. The divergent pairs are the *repair backlog*.
+//! - A writer *had seen* a write if its client had received that write before, by a read or as its own acknowledgement,
+//!   or had received a version whose writer had seen it. The store's clocks are not consulted.
+//! - A pending write is *lost* when no node has it, and either an intended replica had it and merged it away, or no
+//!   hint has it: a write that a fallback holds is late, not lost. A write that had converged is lost when the last
+//!   disk that holds it, or a version that follows it, is lost. A write is also lost when the store replaces it against
+//!   the rule of its [`WriteOrder`].
+//! - A pair is *written off* when it leaves the backlog although the replica received nothing. This happens, for
+//!   example, when no node holds the missing write any more and no hint can restore it.
 //!
 //! # Cost
 //!
-//! The time of a call does not grow with the length of the run. [`OracleLimits`] bound the memory; once they
-//! are reached, a key's cost stays constant. A key follows at most 64 concurrent chains of pending writes,
-//! and its frontier has at most 64 writes; beyond that, the oldest is given up.
+//! The cost of a call does not grow with the length of the run. [`OracleLimits`] bound the memory; once they are
+//! reached, a key's cost stays constant. The oracle tracks at most 64 concurrent chains of pending writes for a key,
+//! and at most 64 writes in its frontier; beyond these limits, the oldest is given up.
 
 mod causality;
 mod chunked_queue;
@@ -86,7 +88,7 @@ use crate::{Finding, Gauges, OperationKind, Read, Write};
 /// The number of remembered writes in a chunk, which the clones of an oracle share.
 const CHUNK_LEN: usize = 256;
 
-/// An observer of every node's copies and every client's operations.
+/// An observer of every node's data and every client's operations.
 ///
 /// Each call appends its findings to a list that [`drain`](Self::drain) empties.
 #[derive(Clone, Debug)]
@@ -100,13 +102,13 @@ pub struct Oracle<S: StoreModel> {
     /// The key of each remembered acknowledged write, oldest first.
     remembered: ChunkedQueue<u32, CHUNK_LEN>,
     hints: Hints<S::Node>,
-    /// The keys at which the passing of time alone changes something, each with the instant.
+    /// The scheduled wake-ups, as pairs of time and key index. A key wakes when one of its values vanishes.
     wakes: BTreeSet<(u64, u32)>,
     ledger: Ledger,
 }
 
 impl<S: StoreModel> Oracle<S> {
-    /// Creates an oracle of an empty store.
+    /// Creates an oracle for an empty store.
     pub fn new(ring: S::Ring, limits: OracleLimits) -> Self {
         Self {
             ring,
@@ -127,19 +129,19 @@ impl<S: StoreModel> Oracle<S> {
         self.ledger.findings.drain(..)
     }
 
-    /// Returns the next instant at which the passing of time alone changes something: a value vanishes.
+    /// Returns the next time at which a value vanishes, which can change the findings without any event.
     pub fn wakes_at(&self) -> Option<u64> {
         self.wakes.first().map(|it| it.0)
     }
 
-    /// Advances time. Every call does so too; this one is for callers that want to see a change at the
-    /// very instant at which it happens.
+    /// Advances time. Every other call with a time does so too; use this method to see a change at the exact time at
+    /// which it happens.
     pub fn advance_to(&mut self, at: u64) {
         self.advance(at);
         self.close();
     }
 
-    /// The assignment of intended replicas has changed. Every key is examined again.
+    /// Records a new assignment of intended replicas, and examines every key again.
     pub fn assigned(&mut self, at: u64, ring: S::Ring) {
         self.advance(at);
         self.ring = ring;
@@ -151,7 +153,7 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// A node's copy of a key has changed; an empty copy is forgotten.
+    /// Records the versions of a key that a node now holds. An empty set means that the node has dropped the key.
     pub fn holds(&mut self, at: u64, node: S::Node, key: &S::Key, copy: &S::Copy) {
         self.advance(at);
         let key_index = self.key(key);
@@ -161,7 +163,7 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// The versions of a key that a node keeps as hints have changed. `copy` has those for all replicas together.
+    /// Records the versions of a key that a node now keeps as hints. `copy` combines the hints for all replicas.
     pub fn hinted(&mut self, at: u64, node: S::Node, key: &S::Key, copy: &S::Copy) {
         self.advance(at);
         let key_index = self.key(key);
@@ -171,7 +173,7 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// A node has lost all its copies and all its hints.
+    /// Records that a node has lost all its data and all its hints.
     pub fn wiped(&mut self, at: u64, node: S::Node) {
         self.advance(at);
         self.hints.set(node, 0, 0, None);
@@ -183,7 +185,8 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// A client has invoked an operation. `vanishes` is whether it is a delete, or writes a value that expires.
+    /// Records that a client has invoked an operation. `vanishes` is whether the operation is a delete, or writes a
+    /// value that expires.
     pub fn invoked(
         &mut self,
         at: u64,
@@ -228,15 +231,15 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// The write that was just invoked is based on these versions alone, whatever else its client has received: on the
-    /// answer to its read if it is a read-modify-write, and on none if it is blind.
+    /// Records that the write that was just invoked is based only on `versions`, regardless of what else its client has
+    /// received. A read-modify-write is based on the answer to its read, and a blind write on no versions.
     pub fn based_on(&mut self, request: S::Request, versions: &S::Copy) {
         if let Some(operation) = self.operations.get_mut(request) {
             self.keys[operation.key as usize].overwrites.causality.base(request.into(), versions);
         }
     }
 
-    /// A client was told, without a read, of the writes to a key that `is_told` accepts.
+    /// Records that a client has learned, without a read, of the writes to a key that satisfy `is_told`.
     pub fn told(
         &mut self,
         client: S::Client,
@@ -247,15 +250,15 @@ impl<S: StoreModel> Oracle<S> {
         self.keys[key as usize].overwrites.causality.tell(client, is_told);
     }
 
-    /// A coordinator has named the write of a request, which its client may have given up already. This must be called
-    /// before any node holds the write.
+    /// Records the name that a coordinator has given to the write of a request, whose client may already have given up.
+    /// This must be called before any node holds the write.
     pub fn named(&mut self, request: S::Request, key: &S::Key, write: S::Announced) {
         let key = self.key(key);
         self.keys[key as usize].overwrites.causality.name(request.into(), write);
     }
 
-    /// A coordinator has accepted an operation, and announces its `write`, if it is one. The last call for an operation
-    /// counts.
+    /// Records that a coordinator has accepted an operation. For a write, `write` is its announced name. If this is
+    /// called several times for an operation, the last call counts.
     pub fn coordinated(&mut self, at: u64, request: S::Request, write: Option<S::Announced>) {
         self.advance(at);
         if let Some(operation) = self.operations.get_mut(request) {
@@ -268,7 +271,7 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// An operation has met its quorum at its coordinator, with `acknowledgements` from `n` replicas.
+    /// Records that an operation has met its quorum at its coordinator, with `acknowledgements` from `n` replicas.
     pub fn committed(&mut self, at: u64, request: S::Request, acknowledgements: u16, n: u16) {
         self.advance(at);
         if let Some(operation) = self.operations.get_mut(request) {
@@ -277,9 +280,8 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// A client has learned that its write succeeded: the write is acknowledged. `copy` is a copy with
-    /// this version alone. A delete vanishes at the instant of the call, and a value that expires at its
-    /// expiry.
+    /// Records that a client has learned that its write succeeded. `copy` contains only that write's version.
+    /// `vanishes` is the time of the call for a delete, and the expiry time for a value that expires.
     pub fn wrote(
         &mut self,
         at: u64,
@@ -320,7 +322,7 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// A client has received the answer to its read.
+    /// Records that a client has received the answer to its read.
     pub fn read(&mut self, at: u64, request: S::Request, answer: &S::Copy) {
         self.advance(at);
         if let Some(operation) = self.operations.remove(request) {
@@ -330,8 +332,8 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// An operation has failed, was refused, or was abandoned. `undone` is whether it will certainly never take
-    /// effect.
+    /// Records that an operation has failed, was refused, or was abandoned. `undone` is whether the operation will
+    /// certainly never take effect.
     pub fn ended(&mut self, at: u64, request: S::Request, undone: bool) {
         self.advance(at);
         if let Some(operation) = self.operations.remove(request) {
@@ -350,24 +352,24 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// The hints of a node have changed: their number, their size, and since when the oldest is held.
+    /// Records the number and size of a node's hints, and the time at which its oldest hint was stored.
     pub fn hints(&mut self, at: u64, node: S::Node, held: u32, bytes: u64, oldest: Option<u64>) {
         self.advance(at);
         self.hints.set(node, held, bytes, oldest);
         self.close();
     }
 
-    /// A read has repaired a replica that lacked versions.
+    /// Records that a read has repaired a replica that lacked versions.
     pub fn read_repaired(&mut self) {
         self.ledger.findings.push(Finding::ReadRepaired);
     }
 
-    /// A Merkle exchange has found keys that differ.
+    /// Records that a Merkle exchange has found keys that differ.
     pub fn differing(&mut self, keys: u32) {
         self.ledger.findings.push(Finding::Differing { keys });
     }
 
-    /// A Merkle exchange has brought a replica versions of a key that it lacked.
+    /// Records that a Merkle exchange has given a replica versions of a key that it lacked.
     pub fn fixed(&mut self) {
         self.ledger.findings.push(Finding::Fixed);
     }
@@ -384,13 +386,12 @@ impl<S: StoreModel> Oracle<S> {
         }
     }
 
-    /// Returns the repair debt and the number of hints as of the last call.
+    /// Returns the size of the repair backlog and the number of hints as of the last call.
     pub const fn levels(&self) -> (u64, u64) {
         (self.ledger.debt, self.hints.held)
     }
 
-    /// Lists the status of every key ever used, in the order of first use. The time of visiting them all
-    /// grows with their number.
+    /// Lists the status of every key ever used, in the order of first use. Visiting all of them takes linear time.
     pub fn key_statuses(&self) -> impl Iterator<Item = KeyStatus<'_, S>> {
         self.key_index.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
     }
@@ -457,7 +458,7 @@ impl<S: StoreModel> Oracle<S> {
         Lacking { missed, went_back, missed_own }
     }
 
-    /// Returns the number of a key, which may be new.
+    /// Returns the index of a key, and creates its state if the key is new.
     fn key(&mut self, key: &S::Key) -> u32 {
         let key_index = self.key_index.number(key);
         if key_index as usize == self.keys.len() {
@@ -468,7 +469,7 @@ impl<S: StoreModel> Oracle<S> {
         key_index
     }
 
-    /// Advances time: empty copies no longer lack the writes that vanish by then.
+    /// Processes the wake-ups that are due by `at`: an empty replica no longer lacks a write that has vanished.
     fn advance(&mut self, at: u64) {
         while let Some(&(wake, key_index)) = self.wakes.first()
             && wake <= at
@@ -500,14 +501,14 @@ impl<S: StoreModel> Oracle<S> {
     }
 }
 
-/// Schedules the next instant at which the passing of time alone changes something at a key.
+/// Schedules the next wake-up of a key, and cancels its previous wake-up.
 fn schedule<S: StoreModel>(
     state: &mut KeyState<S>,
     key_index: u32,
     at: u64,
     wakes: &mut BTreeSet<(u64, u32)>,
 ) {
-    // A change that should have come earlier, had it been known then, comes now: time does not go back.
+    // Time never goes back, so a wake-up that is already overdue is scheduled for now.
     let wake = state.next_wake(at).max(at);
     if wake != state.wake {
         wakes.remove(&(state.wake, key_index));

@@ -7,7 +7,7 @@ use super::session::SessionState;
 use super::write_history::NewestWrite;
 use crate::OperationKind;
 
-/// An operation in progress, with what its read will be judged by.
+/// An operation in progress, with the state that a read's answer will be checked against.
 #[derive(Clone, Debug)]
 pub(super) struct OpenOperation<S: StoreModel> {
     pub(super) key: u32,
@@ -17,7 +17,7 @@ pub(super) struct OpenOperation<S: StoreModel> {
     pub(super) kind: OperationKind,
     /// The instant at which its client invoked it.
     pub(super) start: u64,
-    /// The place of its invocation among all invocations and acknowledgements, several of which may share an instant.
+    /// The sequence number of its invocation. Sequence numbers order events that happen at the same instant.
     pub(super) place: u64,
     /// The instant at which a coordinator accepted it.
     pub(super) coordinated: Option<u64>,
@@ -38,7 +38,7 @@ pub(super) struct OpenOperations<S: StoreModel> {
     indices: BTreeMap<S::Request, u32>,
     slots: Vec<Option<OpenOperation<S>>>,
     free: Vec<u32>,
-    /// The places given so far.
+    /// The last sequence number that was handed out.
     places: u64,
 }
 
@@ -47,13 +47,13 @@ impl<S: StoreModel> OpenOperations<S> {
         Self { indices: BTreeMap::new(), slots: Vec::new(), free: Vec::new(), places: 0 }
     }
 
-    /// Returns the place of what happens now.
+    /// Returns the sequence number for an event that happens now.
     pub(super) const fn next_place(&mut self) -> u64 {
         self.places += 1;
         self.places
     }
 
-    /// Adds an operation, in place of an earlier one of the same request.
+    /// Adds an operation, replacing any earlier operation with the same request.
     pub(super) fn insert(&mut self, request: S::Request, operation: OpenOperation<S>) {
         let index = self.free.pop().unwrap_or(self.slots.len() as u32);
         match self.slots.get_mut(index as usize) {

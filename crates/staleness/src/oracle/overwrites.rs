@@ -1,4 +1,4 @@
-//! Lost writes that the store's clocks hide: they were replaced by a writer who had not seen them.
+//! Detects lost writes that the store's clocks hide: writes that were replaced by a writer who had not seen them.
 
 use smallvec::SmallVec;
 
@@ -7,10 +7,10 @@ use super::store_model::{contains, is_empty};
 use super::write_history::WriteHistory;
 use super::{StoreModel, WriteOrder};
 
-/// The most writes of a key that are guarded. Beyond that, the oldest is given up.
+/// The maximum number of guarded writes for a key. Beyond this limit, the oldest is given up.
 const GUARDED_MAX: usize = 64;
 
-/// The check of one key for writes that were replaced by a writer who had not seen them.
+/// Checks one key for writes that were replaced by a writer who had not seen them.
 #[derive(Clone, Debug)]
 pub(super) struct Overwrites<S: StoreModel> {
     pub(super) causality: Causality<S>,
@@ -22,19 +22,20 @@ pub(super) struct Overwrites<S: StoreModel> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct GuardedWrite<W> {
     pub(super) write: W,
-    /// Its number among the acknowledged writes of its key.
+    /// The write's number among the acknowledged writes of its key.
     pub(super) number: u64,
     pub(super) request: u64,
-    /// The instant at which its value is deleted or expires.
+    /// The time at which the write's value is deleted or expires.
     pub(super) vanishes: u64,
 }
 
 /// The state of a guarded write.
 enum Fate {
-    /// A node has it, or may have it.
+    /// A node has the write, or may have it.
     Kept,
-    /// It is gone, but not because of a writer who had not seen it.
+    /// The write is gone, but not because of a writer who had not seen it.
     Released,
+    /// The write was replaced, and no remaining version's writer had seen it.
     Overwritten,
 }
 
@@ -43,11 +44,12 @@ impl<S: StoreModel> Overwrites<S> {
         Self { causality: Causality::new(), guarded: SmallVec::new() }
     }
 
-    /// Records an acknowledged write, of which `copy` is a copy with that version alone.
+    /// Records an acknowledged write. `copy` contains only that write's version.
     pub(super) fn acknowledge(&mut self, new: GuardedWrite<S::Write>, copy: &S::Copy) {
         let Self { causality, guarded } = self;
         guarded.retain(|old| {
-            // The store's answer is quicker, and spares the search for a write that it keeps anyway.
+            // Ask the store's order first. It is cheaper, and avoids a graph search for a write that the store keeps
+            // anyway.
             let is_replaced = S::has(copy, old.write) && has_seen(causality, copy, old.write);
             if is_replaced {
                 causality.close(old.write);
@@ -62,7 +64,7 @@ impl<S: StoreModel> Overwrites<S> {
         }
     }
 
-    /// Records that a write has converged or was given up. A store with siblings must still keep it.
+    /// Records that a write has converged or was given up. A write in a store with siblings stays guarded.
     pub(super) fn leave_pending(&mut self, write: S::Write) {
         if S::order(write) != WriteOrder::Causal {
             self.causality.close(write);
@@ -75,8 +77,9 @@ impl<S: StoreModel> Overwrites<S> {
         self.causality.close(write);
     }
 
-    /// Removes and returns a guarded write that is overwritten: some copy claims to be after it, but no copy has it or a
-    /// version whose writer had seen it. `copies` are those of all nodes, with their hints.
+    /// Removes and returns a guarded write that was overwritten: some node's clock claims to follow the write, but no
+    /// node holds the write or a version whose writer had seen it. `copies` are the version sets and hints of all
+    /// nodes.
     pub(super) fn pop_overwritten<'a>(
         &mut self,
         at: u64,
@@ -133,8 +136,9 @@ impl<S: StoreModel> Overwrites<S> {
         }
     }
 
-    /// Whether a pending write, which all intended replicas have by the store's order, was replaced by a version that had
-    /// no right to replace it. `pasts` keeps the pasts of the `copies` between calls, and is empty at first.
+    /// Whether the store replaced a pending write against the rule of its `WriteOrder`. By the store's order, all
+    /// intended replicas must already have the write. `pasts` caches the causal pasts of `copies` between calls, and
+    /// starts empty.
     pub(super) fn is_dropped<'a>(
         &self,
         write: S::Write,
@@ -147,7 +151,8 @@ impl<S: StoreModel> Overwrites<S> {
         S::Copy: 'a,
     {
         match S::order(write) {
-            // A causal write is guarded, and may come back as a sibling as long as any node has it.
+            // A causal write is checked by `pop_overwritten` instead, because it may come back as a sibling while any
+            // node has it.
             WriteOrder::Causal | WriteOrder::Merged => false,
             _ if copies.clone().all(|copy| contains::<S>(copy, write)) => false,
             WriteOrder::Linearized => {
@@ -165,7 +170,7 @@ impl<S: StoreModel> Overwrites<S> {
     }
 }
 
-/// Whether a copy has a write, or a version whose writer had seen it. A forgotten write counts in the store's favour.
+/// Whether `copy` contains the write, or a version whose writer had seen it. A forgotten write counts as seen.
 fn has_seen<S: StoreModel>(causality: &Causality<S>, copy: &S::Copy, write: S::Write) -> bool {
     let number = causality.number(write);
     number.is_none_or(|number| causality.past(copy, number).has(number) == Some(true))

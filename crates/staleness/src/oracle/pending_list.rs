@@ -1,6 +1,6 @@
 //! A list of all pending writes, in the order of their acknowledgement.
 
-/// In place of the index of a slot: there is none.
+/// The slot index that means "no slot".
 const NONE: u32 = u32::MAX;
 
 /// A pending write as [`PendingList`] holds it.

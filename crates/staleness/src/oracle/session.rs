@@ -10,22 +10,22 @@ use super::store_model::{begun, is_empty};
 use super::write_history::{NewestWrite, WriteHistory};
 use crate::report::{ClientSessions, Sessions};
 
-/// The most versions remembered of those that a client has seen of a key.
+/// The maximum number of versions that a session remembers having read.
 const SEEN_MAX: usize = 32;
 
-/// The value of a version, as its client has found it.
+/// What a client's reads have shown of a version's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SeenValue {
-    /// The latest read returned it.
+    /// The latest read returned the value.
     There,
-    /// A read returned it, and a later one, which began at this instant, found it deleted or expired.
+    /// A read returned the value, but a later read, which began at this time, found it deleted or expired.
     Gone(u64),
-    /// No read has returned it.
+    /// No read has returned the value.
     Never,
 }
 
 impl SeenValue {
-    /// Returns what a read that began at an instant and found no value leaves of it.
+    /// Returns the new state after a read that began at `at` has found no value.
     const fn emptied(self, at: u64) -> Self {
         match self {
             Self::There | Self::Gone(_) => Self::Gone(at),
@@ -38,12 +38,13 @@ impl SeenValue {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SeenVersion<W> {
     pub(super) write: W,
-    /// The number of writes acknowledged by then, which stands for its number if it has none itself.
+    /// The number of writes that had been acknowledged at the read. It is used as the write's number if the write has
+    /// none.
     pub(super) upto: u64,
-    /// The instant at which the latest such read began.
+    /// The start time of the latest read that returned the version.
     pub(super) began: u64,
     pub(super) value: SeenValue,
-    /// Whether a later read returned something else, which may have been written after it.
+    /// Whether a later read returned a different version, which may have been written after this version.
     pub(super) is_left: bool,
 }
 
@@ -56,9 +57,9 @@ impl<W> SeenVersion<W> {
 /// The versions of a key that a client has seen and written.
 #[derive(Debug)]
 pub(super) struct SessionState<S: StoreModel> {
-    /// The versions that reads returned to it, without those that a later answer has.
+    /// The versions that the client has read, except versions that a later answer has superseded.
     pub(super) seen: SmallVec<[SeenVersion<S::Write>; 1]>,
-    /// The latest instant at which one of its acknowledged writes was invoked.
+    /// The latest invocation time among the client's acknowledged writes.
     pub(super) wrote: Option<u64>,
 }
 
@@ -70,36 +71,37 @@ impl<S: StoreModel> Default for SessionState<S> {
 
 impl<S: StoreModel> Clone for SessionState<S> {
     fn clone(&self) -> Self {
-        // Much quicker than cloning one by one.
+        // `from_slice` is much faster than cloning each element.
         Self { seen: SmallVec::from_slice(&self.seen), wrote: self.wrote }
     }
 }
 
-/// The most writes of a client whose order is followed.
+/// The maximum number of a client's own writes whose order is tracked.
 const OWN_MAX: usize = 8;
 
-/// The latest acknowledged writes of a client. Of those that overlapped, any may be the last, but the client's reads must
-/// agree on which.
+/// The latest acknowledged writes of a client. If writes overlapped, any of them may be the last, but the client's
+/// reads must agree on which.
 #[derive(Clone, Debug)]
 pub(super) struct OwnOrder<W>(SmallVec<[OrderedWrite<W>; 1]>);
 
 #[derive(Clone, Copy, Debug)]
 struct OrderedWrite<W> {
     write: W,
-    /// The place of its invocation.
+    /// The sequence number of the write's invocation.
     began: u64,
-    /// The place of its acknowledgement.
+    /// The sequence number of the write's acknowledgement.
     place: u64,
-    /// The latest place at which a read began that returned it: no write acknowledged before is newer.
+    /// The sequence number at which the latest read that returned this write began. No write that was acknowledged
+    /// before then can be newer.
     taken: u64,
-    /// The number of the reads of it that broke nothing.
+    /// The number of reads that returned this write without a violation.
     accepted: u32,
-    /// The number of the reads of it that contradicted the reads of another write.
+    /// The number of reads that returned this write and contradicted the reads of another write.
     refuted: u32,
 }
 
 impl<W: Copy + PartialEq> OwnOrder<W> {
-    /// Records an acknowledged write, with the places of its invocation and its acknowledgement.
+    /// Records an acknowledged write, with the sequence numbers of its invocation and its acknowledgement.
     pub(super) fn add(&mut self, write: W, began: u64, place: u64) {
         if self.0.len() == OWN_MAX {
             self.0.remove(0);
@@ -107,10 +109,12 @@ impl<W: Copy + PartialEq> OwnOrder<W> {
         self.0.push(OrderedWrite { write, began, place, taken: 0, accepted: 0, refuted: 0 });
     }
 
-    /// Records that a read which began at a place returned this write alone, and returns whether it counts as a
-    /// violation because earlier reads contradict it. A client that gets no value cannot tell whose delete it has found.
+    /// Records that a read returned only this write, and returns whether the read is a violation because earlier reads
+    /// contradict it. `began` is the sequence number of the read's invocation. A read without a value is never a
+    /// violation, because its client cannot tell which delete it has found.
     ///
-    /// Either of two overlapping writes may be the last, so the reads of the one that was read less often count.
+    /// Either of two overlapping writes may be the last, so the violations are the reads of the write that was read
+    /// less often.
     pub(super) fn take(&mut self, write: W, began: u64, has_value: bool) -> bool {
         let Some(index) = self.0.iter().position(|own| own.write == write) else { return false };
         let shown = self.0[index];
@@ -135,22 +139,22 @@ pub(super) struct Session<S: StoreModel> {
     client: S::Client,
     pub(super) state: SessionState<S>,
     pub(super) own_order: OwnOrder<S::Write>,
-    /// Whether it was used again since it began or was last considered for eviction.
+    /// The reference bit for clock eviction: whether the session was used since it began or was last considered.
     used: bool,
 }
 
-/// The answer to a read that began at some instant.
+/// The answer to a read, with the context that is needed to check it against a session.
 pub(super) struct ReadAnswer<'a, S: StoreModel> {
     copy: &'a S::Copy,
     history: &'a WriteHistory<S>,
-    /// For an empty answer, the number up to which all writes had vanished when the read began.
+    /// For an empty answer, the highest write number that had vanished when the read began. Otherwise `None`.
     vanished: Option<u64>,
     /// The highest number that a forgotten write may have.
     forgotten: u64,
-    /// The instant at which the read began.
+    /// The time at which the read began.
     start: u64,
-    /// The instant from which on clients knew all that the answer shows. What began before that may have come
-    /// first, so the answer does not lack it.
+    /// The time by which clients knew all versions in the answer. An operation that began earlier may have come first,
+    /// so the answer does not count as lacking it.
     known: u64,
 }
 
@@ -174,7 +178,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
 
     fn has_seen(&self, seen: &SeenVersion<S::Write>) -> bool {
         match self.vanished {
-            // If nothing has vanished, an answer without a version has nothing.
+            // If no write has vanished, an empty answer includes no write.
             Some(0) => false,
             Some(vanished) => {
                 let number = self.history.number(seen.write);
@@ -182,7 +186,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
                 number <= vanished && !self.history.announced_after(seen.write, self.known)
             }
             None if S::writes(self.copy).any(|write| write == seen.write) => true,
-            // The store's order may go by clocks. What was known before the write began is older all the same.
+            // The store's order may rely on timestamps. An answer that was known before the write began is older,
+            // whatever its timestamp.
             None => {
                 S::has(self.copy, seen.write)
                     && self.history.invoked(seen.write) <= Some(self.known)
@@ -190,8 +195,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         }
     }
 
-    /// Whether it lacks a version that its client had read before. A client that gets no value twice cannot tell
-    /// one delete from another.
+    /// Whether the answer lacks a version that its client had read before, which violates monotonic reads. A client
+    /// that gets no value twice cannot tell one delete from another.
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
         let has_value = S::has_value(self.copy);
         let mut seen = state.seen.iter().filter(|seen| has_value || seen.had_value());
@@ -205,8 +210,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         seen.any(|seen| !self.has_seen(seen) && is_later(seen)) || self.returns_to_left(state)
     }
 
-    /// Whether it has nothing but values that its client had read and left for others, or that had expired for it after
-    /// they were known: another node's clock may be behind.
+    /// Whether the answer has only values that the client has already moved on from. A later read either returned other
+    /// values, or found the value expired; a node whose clock is behind can still return an expired value.
     fn returns_to_left(&self, state: &SessionState<S>) -> bool {
         let is_left = |write| {
             let mut seen = state.seen.iter().filter(|seen| seen.write == write);
@@ -217,14 +222,16 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         S::has_value(self.copy) && S::writes(self.copy).all(is_left)
     }
 
-    /// Whether it lacks what its client had itself written before: what was known before the client wrote does.
+    /// Whether the answer violates read-your-writes, because it was already known before its client's latest write
+    /// began.
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
         state.wrote.is_some_and(|began| self.known < begun::<S>(self.copy, began))
     }
 }
 
 impl<S: StoreModel> SessionState<S> {
-    /// Records an answer to a read that began when `known` was known. One that went back leaves nothing.
+    /// Records the answer to a read. `known` is the session's state when the read began. An answer that went back does
+    /// not mark earlier versions as superseded.
     pub(super) fn learn(&mut self, answer: &ReadAnswer<'_, S>, known: &Self, went_back: bool) {
         let (upto, began) = (answer.history.len(), answer.start);
         let had_value = S::has_value(answer.copy);
@@ -236,8 +243,8 @@ impl<S: StoreModel> SessionState<S> {
             let value = |write| before(write).unwrap_or(SeenValue::Never).emptied(began);
             S::writes(answer.copy).map(|write| seen(write, value(write))).collect()
         };
-        // An answer without a version confirms a delete, and is not newer: what had a value has none for this client now.
-        // What is forgotten may have been newer.
+        // An empty answer confirms a delete, but is not a newer version, so the versions that it covers are only marked
+        // as gone. If the history has forgotten writes, they may have been newer, so the covered values are dropped.
         let is_known = answer.history.base() == 0;
         if answer.vanished.is_some() && !is_known {
             self.seen.retain(|seen| !answer.has_seen(seen) || !seen.had_value());
@@ -261,7 +268,7 @@ impl<S: StoreModel> SessionState<S> {
 #[derive(Clone, Debug)]
 pub(super) struct SessionTable<S: StoreModel> {
     sessions: Vec<Session<S>>,
-    /// The slot of each in `sessions`, by key and client.
+    /// The slot in `sessions` for each key and client.
     slots: Vec<BTreeMap<S::Client, u32>>,
     limit: usize,
     /// The slot that is considered next for eviction.
@@ -282,7 +289,7 @@ impl<S: StoreModel> SessionTable<S> {
         }
     }
 
-    /// Returns the slot of a client's session at a key, which may be new.
+    /// Returns the slot of a client's session at a key, and creates the session if necessary.
     pub(super) fn slot(&mut self, key: u32, client: S::Client) -> u32 {
         if self.slots.len() <= key as usize {
             self.slots.resize_with(key as usize + 1, BTreeMap::new);
@@ -306,7 +313,8 @@ impl<S: StoreModel> SessionTable<S> {
         slot as u32
     }
 
-    /// Returns the slot of a client's session at a key, which last was in `slot`.
+    /// Returns the slot of a client's session at a key. `slot` is its last known slot, from which it may have been
+    /// evicted.
     pub(super) fn find(&mut self, slot: u32, key: u32, client: S::Client) -> u32 {
         let is_it = |it: &Session<S>| it.key == key && it.client == client;
         if self.sessions.get(slot as usize).is_some_and(is_it) {
@@ -344,7 +352,7 @@ impl<S: StoreModel> SessionTable<S> {
         Sessions { monotonic_reads: sum(0), read_your_writes: sum(1), clients }
     }
 
-    /// Returns the slot of the next session that was not used since it was last considered.
+    /// Chooses the session to evict with the clock algorithm, and returns its slot.
     fn next_unused(&mut self) -> usize {
         loop {
             let slot = self.next_candidate;

@@ -6,20 +6,19 @@ use smallvec::SmallVec;
 
 use super::UpdateId;
 
-/// A store, as far as the oracle must know it.
+/// The operations that the oracle needs from a store.
 ///
-/// The store has an order of versions, by which one replaces another: causality, or the order of last writes.
-/// A version is *after* a write if it replaces that write by this order. The oracle does not take this as evidence that
-/// the version's writer had seen the write: it follows what the clients have read.
+/// The store has an order of versions that decides which version replaces another: causality, or last write wins. A
+/// version is *after* a write if it replaces that write by this order. The oracle does not take this as evidence that
+/// the version's writer had seen the write: it tracks what the clients have read.
 ///
-/// The oracle relies on two laws only. *Being after is transitive*: a copy that has a write has whatever
-/// that write came after when it was made. *Equal copies have the same writes*. A store that prunes its
-/// clocks, or changes its order while it runs, breaks the first one; the oracle then miscounts some writes, and
-/// nothing worse happens.
+/// The oracle relies on only two laws. *Being after is transitive*: a version set that has a write also has every write
+/// that this write came after. *Equal version sets have the same writes*. A store that prunes its clocks, or changes
+/// its order while it runs, breaks the first law; the oracle then miscounts some writes, and nothing worse happens.
 pub trait StoreModel: Clone + Debug {
     /// The name of a value.
     type Key: Ord + Clone + Debug;
-    /// A node, which holds copies.
+    /// The identifier of a node.
     type Node: Ord + Copy + Debug;
     /// A client; its number is for reports.
     type Client: Ord + Copy + Debug + Into<u64>;
@@ -29,8 +28,7 @@ pub trait StoreModel: Clone + Debug {
     type Write: Ord + Copy + Debug;
     /// The name under which a coordinator announces a write, before anybody has its version.
     type Announced: Ord + Copy + Debug;
-    /// A set of versions: what a node holds of a key, or the answer to a read. The default is the empty
-    /// set.
+    /// A version set: the versions that a node holds of a key, or the answer to a read. The default is the empty set.
     type Copy: Clone + Debug + Default;
     /// The assignment of intended replicas to keys.
     type Ring: Clone + Debug;
@@ -39,21 +37,21 @@ pub trait StoreModel: Clone + Debug {
     fn hash(key: &Self::Key) -> u64;
     /// Returns the name under which a write was announced.
     fn announced(write: Self::Write) -> Self::Announced;
-    /// Whether a copy has the write or something after it, by the store's order.
+    /// Whether a version set has the write or a version after it, by the store's order.
     fn has(copy: &Self::Copy, write: Self::Write) -> bool;
     /// Returns the rule by which the store may replace a write.
     fn order(write: Self::Write) -> WriteOrder;
-    /// Whether a client that reads a copy gets a value: it is neither empty nor all tombstones.
+    /// Whether a client that reads a version set gets a value: the set is neither empty nor all tombstones.
     fn has_value(copy: &Self::Copy) -> bool {
         Self::values(copy).next().is_some()
     }
-    /// Returns the number of versions in a copy.
+    /// Returns the number of versions in a version set.
     fn branches(copy: &Self::Copy) -> u16;
-    /// Lists the names of the versions in a copy.
+    /// Lists the writes whose versions are in a version set.
     fn writes(copy: &Self::Copy) -> impl Iterator<Item = Self::Write>;
-    /// Lists the names of the versions in a copy whose values a client gets: not the deletes.
+    /// Lists the writes in a version set that have a value, which excludes deletes.
     fn values(copy: &Self::Copy) -> impl Iterator<Item = Self::Write>;
-    /// Whether two copies are the same versions.
+    /// Whether two version sets are equal.
     fn same_versions(a: &Self::Copy, b: &Self::Copy) -> bool;
     /// Whether a key is a counter or a set, whose states merge.
     fn merges(_key: &Self::Key) -> bool {
@@ -84,18 +82,19 @@ pub enum WriteOrder {
     Merged,
 }
 
-/// Whether a write is one of the versions of a copy.
+/// Whether a version set contains the write's own version.
 pub(super) fn contains<S: StoreModel>(copy: &S::Copy, write: S::Write) -> bool {
     S::writes(copy).any(|version| S::announced(version) == S::announced(write))
 }
 
-/// Whether a copy has no version at all.
+/// Whether a version set is empty.
 pub(super) fn is_empty<S: StoreModel>(copy: &S::Copy) -> bool {
     S::branches(copy) == 0
 }
 
-/// Returns the instant at which an operation began, to be compared with the one from which on clients knew an
-/// answer. The beginning of a key, when there was nothing, is before an operation at time zero.
+/// Returns an operation's start time, adjusted for comparison with the time at which `answer` became known. For an
+/// answer without a value the result is at least 1, because a key's initial empty state precedes operations at time
+/// zero.
 pub(super) fn begun<S: StoreModel>(answer: &S::Copy, began: u64) -> u64 {
     if S::has_value(answer) { began } else { began.max(1) }
 }

@@ -10,7 +10,7 @@ use ringside_sorted::SortedMap;
 
 use super::write_history::MissedWrites;
 
-/// The most updates of one origin that are remembered. A read that misses more is counted as missing this many.
+/// The maximum number of remembered updates for one origin. A read that misses more is counted as missing this many.
 const REMEMBERED_MAX: usize = 16_384;
 
 /// The name of an update.
@@ -22,13 +22,13 @@ pub struct UpdateId {
     pub number: u64,
 }
 
-/// An update, with the moment from which on a client knew of it.
+/// An update, with the moment at which a client learned of it.
 #[derive(Clone, Copy, Debug, Default)]
 struct Known {
     number: u64,
-    /// The instant.
+    /// The virtual time of that moment.
     at: u64,
-    /// The place among all beginnings and ends of operations.
+    /// The sequence number of that moment among all invocations and acknowledgements.
     place: u64,
 }
 
@@ -72,8 +72,8 @@ impl Updates {
         raise(&mut self.sessions.entry((client, origin)).or_default().made, known);
     }
 
-    /// Checks the answer to a read that began at the place `began` and ends at `place`.
-    /// `answer` has the latest update of each origin.
+    /// Checks the answer to a read whose invocation and return have the sequence numbers `began` and `place`. `answer`
+    /// has the latest update of each origin.
     pub(super) fn read(
         &mut self,
         client: u64,

@@ -11,34 +11,34 @@ use super::write_history::NEVER;
 /// An acknowledged write that has not converged.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PendingWrite<W> {
-    /// Its number among its key's acknowledged writes.
+    /// The write's number among its key's acknowledged writes.
     pub(super) number: u64,
     pub(super) write: W,
-    /// Its slot in the list of the pending writes of all keys.
+    /// The write's slot in the list of the pending writes of all keys.
     pub(super) list_slot: u32,
-    /// Whether an intended replica had it and merged it away.
+    /// Whether an intended replica had the write and merged it away.
     pub(super) dropped: bool,
 }
 
 /// A chain of pending writes, in the order both of acknowledgement and of causality.
 ///
-/// Because following is transitive, the writes of a chain that a copy has are a prefix of it. So a
-/// replica's state is one count, and a new copy is compared with two writes instead of all:
+/// Because causality is transitive, the writes that a replica has are a prefix of the chain. So a replica's state is a
+/// single count, and its new versions usually need to be compared with only two writes:
 ///
 /// ```text
 ///   writes    w1 ─> w2 ─> w3 ─> w4        each follows the previous one
-///   A, B      has has has has             had = 4
-///   C         has lacks ...               had = 1: w1 has converged and leaves
+///   A, B      has has has has             prefix = 4
+///   C         has lacks ...               prefix = 1: w1 has converged and is removed
 /// ```
 #[derive(Clone, Debug)]
 pub(super) struct WriteChain<S: StoreModel> {
     writes: VecDeque<PendingWrite<S::Write>>,
-    /// The number of the writes that each intended replica has, in the order of the replicas.
+    /// The length of the prefix that each intended replica has, in the order of the replicas.
     had: SmallVec<[u32; 4]>,
-    /// Pairs of a number and an instant, both ascending: from that instant on an empty copy counts as
-    /// having the writes up to that number, because one of them, or a write that follows it, has vanished.
+    /// Pairs of a write number and a time, both ascending. From that time on, an empty replica counts as having the
+    /// writes up to that number, because the write, or a write that follows it, has vanished.
     vanishing: VecDeque<(u64, u64)>,
-    /// The number up to which an empty copy has the writes now.
+    /// The write number up to which an empty replica currently counts as having the writes.
     vanished: u64,
 }
 
@@ -71,8 +71,8 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.front().map(|it| it.number)
     }
 
-    /// Whether the chain is empty or its newest write is followed by the write of which `copy` is a copy
-    /// with that version alone.
+    /// Whether a new write can be appended: the chain is empty, or the write follows the chain's newest write. `copy`
+    /// contains only the new write's version.
     pub(super) fn precedes(&self, copy: &S::Copy) -> bool {
         self.writes.back().is_none_or(|it| S::has(copy, it.write))
     }
@@ -82,8 +82,7 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.push_back(write);
     }
 
-    /// Records that from an instant on, empty copies count as having the writes of the chain that `copy`
-    /// has.
+    /// Records that from time `at` on, an empty replica counts as having every write of the chain that `copy` has.
     pub(super) fn vanish(&mut self, copy: &S::Copy, at: u64) {
         let follows = self.writes.partition_point(|it| S::has(copy, it.write));
         let Some(last) = follows.checked_sub(1) else { return };
@@ -104,20 +103,20 @@ impl<S: StoreModel> WriteChain<S> {
         self.vanishing.insert(start, (number, at));
     }
 
-    /// Returns the next instant at which an empty copy will count as having more writes.
+    /// Returns the next time at which an empty replica will count as having more writes.
     pub(super) fn next_vanishing(&self) -> u64 {
         self.vanishing.front().map_or(NEVER, |it| it.1)
     }
 
-    /// Advances time for empty copies.
+    /// Applies the entries of `vanishing` that are due by `at`.
     fn advance_to(&mut self, at: u64) {
         while let Some((number, _)) = self.vanishing.pop_front_if(|it| it.1 <= at) {
             self.vanished = number;
         }
     }
 
-    /// Updates how many writes the copy of one intended replica has. If these are fewer than before and
-    /// `merged` is true, the replica has merged away the ones that it lacks.
+    /// Updates the number of writes that one intended replica has. If the number has fallen and `merged` is true, the
+    /// replica has merged away the writes that it now lacks.
     pub(super) fn compare(&mut self, slot: usize, copy: &S::Copy, at: u64, merged: bool) {
         let before = self.had[slot] as usize;
         let has = if is_empty::<S>(copy) {
@@ -132,12 +131,12 @@ impl<S: StoreModel> WriteChain<S> {
         self.had[slot] = has as u32;
     }
 
-    /// Counts the writes that a copy has, starting from a guess.
+    /// Counts the writes that `copy` has, starting the search from `guess`.
     fn prefix_len(&self, copy: &S::Copy, guess: usize) -> usize {
         let (writes, len) = (&self.writes, self.writes.len());
         let has = |index: usize| S::has(copy, writes[index].write);
         if guess < len && has(guess) {
-            // Nearly always the copy has all of the rest.
+            // The replica nearly always has all the remaining writes.
             if guess + 1 == len || has(len - 1) {
                 return len;
             }
@@ -149,7 +148,7 @@ impl<S: StoreModel> WriteChain<S> {
         guess
     }
 
-    /// Resets the counts for other intended replicas; each must be compared again afterwards.
+    /// Resets the counts after the intended replicas have changed. Each replica must be compared again afterwards.
     pub(super) fn reassign(&mut self, replicas: usize) {
         self.had = SmallVec::from_elem(0, replicas);
     }
@@ -170,7 +169,7 @@ impl<S: StoreModel> WriteChain<S> {
         self.had.iter().any(|had| *had != self.had[0])
     }
 
-    /// Counts for each intended replica the most writes that one of them has.
+    /// Raises every replica's count to the highest count.
     pub(super) fn level(&mut self) {
         let most = self.had.iter().max().copied().unwrap_or(0);
         self.had.fill(most);
@@ -181,7 +180,7 @@ impl<S: StoreModel> WriteChain<S> {
         self.had.iter().max().is_some_and(|most| (*most as usize) < self.writes.len())
     }
 
-    /// Removes and returns the newest write that no intended replica has and `is_lost` accepts.
+    /// Removes and returns the newest write that no intended replica has and that satisfies `is_lost`.
     pub(super) fn pop_unheld(
         &mut self,
         mut is_lost: impl FnMut(&PendingWrite<S::Write>) -> bool,
@@ -193,7 +192,7 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Removes and returns the write with a number, if the chain has it.
     pub(super) fn remove(&mut self, number: u64) -> Option<PendingWrite<S::Write>> {
-        // It is the oldest one, unless the key has several chains.
+        // The write is the head of the chain, unless the key has several chains.
         let index = match self.head() {
             Some(head) if head == number => 0,
             _ => self.writes.binary_search_by_key(&number, |it| it.number).ok()?,
@@ -205,7 +204,7 @@ impl<S: StoreModel> WriteChain<S> {
     }
 }
 
-/// Returns the first index from `low` to `high` for which `has` is false; it is true for all before it.
+/// Finds the first index from `low` to `high` for which `has` is false, by binary search.
 fn search(mut low: usize, mut high: usize, has: impl Fn(usize) -> bool) -> usize {
     while low < high {
         let middle = usize::midpoint(low, high);

@@ -8,66 +8,65 @@ use super::nothing::Nothing;
 use super::store_model::{begun, is_empty};
 use super::version_times::VersionTimes;
 
-/// In place of the instant at which a write vanishes: it never does.
+/// The vanishing time of a write that never vanishes.
 pub(super) const NEVER: u64 = u64::MAX;
 
 /// The number of consecutive writes in a chunk, which the clones of a history share.
 const CHUNK_LEN: usize = 32;
 
-/// The number of writes among which a version that an answer shows is searched for.
+/// How many writes `acknowledged_near` searches in each of its two ranges.
 const NEAR: u64 = 256;
-/// The number of writes that an answer is compared with before the result is remembered.
+/// An answer that is more than this many writes behind has its comparison result cached.
 const SHALLOW: u64 = 32;
-/// For how many different answers results are remembered.
+/// The maximum number of cached comparison results.
 const COMPARED_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AcknowledgedWrite<W> {
     pub(super) write: W,
-    /// The instant of its acknowledgement to its client.
+    /// The time at which the client received the acknowledgement.
     pub(super) at: u64,
-    /// The instant at which its client invoked it.
+    /// The time at which the client invoked the write.
     pub(super) began: u64,
-    /// The instant from which on a client knew it: that of its acknowledgement, or of an earlier answer to a
-    /// read.
+    /// The time at which any client first learned of the write, from its acknowledgement or from an earlier read.
     pub(super) known: u64,
-    /// The instant at which its value is deleted or expires.
+    /// The time at which the value is deleted or expires, or [`NEVER`].
     pub(super) vanishes: u64,
 }
 
 /// The newest write that was acknowledged before a read began.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct NewestWrite<W> {
-    /// Its number; the first acknowledged write of a key has number 1.
+    /// The write's number. The first acknowledged write of a key has number 1.
     pub(super) number: u64,
     pub(super) acknowledged: AcknowledgedWrite<W>,
-    /// The instant at which its coordinator had its quorum.
+    /// The time at which the write's coordinator had its quorum.
     pub(super) committed: u64,
 }
 
 /// The acknowledged writes that an answer missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct MissedWrites {
-    /// Their number.
+    /// The number of missed writes.
     pub(super) writes: u64,
-    /// The instant at which the oldest of them was acknowledged.
+    /// The time at which the oldest missed write was acknowledged.
     pub(super) since: u64,
 }
 
-/// An answer compared with the acknowledged writes.
+/// The result of comparing an answer with the acknowledged writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Compared {
-    /// The instant from which on clients knew all that the answer shows. An operation that began later came
-    /// after it.
+    /// The time by which clients knew all versions in the answer. An operation that began later is ordered after the
+    /// answer.
     pub(super) known: u64,
-    /// The writes that it missed, or `None` for a fresh answer.
+    /// The writes that the answer missed, or `None` for a fresh answer.
     pub(super) missed: Option<MissedWrites>,
 }
 
 /// The acknowledged writes of one key, of which the newest are remembered.
 #[derive(Clone, Debug)]
 pub(super) struct WriteHistory<S: StoreModel> {
-    /// The number of the newest write, which is how many there ever were.
+    /// The number of the newest write, which equals the total number of acknowledged writes.
     newest: u64,
     /// The instant at which the coordinator of the newest write had its quorum.
     committed: u64,
@@ -75,14 +74,14 @@ pub(super) struct WriteHistory<S: StoreModel> {
     first: u64,
     /// The latest instant at which an acknowledged write was invoked.
     began: u64,
-    /// The versions that clients read before they were acknowledged.
+    /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
     early: VersionTimes<S::Write>,
     /// The writes without an acknowledgement, each with the instant of its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
     /// The writes that may have left no value.
     pub(super) nothing: Nothing,
     writes: ChunkedQueue<AcknowledgedWrite<S::Write>, CHUNK_LEN>,
-    /// The number of writes that may be remembered.
+    /// The maximum number of writes that this key may currently remember.
     allowed: usize,
     /// The number of remembered writes that will vanish.
     vanishing: usize,
@@ -92,14 +91,14 @@ pub(super) struct WriteHistory<S: StoreModel> {
     next_compared: usize,
 }
 
-/// The result of comparing an answer that is far behind. A replica that is cut off gives the same answer
-/// again and again, and is further behind each time.
+/// The cached result of comparing an answer that is far behind. A partitioned replica gives the same answer repeatedly,
+/// and is further behind each time.
 #[derive(Clone, Debug)]
 struct ComparedAnswer<S: StoreModel> {
     answer: S::Copy,
     /// The answer was compared with all writes up to this number.
     upto: u64,
-    /// The highest of their numbers that the answer has, or 0.
+    /// The highest number among the compared writes that the answer has, or 0.
     had: u64,
 }
 
@@ -132,7 +131,7 @@ impl<S: StoreModel> WriteHistory<S> {
         self.writes.back().map(|it| NewestWrite { number, acknowledged: *it, committed })
     }
 
-    /// Appends a write, which allows the key to remember one more, and returns its number.
+    /// Appends a write, raises the key's capacity by one, and returns the write's number.
     pub(super) fn append(&mut self, mut write: AcknowledgedWrite<S::Write>, committed: u64) -> u64 {
         self.newest += 1;
         self.committed = committed;
@@ -149,7 +148,7 @@ impl<S: StoreModel> WriteHistory<S> {
         self.newest
     }
 
-    /// Allows the key to remember one write fewer. The newest one stays in any case.
+    /// Lowers the key's capacity by one. The newest write is always kept.
     pub(super) fn shrink(&mut self) {
         self.allowed -= 1;
         self.forget();
@@ -192,12 +191,12 @@ impl<S: StoreModel> WriteHistory<S> {
         self.get(number).map(|write| write.began)
     }
 
-    /// Returns the instant from which on a client knew one of the latest writes, or `None` if no client knows it.
+    /// Returns the time at which a client first learned of a recent write, or `None` if no client knows of it.
     pub(super) fn known(&self, write: S::Write) -> Option<u64> {
         self.early.get(write).or_else(|| self.acknowledged_near(write, self.newest))
     }
 
-    /// Whether a write without an acknowledgement was invoked after an instant.
+    /// Whether `write` is unacknowledged and was invoked after the time `known`.
     pub(super) fn announced_after(&self, write: S::Write, known: u64) -> bool {
         self.announced.get(S::announced(write)).is_some_and(|began| began > known)
     }
@@ -227,7 +226,7 @@ impl<S: StoreModel> WriteHistory<S> {
         } else {
             let is_later = |number: &u64| {
                 let newest = (*number == newest.number).then_some(&newest.acknowledged);
-                // Every write, forgotten or not, came after the beginning of the key.
+                // A forgotten write has no start time, but is certainly later than the key's initial empty state.
                 newest
                     .or_else(|| self.get(*number))
                     .map_or(known == 0, |it| begun::<S>(answer, it.began) > known)
@@ -237,8 +236,8 @@ impl<S: StoreModel> WriteHistory<S> {
         Compared { known, missed: missed.map(|first| self.missed_from(first, newest)) }
     }
 
-    /// Returns the instant from which on clients knew all that an answer shows, which a client received at
-    /// `at`. `had` is the highest number of a write that the answer has, or 0.
+    /// Returns the time by which clients knew all versions in an answer that was received at `at`. `had` is the highest
+    /// number of a write that the answer has, or 0.
     fn known_since(&mut self, answer: &S::Copy, had: u64, at: u64) -> u64 {
         let mut known = 0;
         for write in S::writes(answer) {
@@ -255,10 +254,10 @@ impl<S: StoreModel> WriteHistory<S> {
         if S::has_value(answer) { known } else { self.nothing.known() }
     }
 
-    /// Returns the instant from which on a client knew a write, if it is an acknowledged one: the one with a
-    /// number, one of those shortly before it, or one of the newest.
+    /// Returns the time at which a client first learned of an acknowledged write. Only the write `number`, the writes
+    /// shortly before it, and the newest writes are searched.
     fn acknowledged_near(&self, write: S::Write, number: u64) -> Option<u64> {
-        // Nearly always it is the first one.
+        // The write with this number is nearly always the match.
         if let Some(acknowledged) = self.get(number).filter(|it| it.write == write) {
             return Some(acknowledged.known);
         }
@@ -269,8 +268,8 @@ impl<S: StoreModel> WriteHistory<S> {
         near.find(|it| it.write == write).map(|it| it.known)
     }
 
-    /// Returns the highest number of a write that had vanished when a read began, up to the newest one
-    /// acknowledged before that, or 0 if none had. An empty answer has all writes up to that number.
+    /// Returns the highest number, up to `newest`, of a write that had vanished when a read began at `start`, or 0 if
+    /// none had. An empty answer counts as having all writes up to that number.
     pub(super) fn vanished(&self, newest: &NewestWrite<S::Write>, start: u64) -> u64 {
         if newest.acknowledged.vanishes <= start {
             return newest.number;
@@ -289,8 +288,8 @@ impl<S: StoreModel> WriteHistory<S> {
         found.unwrap_or(forgotten.min(newest.number - 1))
     }
 
-    /// Returns the highest number, up to a limit, of a remembered write that the answer has. If it has
-    /// none of them, returns the number of the newest forgotten write, or 0.
+    /// Returns the highest number, up to `limit`, of a remembered write that the answer has. If the answer has no
+    /// remembered write, returns the number of the newest forgotten write, or 0.
     fn highest(&mut self, answer: &S::Copy, limit: u64) -> u64 {
         let base = self.base();
         let shallow = base.max(limit.saturating_sub(SHALLOW));
@@ -320,7 +319,7 @@ impl<S: StoreModel> WriteHistory<S> {
 
     fn remember_comparison(&mut self, index: Option<usize>, entry: ComparedAnswer<S>) {
         match index {
-            // A read that began earlier and returns later was compared with fewer writes.
+            // Keep the cached result if it covers more writes. A read that began earlier can return later.
             Some(index) if self.compared[index].upto > entry.upto => {}
             Some(index) => *self.compared[index] = entry,
             None if self.compared.len() < COMPARED_MAX => self.compared.push(Box::new(entry)),

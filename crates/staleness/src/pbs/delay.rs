@@ -3,23 +3,23 @@
 use ringside_random::{Latency, LatencyError};
 use serde::{Deserialize, Serialize};
 
-/// The longest delay, 1,000 days in milliseconds. Longer ones count as this one.
+/// The maximum delay, 1,000 days in milliseconds. Longer delays are clamped to this value.
 ///
-/// Infinite delays would make differences of delays no number. It is no cap in the statistical
-/// sense: of LNKD-DISK's writes, one in 10^16 would be longer.
+/// The limit exists because the difference of two infinite delays is NaN. It does not affect the statistics: only one
+/// in 10^16 of LNKD-DISK's writes would take longer.
 pub(super) const LONGEST_MS: f64 = 86_400e6;
 
-/// The greatest depth of nested mixtures: as deep as those of a [`Latency`].
+/// The maximum depth of nested mixtures, which is the same as for a [`Latency`].
 const DEEPEST: u32 = 4;
 
 /// A distribution of one-way delays, in fractional milliseconds.
 ///
-/// The families are those of the paper's fits (Bailis et al., VLDB 2012, section 5.5, table 3), the
-/// plain ones that a class begins with, and measured values.
+/// The variants cover the distributions that the paper fits (Bailis et al., VLDB 2012, section 5.5, table 3), simple
+/// distributions for teaching, and measured values.
 ///
-/// It is not a [`Latency`], which a simulated channel has: that one is in whole microseconds, so that
-/// the fits and the delays of a file would be rounded, and has no tables, which may be parts of a
-/// mixture here. [`Delay::from`] and [`Delay::to_latency`] convert one to the other.
+/// This type differs from the [`Latency`] of a simulated channel in two ways. A `Latency` is in whole microseconds,
+/// which would round the fits and measured delays, and it has no tables. [`Delay::from`] and [`Delay::to_latency`]
+/// convert between the two types.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Delay {
@@ -35,12 +35,12 @@ pub enum Delay {
         /// The longest delay.
         max_ms: f64,
     },
-    /// Memoryless delays.
+    /// Exponentially distributed delays.
     Exponential {
         /// The mean delay: one over the paper's rate lambda.
         mean_ms: f64,
     },
-    /// A heavy tail: the chance of exceeding `x` is `(scale / x)^shape`.
+    /// A heavy tail: the probability of exceeding `x` is `(scale / x)^shape`.
     Pareto {
         /// The shortest delay, the paper's `x_m`.
         scale_ms: f64,
@@ -49,20 +49,20 @@ pub enum Delay {
     },
     /// Several distributions, one of which is chosen for each delay in proportion to its weight.
     Mixture(Vec<(f64, Delay)>),
-    /// Measured delays in milliseconds, in any order, each one equally likely.
+    /// Measured delays in milliseconds, in any order, all equally likely.
     Table(Vec<f64>),
 }
 
-/// The reason why a distribution of delays is impossible.
+/// The reason why a distribution of delays is invalid.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DelayError {
-    /// A channel with such a latency would be impossible as well.
+    /// The distribution has an error that would also make a [`Latency`] invalid.
     Latency(LatencyError),
-    /// A delay is negative, no number, or above 1,000 days.
+    /// A delay is negative, NaN, or above 1,000 days.
     NotADelay {
-        /// The name of the delay.
+        /// The name of the invalid field.
         field: &'static str,
-        /// Its value, in milliseconds.
+        /// The invalid value, in milliseconds.
         value: f64,
     },
     /// A table has no delays.
@@ -76,11 +76,11 @@ impl From<LatencyError> for DelayError {
 }
 
 impl Delay {
-    /// Checks that the distribution can be drawn from.
+    /// Checks that the distribution is valid.
     ///
     /// # Errors
     ///
-    /// Names the first number that is impossible, with the reason.
+    /// Returns an error for the first invalid parameter.
     pub fn check(&self) -> Result<(), DelayError> {
         self.check_at(0)
     }
@@ -119,7 +119,7 @@ impl Delay {
         }
     }
 
-    /// Returns the chance that a delay exceeds a time in milliseconds.
+    /// Returns the probability that a delay exceeds `ms` milliseconds.
     pub fn chance_above(&self, ms: f64) -> f64 {
         match self {
             _ if ms < 0.0 => 1.0,
@@ -142,7 +142,7 @@ impl Delay {
         }
     }
 
-    /// Returns the mean delay in milliseconds, or infinity if the tail is too heavy to have one.
+    /// Returns the mean delay in milliseconds, or infinity if the tail is too heavy for a finite mean.
     pub fn mean_ms(&self) -> f64 {
         match self {
             Self::Constant { ms } => *ms,
@@ -160,8 +160,8 @@ impl Delay {
 }
 
 impl Delay {
-    /// Returns the latency model of a simulated channel with these delays, or `None` if it has a table,
-    /// which channels do not have.
+    /// Converts the distribution to the latency model of a simulated channel. Returns `None` if it contains a table,
+    /// which channels do not support.
     pub fn to_latency(&self) -> Option<Latency> {
         let us = |ms: &f64| (ms * 1e3).round() as u64;
         Some(match self {

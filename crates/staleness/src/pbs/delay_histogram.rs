@@ -1,25 +1,26 @@
 //! A histogram of delays in buckets of equal relative width: quantiles in bounded memory.
 
-/// The leading bits of a float's fraction that select a bucket of a single prediction: 2^11 buckets per octave.
+/// The number of leading fraction bits of a float that select its bucket, for a single prediction: 2^11 buckets per
+/// octave.
 pub(super) const FINE: u32 = 11;
-/// The same for a grid of predictions, which has many histograms: 2^7 buckets per octave.
+/// The number of such bits for a grid of predictions, which has many histograms: 2^7 buckets per octave.
 pub(super) const COARSE: u32 = 7;
 
-/// The bits of a float's fraction.
+/// The number of fraction bits in an `f64`.
 const FRACTION_BITS: u32 = 52;
-/// The biased exponent of the lowest octave: from 2^-14 ms (61 ns) on.
+/// The biased exponent of the lowest octave, which starts at 2^-14 ms (61 ns).
 const LOWEST_EXPONENT: u64 = 1023 - 14;
 /// The number of octaves, up to 2^36 ms (795 days).
 const OCTAVES: u64 = 50;
 
-/// Counts of up to 2^32 - 1 delays in milliseconds.
+/// A histogram of up to 2^32 - 1 delays in milliseconds.
 ///
-/// A bucket is at most 1/2048 of its delays wide (one bucket has all below 61 ns), and delays within a
-/// bucket are assumed to be evenly spread. That is within 0.05% of each order statistic, and far closer if
-/// delays are spread at all; a million trials leave more uncertainty than that. Zero, the least and
-/// the greatest are exact. It takes 400 KB, whatever is counted, and two are added without loss.
+/// A bucket's width is at most 1/2048 of its delays, except that the first bucket holds all delays below 61 ns. Delays
+/// are assumed to be evenly spread within a bucket. Each order statistic is therefore accurate to 0.05%, and usually
+/// much better; the sampling error of a million trials is larger. Zeros, the minimum and the maximum are exact. A
+/// histogram always takes 400 KB, and two histograms can be added without loss.
 ///
-/// With [`COARSE`] buckets it is within 0.8%, and takes 26 KB.
+/// With [`COARSE`] buckets, a histogram is accurate to 0.8% and takes 26 KB.
 #[derive(Clone, Debug)]
 pub(super) struct DelayHistogram<const BITS: u32 = FINE> {
     zeros: u32,
@@ -28,7 +29,7 @@ pub(super) struct DelayHistogram<const BITS: u32 = FINE> {
     max_ms: f64,
 }
 
-/// The delay of a given rank, and its bounds, in milliseconds.
+/// The estimated delay at a given rank, with its lower and upper bounds, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[expect(clippy::struct_field_names, reason = "units come last in a name")]
 pub(super) struct RankedDelay {
@@ -44,9 +45,9 @@ pub(super) fn bucket(ms: f64) -> u32 {
 }
 
 impl<const BITS: u32> DelayHistogram<BITS> {
-    /// The remaining bits of a float's fraction.
+    /// The number of low fraction bits that do not affect the bucket.
     const SHIFT: u32 = FRACTION_BITS - BITS;
-    /// The bucket below bucket 1, as the leading bits of a float.
+    /// The offset to subtract from a float's leading bits, so that the lowest octave starts at bucket 1.
     const BASE: u64 = (LOWEST_EXPONENT << BITS) - 1;
     /// The last bucket, which counts all longer delays.
     const LAST: u64 = (OCTAVES << BITS) + 1;
@@ -62,12 +63,12 @@ impl<const BITS: u32> DelayHistogram<BITS> {
         (ms.to_bits() >> Self::SHIFT).saturating_sub(Self::BASE).min(Self::LAST) as u32
     }
 
-    /// Returns the least delay of a bucket, in milliseconds.
+    /// Returns the lower edge of a bucket, in milliseconds.
     fn lower_edge_ms(bucket: u64) -> f64 {
         if bucket == 0 { 0.0 } else { f64::from_bits((bucket + Self::BASE) << Self::SHIFT) }
     }
 
-    /// Counts delays of zero or more.
+    /// Records delays, which must not be negative.
     pub(super) fn record(&mut self, delays_ms: &[f64]) {
         let (mut zeros, mut is_extreme) = (0, false);
         for &ms in delays_ms {
@@ -82,12 +83,12 @@ impl<const BITS: u32> DelayHistogram<BITS> {
         for &ms in delays_ms {
             self.counts[Self::bucket(ms) as usize] += 1;
         }
-        // Without a branch, which a processor can't predict here, zeros are counted in the first bucket too.
+        // The loop counts zeros in the first bucket, to avoid an unpredictable branch. Move them to their own counter.
         self.counts[0] -= zeros;
         self.zeros += zeros;
     }
 
-    /// Adds the counts of another histogram. Together they must have counted less than 2^32.
+    /// Adds the counts of another histogram. The combined total must be less than 2^32.
     pub(super) fn add(&mut self, other: &Self) {
         self.zeros += other.zeros;
         self.min_ms = self.min_ms.min(other.min_ms);
@@ -99,7 +100,7 @@ impl<const BITS: u32> DelayHistogram<BITS> {
         self.zeros
     }
 
-    /// Returns the number of delays, zeros included, in the buckets before each of some ascending ones.
+    /// For each of the ascending `buckets`, returns the number of delays in all earlier buckets, including zeros.
     pub(super) fn counts_before(&self, buckets: impl Iterator<Item = u32>) -> Vec<u32> {
         let (mut sum, mut next) = (self.zeros, 0);
         buckets
@@ -112,7 +113,7 @@ impl<const BITS: u32> DelayHistogram<BITS> {
             .collect()
     }
 
-    /// Returns the sum of a function of all delays above zero, each taken as the middle of its bucket.
+    /// Sums `function` over all positive delays, approximating each delay by the middle of its bucket.
     pub(super) fn sum(&self, function: impl Fn(f64) -> f64) -> f64 {
         let counted = (0..).zip(&self.counts).filter(|(_, count)| **count > 0);
         let part = |(bucket, &count): (u64, &u32)| {
@@ -122,7 +123,7 @@ impl<const BITS: u32> DelayHistogram<BITS> {
         counted.map(part).sum()
     }
 
-    /// Returns the delay of a rank, from 1 for the least; for a rank beyond the last, the greatest delay.
+    /// Returns the delay at `rank`, where rank 1 is the shortest delay. A rank beyond the last gives the longest delay.
     pub(super) fn ranked(&self, rank: u32) -> RankedDelay {
         if rank <= self.zeros {
             return RankedDelay { value_ms: 0.0, low_ms: 0.0, high_ms: 0.0 };

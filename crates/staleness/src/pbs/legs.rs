@@ -12,55 +12,53 @@ use super::delay::{Delay, DelayError};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Legs {
-    /// A write from the coordinator to a replica, until the replica would answer with it.
+    /// The delay of a write from the coordinator to a replica, until the replica can return the new value.
     pub w: Delay,
-    /// The acknowledgement back to the coordinator.
+    /// The delay of the acknowledgement back to the coordinator.
     pub a: Delay,
-    /// A read from the coordinator to a replica.
+    /// The delay of a read request from the coordinator to a replica.
     pub r: Delay,
-    /// The answer back to the coordinator.
+    /// The delay of the answer back to the coordinator.
     pub s: Delay,
-    /// The additional one-way delay to and from remote replicas, in milliseconds; zero if all are near.
-    /// Without layouts one replica is local to the coordinator and all others are remote; the local
-    /// replicas of the write and of the read are drawn independently for each trial.
+    /// The additional one-way delay to and from remote replicas, in milliseconds, or zero if all replicas are local.
+    /// Without layouts, one replica is local to the coordinator and all others are remote; the local replicas of the
+    /// write and of the read are drawn independently for each trial.
     #[serde(default)]
     pub remote_ms: f64,
-    /// The regions of the nodes, by the arc of the ring that a key lies in.
+    /// The regions of the nodes around a key. Keys in different arcs of the ring can have different layouts.
     #[serde(default)]
     pub layouts: Vec<Layout>,
 }
 
-/// The regions of a cluster's nodes in the ring's order from a key on. A replica is near to the
-/// coordinators in its own region. A region without a replica is possible: no coordinator in it takes part in
-/// an operation at a local [`Level`](super::Level), which a store would refuse.
+/// The regions of a cluster's nodes, in ring order starting from a key. A replica is local to the coordinators in its
+/// own region. A region may have no replica; its nodes then never coordinate an operation at a local
+/// [`Level`](super::Level), because a store would refuse the operation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Layout {
     /// The share of keys with this layout, relative to the other layouts' weights.
     pub weight: f64,
-    /// The region of each node in ring order from the key on. The first N hold it: three replicas in each of
-    /// two data centres are `[0, 0, 0, 1, 1, 1]` in any order, and then the other nodes.
+    /// The region of each node, in ring order starting from the key. The first N nodes are the replicas. For three
+    /// replicas in each of two data centres, the list starts with `[0, 0, 0, 1, 1, 1]` in any order.
     pub regions: Vec<u16>,
 }
 
 impl Legs {
-    /// Returns four equal legs, with all replicas near.
+    /// Creates four legs with the same delay, and no remote replicas.
     pub fn all(delay: Delay) -> Self {
         Self::slow_writes(delay.clone(), delay)
     }
 
-    /// Returns legs with equal A, R and S, and another W: the form of all the paper's fits. All replicas
-    /// are near.
+    /// Creates legs with one delay for W and another for A, R and S, as in all the paper's fits. No replica is remote.
     pub fn slow_writes(w: Delay, ars: Delay) -> Self {
         Self { w, a: ars.clone(), r: ars.clone(), s: ars, remote_ms: 0.0, layouts: Vec::new() }
     }
 
-    /// Checks that all four can be drawn from.
+    /// Checks that all delays and layout weights are valid.
     ///
     /// # Errors
     ///
-    /// Names the field at fault (`w`, `a`, `r`, `s`, `remote_ms` or `layouts`), with the impossible number
-    /// and the reason.
+    /// Returns the name of the invalid field (`w`, `a`, `r`, `s`, `remote_ms` or `layouts`) and its error.
     pub fn check(&self) -> Result<(), (&'static str, DelayError)> {
         let remote = Delay::Constant { ms: self.remote_ms };
         let fields = [
@@ -75,7 +73,7 @@ impl Legs {
             .try_for_each(|(name, delay)| delay.check().map_err(|error| (name, error)))?;
         let total: f64 = self.layouts.iter().map(|layout| layout.weight).sum();
         let weights = self.layouts.iter().map(|layout| layout.weight).chain(
-            // Weights that are finite one by one may have an infinite sum.
+            // Finite weights can still have an infinite sum.
             (!self.layouts.is_empty()).then_some(total),
         );
         let mut wrong = weights.filter(|weight| !(*weight > 0.0 && weight.is_finite()));
@@ -102,7 +100,7 @@ pub enum Preset {
     Wan,
 }
 
-/// The error for a name that no preset has.
+/// The error for an unknown preset name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is not a preset; the presets are {names}", names = Preset::ALL.map(Preset::name).join(", "))]
 pub struct UnknownPreset(String);
@@ -153,8 +151,8 @@ impl Preset {
     }
 }
 
-/// Returns the mixture of the paper's fits: with the share `of_body` a Pareto of (`x_m` in milliseconds,
-/// alpha), and for the rest an exponential of `rate` per millisecond.
+/// Builds the mixture that the paper's fits use. The share `of_body` is a Pareto distribution with the given scale and
+/// shape, and the rest is an exponential distribution with `rate` per millisecond.
 fn body_and_tail(of_body: f64, scale_ms: f64, shape: f64, rate: f64) -> Delay {
     Delay::Mixture(vec![
         (of_body, Delay::Pareto { scale_ms, shape }),

@@ -5,11 +5,10 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// The replicas that an operation waits for, by data centre. A data centre is a region of a
-/// [`Layout`](super::Layout), and the local one is the coordinator's.
+/// A consistency level: the replicas that an operation waits for. A data centre is a region of a
+/// [`Layout`](super::Layout), and the local data centre is the coordinator's.
 ///
-/// A write is sent to all N replicas at every level. A read asks the local replicas only if its level is a
-/// local one.
+/// A write is sent to all N replicas at every level. A read at a local level is sent only to the local replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum Level {
@@ -23,7 +22,7 @@ pub enum Level {
     LocalOne,
     /// More than half of the replicas in the local data centre.
     LocalQuorum,
-    /// More than half of the replicas in each data centre that has any.
+    /// More than half of the replicas in each data centre that has replicas.
     EachQuorum,
 }
 
@@ -37,7 +36,7 @@ pub struct Levels {
     pub write: Option<Level>,
 }
 
-/// The error for a name that no consistency level has.
+/// The error for an unknown consistency level name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "{name:?} is not a consistency level; the levels are {names}",
@@ -62,17 +61,18 @@ impl fmt::Display for Level {
     }
 }
 
-/// The replicas of a key from the position of a coordinator, as sets with one bit for each replica.
+/// A key's replicas grouped by region, as seen by one coordinator. Each set is a bit mask with one bit for each
+/// replica.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ReplicaSets<'layout> {
     /// The replicas in the coordinator's region.
     pub(super) local: u64,
-    /// The replicas of each region that has any.
+    /// The replicas in each region that has replicas.
     pub(super) by_region: &'layout [u64],
 }
 
 impl Level {
-    /// All levels, first those that count all N replicas alike.
+    /// All levels, starting with the levels that ignore data centres.
     pub const LEVELS: [Self; 6] =
         [Self::One, Self::Quorum, Self::All, Self::LocalOne, Self::LocalQuorum, Self::EachQuorum];
 
@@ -103,18 +103,19 @@ impl Level {
 /// The answers that an operation waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Needed {
-    /// This many, of any replicas.
+    /// This number of answers from any replicas.
     Any(u16),
-    /// One of the coordinator's region.
+    /// One answer from the coordinator's region.
     LocalOne,
-    /// A majority of the coordinator's region.
+    /// A majority of the replicas in the coordinator's region.
     LocalQuorum,
-    /// A majority of each region.
+    /// A majority of the replicas in each region.
     EachQuorum,
 }
 
 impl Needed {
-    /// Returns the need of a level, or of `count` answers if there is none or if it counts all replicas alike.
+    /// Returns the answers that `level` requires. `count` is used if there is no level, or if the level ignores data
+    /// centres.
     pub(super) const fn new(level: Option<Level>, count: u16) -> Self {
         match level {
             None | Some(Level::One | Level::Quorum | Level::All) => Self::Any(count),
@@ -135,7 +136,7 @@ impl Needed {
         if self.is_local() { replicas.local } else { all() }
     }
 
-    /// Whether the answers of some replicas are enough.
+    /// Whether answers from the replicas in the bit mask `answered` are enough.
     pub(super) fn is_met(self, answered: u64, replicas: ReplicaSets<'_>) -> bool {
         let has_majority = |set: u64| 2 * (answered & set).count_ones() > set.count_ones();
         match self {

@@ -1,4 +1,4 @@
-//! A prediction in progress: trials that run in slices, and their sums.
+//! A prediction in progress, which runs trials in slices and accumulates their results.
 
 use std::ops::Range;
 
@@ -10,10 +10,10 @@ use super::trial::Trials;
 use super::trial_set::TrialSet;
 use super::wars::Wars;
 
-/// The reason why a prediction can't be made for some times.
+/// The reason why the times of a prediction are invalid.
 #[derive(Clone, Debug, PartialEq)]
 pub enum TimesError {
-    /// A time, in milliseconds, is negative, no number, or above 1,000 days.
+    /// A time, in milliseconds, is negative, NaN, or above 1,000 days.
     NotATime(f64),
     /// There are more than 4,096 times.
     TooMany,
@@ -28,61 +28,63 @@ pub(super) fn check_times(times_ms: &[f64]) -> Result<(), TimesError> {
     wrong.map_or(Ok(()), |&ms| Err(TimesError::NotATime(ms)))
 }
 
-/// The reason why two predictions can't be merged. Neither has changed.
+/// The reason why two predictions cannot be merged. Both predictions are unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MergeError {
-    /// They differ in settings, delays, times or seed.
+    /// The predictions differ in settings, delays, times or seed.
     Different,
-    /// Both have counted the same trial.
+    /// Both predictions have counted the same trial.
     Overlapping,
 }
 
 /// A Monte Carlo prediction by WARS (Bailis et al., VLDB 2012, section 5.1).
 ///
-/// Trials have ordinals, and the randomness of a trial depends on the seed and its ordinal alone. So the
-/// result depends on which trials were run, not on their order, their slices, or the threads that ran
-/// them: give each thread a prediction of its own with the same arguments and other ordinals, and merge.
+/// Each trial has an ordinal, and its randomness depends only on the seed and that ordinal. So the result depends on
+/// which trials were run, but not on their order, their slices or their threads. To run in parallel, give each thread
+/// its own prediction with the same arguments and different ordinals, and merge the results.
 ///
-/// It takes about 1.6 MB, regardless of the number of trials.
+/// A prediction takes about 1.6 MB, regardless of the number of trials.
 #[derive(Clone, Debug)]
 pub struct Prediction {
     wars: Wars,
     seed: u64,
     trials: Trials,
     done: TrialSet,
+    /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
     threshold: DelayHistogram,
     read: DelayHistogram,
     write: DelayHistogram,
     times: Times,
 }
 
-/// The requested times, and the counts that make their shares exact: the histogram has the number of
-/// thresholds in the buckets before that of a time, and `within` the number in that bucket up to the time.
+/// The requested times, with the extra counts that make the share of fresh reads exact at each time. The histogram
+/// counts the thresholds in all buckets before a time's bucket, and `within` counts the thresholds inside that bucket
+/// that do not exceed the time.
 #[derive(Clone, Debug)]
 struct Times {
     /// The times, without duplicates.
     ascending_ms: Vec<f64>,
     within: Vec<u32>,
-    /// Whether any time falls into a bucket, by bucket.
+    /// For each bucket, whether any requested time falls into it.
     marked: Vec<bool>,
 }
 
 impl Times {
     fn new(times_ms: &[f64]) -> Result<Self, TimesError> {
         check_times(times_ms)?;
-        // Minus zero differs from zero in its bits only.
+        // Adding zero turns -0.0 into 0.0.
         let mut times_ms: Vec<f64> = times_ms.iter().map(|ms| ms + 0.0).collect();
         times_ms.sort_by(f64::total_cmp);
         times_ms.dedup();
         let ascending_ms = times_ms;
         let mut marked = vec![false; bucket(f64::INFINITY) as usize + 1];
-        // No positive threshold is within a time of zero.
+        // A time of zero needs no extra count, because every positive threshold exceeds it.
         let positive = ascending_ms.iter().filter(|ms| **ms > 0.0);
         positive.for_each(|&ms| marked[bucket(ms) as usize] = true);
         Ok(Self { within: vec![0; ascending_ms.len()], ascending_ms, marked })
     }
 
-    /// Counts some thresholds.
+    /// Adds the thresholds of some trials to `within`.
     fn record(&mut self, thresholds_ms: &[f64]) {
         for &threshold_ms in thresholds_ms {
             let bucket_index = bucket(threshold_ms);
@@ -90,7 +92,7 @@ impl Times {
                 let first = self.ascending_ms.partition_point(|&ms| ms < threshold_ms);
                 let times = self.ascending_ms[first..].iter().zip(&mut self.within[first..]);
                 let in_bucket = times.take_while(|(ms, _)| bucket(**ms) == bucket_index);
-                // Zeros are counted elsewhere. This is no condition above, because a processor can't predict it.
+                // The histogram counts zeros separately. Adding 0 for them avoids an unpredictable branch.
                 let count = u32::from(threshold_ms > 0.0);
                 in_bucket.for_each(|(_, within)| *within += count);
             }
@@ -99,7 +101,7 @@ impl Times {
 }
 
 impl Prediction {
-    /// The most times of one prediction.
+    /// The maximum number of times in one prediction.
     pub const MOST_TIMES: usize = 4_096;
 
     /// Creates a prediction of `P(consistent)` at some times, in milliseconds after the write's
@@ -107,14 +109,14 @@ impl Prediction {
     ///
     /// # Errors
     ///
-    /// Refuses a time that is negative, no number or above 1,000 days, and more than 4,096 times.
+    /// Returns an error if a time is negative, NaN or above 1,000 days, or if there are more than 4,096 times.
     pub fn new(wars: Wars, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
         let [threshold, read, write] = [(); 3].map(|()| DelayHistogram::new());
         let (times, trials) = (Times::new(times_ms)?, Trials::new(&wars, seed));
         Ok(Self { wars, seed, trials, done: TrialSet::default(), threshold, read, write, times })
     }
 
-    /// Runs the trials of a range of ordinals, except those already counted.
+    /// Runs the trials in a range of ordinals, skipping any that have already run.
     pub fn run(&mut self, ordinals: Range<u32>) {
         for range in self.done.missing(&ordinals) {
             self.trials.run(range.clone(), |outcomes| {
@@ -127,12 +129,11 @@ impl Prediction {
         }
     }
 
-    /// Adds the trials of another prediction of the same settings, delays, times and seed.
+    /// Adds the trials of another prediction with the same settings, delays, times and seed.
     ///
     /// # Errors
     ///
-    /// Refuses a prediction that differs in any of these, or that shares trials with this one. Nothing
-    /// has changed then.
+    /// Returns an error if the predictions differ in any of these, or if they share a trial. `self` is then unchanged.
     pub fn merge(&mut self, other: &Self) -> Result<(), MergeError> {
         let is_same = self.seed == other.seed
             && self.wars == other.wars
@@ -151,18 +152,18 @@ impl Prediction {
         Ok(())
     }
 
-    /// The settings and delays.
+    /// Returns the model's settings and delays.
     pub const fn wars(&self) -> &Wars {
         &self.wars
     }
 
-    /// The number of trials that have run.
+    /// Returns the number of trials that have run.
     pub fn trials(&self) -> u32 {
         self.done.count()
     }
 
-    /// Returns the chance of a fresh read at each of the times, ascending; empty before the first trial.
-    /// The counts behind them are exact at each time.
+    /// Returns the probability of a fresh read at each time, in ascending order of time, or nothing before the first
+    /// trial. The underlying counts are exact.
     pub fn p_consistent(&self) -> Vec<Point> {
         let trials = self.trials();
         if trials == 0 {
@@ -175,15 +176,15 @@ impl Prediction {
         ascending_ms.iter().zip(counts).map(point).collect()
     }
 
-    /// Returns the chance that a read is fresh when it starts at the moment of the write's
-    /// acknowledgement, or `None` before the first trial.
+    /// Returns the probability that a read is fresh when it starts at the moment of the write's acknowledgement, or
+    /// `None` before the first trial.
     pub fn p_at_once(&self) -> Option<Share> {
         let trials = self.trials();
         (trials > 0).then(|| Share::of(self.threshold.zeros(), trials))
     }
 
-    /// Returns t-visibility: the time after the acknowledgement from which on a share of reads, from 0 to
-    /// 1, is fresh (section 3.4); `None` before the first trial.
+    /// Returns t-visibility (section 3.4): how long after the acknowledgement it takes until `share` of the reads, from
+    /// 0 to 1, are fresh. Returns `None` before the first trial.
     pub fn t_visibility(&self, share: f64) -> Option<Quantile> {
         self.quantile(&self.threshold, share)
     }

@@ -12,16 +12,16 @@ type Histogram = DelayHistogram<COARSE>;
 
 /// The predictions of [`Prediction`](super::Prediction) for all R and W of one N at once, from the same trials.
 ///
-/// The draws of a trial do not depend on R and W. Here they are made, and the replicas sorted, once for all N * N pairs
-/// instead of once for each: so all 140 pairs of N = 1 to 7 take about as long as ten single predictions.
+/// The random delays of a trial do not depend on R and W. The grid draws them and sorts the replicas once for all N * N
+/// pairs, so all 140 pairs for N = 1 to 7 take about as long as ten single predictions.
 ///
-/// Some of the replicas can be down. They answer neither the write nor the read, which both use the same others. Since
-/// no replica differs from another but by its region, it does not matter which ones these are.
+/// Some replicas can be down. They answer neither the write nor the read. Replicas differ only by region, so the caller
+/// gives only the number that are down.
 ///
-/// Trials have ordinals, as those of a [`Prediction`](super::Prediction): run them in any slices, on any threads, and
-/// merge. The shares of fresh reads are exactly those of single predictions of the same seed. The quantiles come from
-/// coarser histograms and are within 0.8% of theirs. A grid takes 26 KB for each R, each W, and each pair that may miss
-/// each other: 0.9 MB at N = 7.
+/// Trials have ordinals, as in a [`Prediction`](super::Prediction), so they can run in any slices and on any threads,
+/// and be merged. The shares of fresh reads exactly match single predictions with the same seed. The quantiles come
+/// from coarser histograms and match to within 0.8%. A grid takes 26 KB for each R, each W, and each pair whose quorums
+/// need not overlap: 0.9 MB at N = 7.
 #[derive(Clone, Debug)]
 pub struct QuorumGrid {
     /// The model. Its R and W are not used.
@@ -32,28 +32,28 @@ pub struct QuorumGrid {
     times_ms: Vec<f64>,
     trials: Trials,
     done: TrialSet,
-    /// The latencies of reads, for each R that the replicas can answer.
+    /// The read latencies for each R from 1 to `up`.
     reads: Vec<Histogram>,
-    /// The latencies of writes, for each such W.
+    /// The write latencies for each W from 1 to `up`.
     writes: Vec<Histogram>,
-    /// The pairs of R and W that may miss each other. All other reads are fresh at once.
+    /// The pairs of R and W whose quorums need not overlap. With any other pair, reads are always fresh.
     pairs: Vec<Pair>,
 }
 
-/// The staleness under one R and W.
+/// The staleness results for one pair of R and W.
 #[derive(Clone, Debug)]
 struct Pair {
     r: u16,
     w: u16,
-    /// The time after the write's acknowledgement from which on a read is fresh.
+    /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
     thresholds: Histogram,
     /// The number of fresh reads at each of the times.
     fresh: Vec<u32>,
 }
 
 impl Pair {
-    /// Counts some trials, given the times after the write's start from which on their reads are fresh, and the
-    /// latencies of their writes.
+    /// Records `count` trials. `gap_ms` is the time after the write's start from which a read is fresh, and `write_ms`
+    /// is the write's latency.
     fn record(&mut self, gap_ms: &Column, write_ms: &Column, count: usize, times_ms: &[f64]) {
         let threshold_ms: Column =
             std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
@@ -66,13 +66,13 @@ impl Pair {
 }
 
 impl QuorumGrid {
-    /// Creates the predictions for a model whose R and W do not count, with `down` replicas down, and with the chance of a
-    /// fresh read at some times in milliseconds after the write's acknowledgement. No trial has run yet: call
+    /// Creates a grid for a model with `down` replicas down. The model's R and W are ignored. `times_ms` are the times
+    /// after the write's acknowledgement at which to predict fresh reads. No trial has run yet: call
     /// [`QuorumGrid::run`].
     ///
     /// # Errors
     ///
-    /// The errors of [`Prediction::new`](super::Prediction::new).
+    /// Returns the same errors as [`Prediction::new`](super::Prediction::new).
     pub fn new(wars: Wars, down: u16, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
         let n = wars.n();
         check_times(times_ms)?;
@@ -95,7 +95,8 @@ impl QuorumGrid {
         })
     }
 
-    /// Runs the trials of a range of ordinals, except those already counted. If all replicas are down, there are none.
+    /// Runs the trials in a range of ordinals, skipping any that have already run. Does nothing if all replicas are
+    /// down.
     pub fn run(&mut self, ordinals: Range<u32>) {
         if self.up == 0 {
             return;
@@ -119,11 +120,11 @@ impl QuorumGrid {
         }
     }
 
-    /// Adds the trials of another grid of the same N, delays, times and seed, and as many replicas down.
+    /// Adds the trials of another grid with the same N, delays, times, seed and number of replicas down.
     ///
     /// # Errors
     ///
-    /// Refuses a grid that differs in any of these, or that shares trials with this one. Nothing has changed then.
+    /// Returns an error if the grids differ in any of these, or if they share a trial. `self` is then unchanged.
     pub fn merge(&mut self, other: &Self) -> Result<(), MergeError> {
         let is_same = (self.seed, self.up) == (other.seed, other.up)
             && self.wars == other.wars
@@ -144,33 +145,33 @@ impl QuorumGrid {
         Ok(())
     }
 
-    /// The number of trials that have run.
+    /// Returns the number of trials that have run.
     pub fn trials(&self) -> u32 {
         self.done.count()
     }
 
-    /// Returns the chance of a fresh read at each of the times, in their order. `None` if fewer than R or W replicas
-    /// are up, and before the first trial; the same for all figures below.
+    /// Returns the probability of a fresh read at each of the times, in the order given. Like the methods below, this
+    /// returns `None` before the first trial, or if fewer than R or W replicas are up.
     pub fn p_fresh(&self, r: u16, w: u16) -> Option<Vec<f64>> {
         let trials = self.trials_with(r.max(w))?;
         let shares = |pair: &Pair| pair.fresh.iter().map(|it| f64::from(*it) / trials).collect();
         Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], shares))
     }
 
-    /// Returns the chance that a read at a random moment is stale, if the key is written at random moments, on average
-    /// every `write_every_ms` milliseconds.
+    /// Returns the probability that a read at a random moment is stale, if the key is written at random moments, on
+    /// average every `write_every_ms` milliseconds.
     ///
-    /// The time since the last write is then exponential, so that the read of a trial comes too early for its threshold
-    /// with the chance `1 - exp(-threshold / write_every_ms)`. As in all of the model, a read can miss the last write
-    /// only: that is close as long as writes of a key rarely overlap.
+    /// The time since the last write is then exponentially distributed, so a read starts before its trial's threshold
+    /// with probability `1 - exp(-threshold / write_every_ms)`. As everywhere in the model, a read can miss only the
+    /// last write, which is a good approximation if writes to a key rarely overlap.
     pub fn p_stale(&self, r: u16, w: u16, write_every_ms: f64) -> Option<f64> {
         let trials = self.trials_with(r.max(w))?;
         let is_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
         Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(is_early) / trials))
     }
 
-    /// Returns t-visibility in milliseconds: the time after the acknowledgement from which on a share of reads, from 0
-    /// to 1, is fresh.
+    /// Returns t-visibility in milliseconds: how long after the acknowledgement it takes until `share` of the reads,
+    /// from 0 to 1, are fresh.
     pub fn t_visibility_ms(&self, r: u16, w: u16, share: f64) -> Option<f64> {
         let trials = self.trials_with(r.max(w))?;
         Some(self.pair(r, w).map_or(0.0, |pair| quantile_ms(&pair.thresholds, trials, share)))
@@ -188,7 +189,7 @@ impl QuorumGrid {
         Some(quantile_ms(self.writes.get(usize::from(w) - 1)?, trials, quantile))
     }
 
-    /// Returns the number of trials if there are any, and as many replicas up as are needed.
+    /// Returns the number of trials, or `None` if no trial has run or `needed` is not between 1 and `up`.
     fn trials_with(&self, needed: u16) -> Option<f64> {
         let trials = self.trials();
         (trials > 0 && (1..=self.up).contains(&needed)).then_some(f64::from(trials))

@@ -1,4 +1,4 @@
-//! A distribution of delays prepared for drawing: one draw gives one delay.
+//! Samples a distribution of delays by inverse transform: one uniform draw gives one delay.
 
 use super::delay::Delay;
 use super::quantile_lines::QuantileLines;
@@ -7,34 +7,33 @@ use super::stream::DRAWS;
 
 /// A [`Delay`] with its mixtures flattened and its tables computed.
 ///
-/// Each delay takes one draw, and within a part of a mixture a greater draw gives a longer or a shorter
-/// delay, but never both. Because each leg takes exactly one draw, the randomness of a leg does not depend on the
-/// families of the others.
+/// Within each component of a mixture, the delay is a monotonic function of the draw. Each leg takes exactly one draw,
+/// so its randomness does not depend on the distributions of the other legs.
 #[derive(Clone, Debug)]
 pub(super) struct Sampler {
     parts: Vec<MixturePart>,
 }
 
-/// One part of the mixture, or two neighbouring ones.
+/// One component of the mixture, or two adjacent components, with the range of draws that select it.
 #[derive(Clone, Debug)]
 struct MixturePart {
-    /// The upper end of its draws.
+    /// The upper end of the range of draws.
     up_to: f64,
-    /// The draw from which distances are measured: the upper end, or the point between two parts.
+    /// The draw from which distances are measured: the upper end, or the boundary between the two components.
     pivot: f64,
     quantiles: Quantiles,
 }
 
-/// The function from a distance to a delay in milliseconds.
+/// The function that maps a draw's distance from the pivot to a delay in milliseconds.
 #[derive(Clone, Debug)]
 enum Quantiles {
     Lines(QuantileLines),
-    /// Descending delays, and their number for a distance of one.
+    /// The delays in descending order, and the factor that converts a distance to an index.
     Table(Vec<f64>, f64),
 }
 
 impl Sampler {
-    /// Prepares a distribution that [`Delay::check`] has passed.
+    /// Prepares a distribution, which must have passed [`Delay::check`].
     pub(super) fn new(delay: &Delay) -> Self {
         let mut flat = Vec::new();
         flatten(delay, 1.0, &mut flat);
@@ -46,7 +45,7 @@ impl Sampler {
             from = up_to;
             (up_to, width, delay)
         });
-        // A part too light for any draw to hit it has no width and is left out.
+        // Leave out any component whose weight is too small for a draw to select it.
         let mut slices = slices.filter(|(_, width, _)| *width > 0.0).peekable();
         let mut parts = Vec::new();
         while let Some((pivot, width, delay)) = slices.next() {
@@ -69,7 +68,7 @@ impl Sampler {
         Self { parts }
     }
 
-    /// Replaces draws by their delays in milliseconds.
+    /// Replaces each draw with its delay in milliseconds.
     pub(super) fn sample<const COUNT: usize>(&self, draws: &mut [f64; COUNT]) {
         match &self.parts[..] {
             [MixturePart { pivot, quantiles: Quantiles::Lines(lines), .. }] => {
@@ -96,7 +95,7 @@ fn delay_ms(parts: &[MixturePart], draw: f64) -> f64 {
     })
 }
 
-/// Lists the parts of nested mixtures with their shares, which sum to `share`.
+/// Appends the components of nested mixtures to `into`, with weights that sum to `share`.
 fn flatten<'delay>(delay: &'delay Delay, share: f64, into: &mut Vec<(f64, &'delay Delay)>) {
     let Delay::Mixture(parts) = delay else {
         into.push((share, delay));

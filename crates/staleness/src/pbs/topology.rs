@@ -1,20 +1,20 @@
-//! The positions of the coordinators among the replicas: which replica one is itself, and which are near.
+//! Draws the coordinators of a trial: whether each is itself a replica, and which replicas are in its region.
 
 use ringside_random::{Draws, Seed};
 
 use super::level::Needed;
 use super::wars::{Clients, Coordinator, Through, Wars};
 
-/// The purposes of the random streams; the legs have [another](super::trial).
+/// The IDs of this module's random streams. The legs use [a different stream](super::trial).
 const NEAR: u64 = 1;
 const COORDINATORS: u64 = 2;
 
-/// The position of a coordinator among the replicas, as sets of replicas with one bit for each.
+/// A coordinator's position relative to the replicas, as bit masks with one bit for each replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct CoordinatorSite {
-    /// The replica that it is itself, or none.
+    /// The coordinator's own bit if it is a replica, or 0.
     own: u64,
-    /// The near replicas.
+    /// The replicas in the coordinator's region.
     near: u64,
 }
 
@@ -23,21 +23,21 @@ impl CoordinatorSite {
         Self { own: own.map_or(0, |own| 1 << own), near }
     }
 
-    /// The near replicas, with one bit for each.
+    /// Returns the replicas in the coordinator's region, as a bit mask.
     pub(super) const fn near(self) -> u64 {
         self.near
     }
 
-    /// The replica that it is itself, if any.
+    /// Returns the coordinator's index among the replicas, or `None` if it is not a replica.
     pub(super) fn own(self) -> Option<usize> {
         (self.own != 0).then(|| self.own.trailing_zeros() as usize)
     }
 
-    /// Returns a leg to or from a replica, given its delay to a near one: nothing if the coordinator is this replica,
-    /// and `remote_ms` more if it is far.
+    /// Returns the delay of a leg to or from `replica`: zero if the replica is the coordinator, `near_ms` if it is in
+    /// the same region, and `near_ms + remote_ms` otherwise.
     #[inline]
     pub(super) fn leg_ms(self, replica: usize, near_ms: f64, remote_ms: f64) -> f64 {
-        // Products in place of conditions, because a processor can't predict branches here.
+        // Multiply by 0 or 1, because branches here would be unpredictable.
         let is_not_in = |set: u64| f64::from(!(set >> replica) as i32 & 1);
         (near_ms + remote_ms * is_not_in(self.near)) * is_not_in(self.own)
     }
@@ -47,8 +47,8 @@ impl CoordinatorSite {
 #[derive(Clone, Debug)]
 pub(super) struct Topology {
     n: u16,
-    /// The number of nodes that a coordinator is drawn from if there are no layouts, the replicas first; `None`
-    /// if it is no replica.
+    /// The number of candidate coordinators if there are no layouts, or `None` if the coordinator is never a replica.
+    /// The replicas are the first N candidates.
     drawn_from: Option<u16>,
     through: Through,
     /// Whether delays or levels depend on the coordinators' positions.
@@ -68,11 +68,11 @@ pub(super) struct Topology {
 struct KeyLayout {
     /// The cumulative share of keys up to this layout.
     up_to: f64,
-    /// The replicas of each region that has any.
+    /// The replicas in each region that has replicas.
     regions: Vec<u64>,
     /// The position of each node that may coordinate.
     sites: Vec<CoordinatorSite>,
-    /// The number of these, from the first on, that have a replica in their region, if a level is local.
+    /// The number of `sites` that have a replica in their region. If a level is local, these sites come first.
     with_local: usize,
 }
 
@@ -95,13 +95,14 @@ impl KeyLayout {
         let mut by_region: Vec<u64> = replicas.iter().map(near).collect();
         let is_near = |site: &CoordinatorSite| site.near != 0;
         if wars.needed().into_iter().any(Needed::is_local) {
-            // If no node is left that can coordinate, it is one without data in the region of a replica.
+            // If no candidate shares a region with a replica, assume an extra node without data in each replica's
+            // region.
             if !sites.iter().any(is_near) {
                 sites = by_region.iter().map(|&near| CoordinatorSite::new(None, near)).collect();
             }
             ringside_sorted::sort_by_key(&mut sites, |site| !is_near(site));
         } else if sites.is_empty() {
-            // If every node holds the key, a node that does not is outside all regions.
+            // If every node is a replica, assume a separate coordinator outside all regions.
             sites.push(CoordinatorSite::new(None, 0));
         }
         ringside_sorted::sort_by(&mut by_region, Ord::cmp);
@@ -129,7 +130,7 @@ impl Topology {
         let layouts = layouts.collect();
         let drawn_from = wars.coordinator().drawn_from(n);
         let [read, write] = wars.needed().map(Needed::is_local);
-        // Clients that stay in a region need one in which both operations are possible.
+        // If the write and the read come from the same region, both operations must be possible there.
         let both = clients == Clients::SameRegion && (write || read);
         Self {
             n,
@@ -154,8 +155,7 @@ impl Topology {
         self.matters
     }
 
-    /// Whether replicas differ in more than their draws: by their place in the ring's order, because regions follow it,
-    /// or because some coordinate.
+    /// Whether replicas are distinguishable, because layouts assign them to regions or because they can coordinate.
     pub(super) const fn tells_apart(&self) -> bool {
         !self.layouts.is_empty() || self.drawn_from.is_some()
     }
@@ -182,7 +182,7 @@ impl Topology {
         [writer, reader]
     }
 
-    /// Returns the replicas of each region that has any, in a trial.
+    /// Returns the replicas in each region that has replicas, for the trial with this ordinal.
     pub(super) fn regions(&self, ordinal: u64) -> &[u64] {
         if self.layouts.is_empty() {
             return &self.regions;
@@ -192,12 +192,12 @@ impl Topology {
 
     /// Returns the layout around the key that a draw from (0, 1] chooses.
     fn layout(&self, draw: f64) -> &KeyLayout {
-        // Rounding may leave a sliver past the last layout, which belongs to the last one.
+        // Rounding may leave the last cumulative share slightly below 1, so clamp the index.
         let index = self.layouts.partition_point(|layout| layout.up_to < draw);
         &self.layouts[index.min(self.layouts.len() - 1)]
     }
 
-    /// Draws the node that coordinates an operation, given that of the write before it.
+    /// Draws the node that coordinates an operation. For the read, `writer` is the coordinator of the write.
     fn coordinator(&self, nodes: u16, writer: Option<u64>, draws: &mut Draws) -> u64 {
         let nodes = u64::from(nodes);
         match (writer, self.through) {
@@ -209,7 +209,8 @@ impl Topology {
         }
     }
 
-    /// Draws the positions of two coordinators to which only one replica is near, or all if none is remote.
+    /// Draws both coordinators for a model without layouts, in which each replica has its own region, or all replicas
+    /// share one region.
     fn draw_without_layout(
         &self,
         near: &mut Draws,

@@ -1,4 +1,4 @@
-//! Trials of the model: a write, and the read after it.
+//! Runs trials of the model. A trial is one write and one read after it.
 
 mod levels;
 
@@ -12,7 +12,7 @@ use super::stream::Stream;
 use super::topology::{CoordinatorSite, Topology};
 use super::wars::{ReadsTo, Wars};
 
-/// The purposes of the random streams. [`Topology`] has others.
+/// The IDs of this module's random streams. [`Topology`] uses other IDs.
 const LEGS: u64 = 0;
 const SILENT: u64 = 3;
 
@@ -20,14 +20,14 @@ const SILENT: u64 = 3;
 /// and the compiler turns a loop over a column into vector instructions.
 pub(super) const BLOCK: usize = 256;
 
-/// One number of each trial of a block.
+/// One quantity, with a value for each trial in a block.
 pub(super) type Column = [f64; BLOCK];
 
-/// The results of some trials in milliseconds, one column per number.
+/// The results of a block of trials in milliseconds, with one column for each quantity.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[expect(clippy::struct_field_names, reason = "units come last in a name")]
 pub(super) struct TrialOutcomes<'a> {
-    /// The time after the write's acknowledgement from which on a read is fresh.
+    /// The time after the write's acknowledgement from which a read is fresh.
     pub(super) threshold_ms: &'a [f64],
     /// The latency of the read.
     pub(super) read_ms: &'a [f64],
@@ -35,41 +35,41 @@ pub(super) struct TrialOutcomes<'a> {
     pub(super) write_ms: &'a [f64],
 }
 
-/// The results of some trials for all R and W at once, in milliseconds, one column per number.
+/// The results of a block of trials for all R and W at once, in milliseconds.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RankedOutcomes<'a> {
-    /// For each R, the latency of the read, and the time after the write's start from which on the read is fresh.
+    /// For each R, the latency of the read, and the time after the write's start from which the read is fresh.
     pub(super) reads: &'a [[Column; 2]],
     /// For each W, the latency of the write.
     pub(super) writes: &'a [[Column; 1]],
-    /// The number of trials, which are the first of each column.
+    /// The number of valid trials at the start of each column.
     pub(super) count: usize,
 }
 
 /// The model prepared for trials.
 ///
-/// The randomness of a trial depends on its ordinal, and that of a leg on its replica: replica i has the
-/// same four draws whatever N, R, W and the delays are, so that two settings share all the randomness that
-/// they can share.
+/// A trial's randomness depends on its ordinal, and a leg's randomness on its replica. Replica i has the same four
+/// draws for any N, R, W and delays, so that two settings are compared on common random numbers.
 #[derive(Clone, Debug)]
 pub(super) struct Trials {
     n: usize,
     r: usize,
     w: usize,
     reads_to: ReadsTo,
-    /// The number of replicas that a read asks: the first ones, since no replica differs from another. All if
-    /// answers are counted by region, because the replicas then differ from trial to trial.
+    /// The number of replicas that a read asks. Replicas are interchangeable, so it asks the first replicas. If answers
+    /// are counted by region this is N, because the replicas to ask then differ between trials.
     asked: usize,
     /// The answers that a read and a write wait for, if they are counted by region.
     by_region: Option<[Needed; 2]>,
-    /// The distributions of the legs, without repetitions.
+    /// The distinct distributions of the legs.
     samplers: Vec<Sampler>,
-    /// The index of each leg's distribution.
+    /// The index in `samplers` for each of the legs W, A, R and S.
     legs: [usize; 4],
     remote_ms: f64,
     draws: Seed,
     silent: Seed,
     topology: Topology,
+    /// Whether the requests of a read arrive in the order in which they were sent.
     in_order: bool,
 }
 
@@ -104,13 +104,13 @@ impl Trials {
         }
     }
 
-    /// Runs the trials of some ordinals, in order.
+    /// Runs the trials in a range of ordinals, and passes each block's results to `visit` in order.
     pub(super) fn run(&self, ordinals: Range<u32>, mut visit: impl FnMut(TrialOutcomes<'_>)) {
         if let Some(needed) = self.by_region {
             return self.run_by_region(needed, ordinals, visit);
         }
-        // For each replica, the time of its acknowledgement; and for its answer to the read, the time of the
-        // arrival, and the time after the write's start from which on a read gets a fresh answer.
+        // For each replica, `acks` holds the arrival time of its acknowledgement. `answers` holds the arrival time of
+        // its answer to the read, and the time after the write's start from which that answer is fresh.
         let mut acks = vec![[[0.0; BLOCK]; 1]; self.n];
         let mut answers = vec![[[0.0; BLOCK]; 2]; self.n];
         for start in ordinals.clone().step_by(BLOCK) {
@@ -141,8 +141,8 @@ impl Trials {
         }
     }
 
-    /// Runs the trials of some ordinals, in order, for all R and W at once. Only `up` of the replicas answer, at least
-    /// one, and the writes and reads of a trial have the same ones.
+    /// Runs the trials in a range of ordinals for all R and W at once. Only `up` replicas answer, which must be at
+    /// least one. The same replicas answer the write and the read of a trial.
     pub(super) fn run_ranked(
         &self,
         ordinals: Range<u32>,
@@ -164,7 +164,8 @@ impl Trials {
                 ReadsTo::All => _ = smallest(reads, up),
                 ReadsTo::Quorum => own_first(reads, &own),
             }
-            // A read of R answers takes as long as the last one, and is fresh as soon as one of them is.
+            // A read of R answers takes as long as its slowest answer, and is fresh as soon as any of its answers is
+            // fresh.
             for place in 1..up {
                 let [longest_ms, least_ms] = reads[place - 1];
                 let [read_ms, gap_ms] = &mut reads[place];
@@ -179,9 +180,9 @@ impl Trials {
         }
     }
 
-    /// Moves random replicas behind the `up` that answer, trial by trial. If the replicas differ in nothing but their
-    /// draws, there is no need: the last ones are as good as any. A node that coordinates is up, as long as there are
-    /// others. `readers` follow the replicas that they name.
+    /// Chooses at random which replicas are down in each trial, and moves them behind the first `up` replicas. This is
+    /// needed only if replicas are distinguishable. A coordinator stays up as long as another replica can be chosen.
+    /// The indices in `readers` are updated when their replicas move.
     fn silence(
         &self,
         start: u32,
@@ -203,7 +204,7 @@ impl Trials {
                     0 => last,
                     count => others.clone().nth(draws.below(count) as usize).unwrap_or(last),
                 };
-                // What was last takes the place of the chosen one.
+                // The last replica moves to the chosen replica's index.
                 let moved = coordinating >> last & 1;
                 coordinating = coordinating & !(1 << last) & !(1 << chosen) | moved << chosen;
                 if chosen < last {
@@ -244,7 +245,7 @@ impl Trials {
             }
             if let Some(sites) = sites {
                 for (leg, column) in legs_ms.iter_mut().enumerate() {
-                    // The writer's coordinator sends W and receives A, the reader's R and S.
+                    // The writer's coordinator sends W and receives A. The reader's coordinator sends R and receives S.
                     for (leg_ms, sites) in column.iter_mut().zip(sites) {
                         *leg_ms = sites[leg / 2].leg_ms(replica, *leg_ms, self.remote_ms);
                     }
@@ -271,12 +272,12 @@ impl Trials {
     }
 }
 
-/// Returns the replica that coordinates the read of each trial, if one does.
+/// Returns, for each trial, the replica that coordinates the read, or `None` if the coordinator is not a replica.
 fn readers(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
     sites.iter().map(|[_, reader]| reader.own()).collect()
 }
 
-/// Moves the answer of the replica that coordinates a read before the others, because it is always among those asked.
+/// Moves the answer of the replica that coordinates a read to the front, because a coordinator always asks itself.
 fn own_first(answers: &mut [[Column; 2]], readers: &[Option<usize>]) {
     for (index, own) in readers.iter().enumerate() {
         let own = own.filter(|own| *own < answers.len()).unwrap_or(0);
@@ -284,16 +285,16 @@ fn own_first(answers: &mut [[Column; 2]], readers: &[Option<usize>]) {
     }
 }
 
-/// Returns the time after a write's acknowledgement from which on a read is fresh, given the same time after the
-/// write's start, and the write's latency, in milliseconds.
+/// Returns the time after a write's acknowledgement from which a read is fresh. `gap_ms` is that time measured from the
+/// write's start, and `write_ms` is the write's latency.
 #[inline]
 pub(super) fn threshold_ms(gap_ms: f64, write_ms: f64) -> f64 {
     let late_ms = gap_ms - write_ms;
     if late_ms > 0.0 { late_ms } else { 0.0 }
 }
 
-/// Puts the replicas with the `count` smallest numbers in the first column to the front, in order and trial by
-/// trial, and returns the last of them. For the few replicas of a key no sort is faster.
+/// Partially sorts the replicas by their first column in each trial, so that the smallest `count` come first, in order.
+/// Returns the last of those replicas. Selection sort is fastest here, because a key has few replicas.
 fn smallest<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     count: usize,
@@ -305,7 +306,7 @@ fn smallest<const COLUMNS: usize>(
     &replicas[count - 1]
 }
 
-/// Exchanges a replica with a later one in one trial.
+/// Swaps two replicas in the trial at `index`.
 fn exchange<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     [one, later]: [usize; 2],
@@ -317,16 +318,15 @@ fn exchange<const COLUMNS: usize>(
     }
 }
 
-/// Exchanges two replicas in the trials in which the second has the smaller number in the first column.
+/// Swaps two replicas in every trial in which the second replica has the smaller value in the first column.
 fn put_in_order<const COLUMNS: usize>(
     first: &mut [Column; COLUMNS],
     second: &mut [Column; COLUMNS],
 ) {
-    // The first column decides, so it is the last to change.
+    // The first column is the sort key, so it must change last.
     for column in (0..COLUMNS).rev() {
         for index in 0..BLOCK {
-            // By bits, because the compiler would turn an exchange of floats into a branch, which a processor
-            // can't predict here.
+            // Swap with bit masks, because the compiler would turn a swap of floats into an unpredictable branch.
             let exchanged = u64::from(second[0][index] < first[0][index]).wrapping_neg();
             let (one, other) = (first[column][index].to_bits(), second[column][index].to_bits());
             let change = (one ^ other) & exchanged;

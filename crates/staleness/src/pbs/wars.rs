@@ -7,7 +7,7 @@ use super::delay::DelayError;
 use super::legs::Legs;
 use super::level::{Level, Levels, Needed};
 
-/// The most replicas of a prediction.
+/// The maximum number of replicas in a prediction.
 pub(super) const REPLICAS_MAX: u16 = 64;
 
 /// The replicas that a read asks.
@@ -23,20 +23,20 @@ pub enum ReadsTo {
 
 /// The nodes from which the coordinators of a write and a read are drawn.
 ///
-/// A replica that coordinates needs no message to ask itself: its own legs take no time, and where
-/// replicas are far apart, it is itself the near one.
+/// A coordinator that is a replica needs no message to ask itself, so its own legs take no time. If replicas are far
+/// apart, the coordinator is its own local replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Coordinator {
-    /// A node that is no replica of the key: the model as published (Bailis et al., section 4.2).
+    /// A node that is not a replica of the key, as in the published model (Bailis et al., section 4.2).
     #[default]
     Apart,
     /// One of the N replicas, drawn independently for each write and each read.
     Replica,
-    /// One of `nodes` nodes, the N replicas among them, drawn independently for each write and each read:
-    /// a load balancer that knows nothing of keys.
+    /// Any of `nodes` nodes, including the N replicas, drawn independently for each write and each read. This models a
+    /// load balancer that ignores keys.
     Any {
-        /// The number of nodes, at least N. Ignored if there are layouts, which have their own numbers.
+        /// The number of nodes, at least N. It is ignored if there are layouts, which list their own nodes.
         nodes: u16,
     },
 }
@@ -48,26 +48,26 @@ pub enum Clients {
     /// Any two regions: the coordinators of the write and of the read are drawn independently.
     #[default]
     Anywhere,
-    /// The same region: the coordinator of the read is drawn from the nodes in the region of the write's.
+    /// The same region: the read's coordinator is drawn from the region of the write's coordinator.
     SameRegion,
 }
 
-/// The nodes through which a write and the read after it go, where coordinators are drawn from all nodes.
+/// Whether a write and the read after it use the same coordinator, when coordinators are drawn from all nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Through {
-    /// Any two nodes, drawn independently: they may be one.
+    /// The two coordinators are drawn independently, and may be the same node.
     #[default]
     Any,
-    /// One node for both.
+    /// The same node coordinates both operations.
     Same,
-    /// Two different nodes.
+    /// Two different nodes coordinate the operations.
     Another,
 }
 
 impl Coordinator {
-    /// Returns the number of nodes that a coordinator is drawn from, the N replicas first, or `None` if it
-    /// is no replica.
+    /// Returns the number of candidate coordinators, of which the first N are the replicas, or `None` if the
+    /// coordinator is never a replica.
     pub(super) const fn drawn_from(self, n: u16) -> Option<u16> {
         match self {
             Self::Apart => None,
@@ -94,16 +94,16 @@ pub struct Wars {
     legs: Legs,
 }
 
-/// The reason why settings are impossible.
+/// The reason why the model's settings are invalid.
 #[derive(Clone, Debug, PartialEq)]
 pub enum WarsError {
     /// N, R or W is zero, or R or W is above N, or N is above 64.
     Size {
-        /// `'n'`, `'r'` or `'w'`.
+        /// The invalid size: `'n'`, `'r'` or `'w'`.
         field: char,
-        /// Its value.
+        /// The invalid value.
         value: u16,
-        /// The greatest possible value.
+        /// The maximum allowed value.
         most: u16,
     },
     /// A layout has fewer nodes than a key has replicas.
@@ -113,23 +113,23 @@ pub enum WarsError {
         /// The number of replicas.
         n: u16,
     },
-    /// The delays of a leg are impossible.
+    /// The delays of a leg are invalid.
     Leg {
-        /// `w`, `a`, `r`, `s`, `remote_ms` or `layouts`.
+        /// The invalid field: `w`, `a`, `r`, `s`, `remote_ms` or `layouts`.
         field: &'static str,
-        /// The reason.
+        /// The error in that field.
         error: DelayError,
     },
 }
 
 impl Wars {
-    /// Creates the model from its settings: N replicas, R answers, W acknowledgements. The coordinators are
-    /// no replicas; see [`Wars::with_coordinator`].
+    /// Creates a model with N replicas, R answers and W acknowledgements. By default the coordinators are not replicas;
+    /// see [`Wars::with_coordinator`].
     ///
     /// # Errors
     ///
-    /// Refuses zeros, an R or W above N, an N above 64, impossible delays, and layouts of fewer nodes
-    /// than N.
+    /// Returns an error if a size is zero, R or W is above N, N is above 64, a delay is invalid, or a layout has fewer
+    /// than N nodes.
     pub fn new(n: u16, r: u16, w: u16, reads_to: ReadsTo, legs: Legs) -> Result<Self, WarsError> {
         let sizes = [('n', n, REPLICAS_MAX), ('r', r, n), ('w', w, n)];
         for (field, value, most) in sizes {
@@ -155,11 +155,11 @@ impl Wars {
         self
     }
 
-    /// Sets a cluster of `nodes` nodes, N at least, any of which coordinate, and the nodes through which a write and the
-    /// read after it go.
+    /// Models a cluster of `nodes` nodes, at least N, any of which can coordinate. `through` says whether a write and
+    /// the read after it use the same coordinator.
     ///
-    /// As on connections, the requests that a read sends together arrive in the order in which they were sent. Writes need
-    /// no such rule, because their delays are measured with it.
+    /// As on real connections, the requests that a read sends together then arrive in the order in which they were
+    /// sent. Writes need no such rule, because their measured delays already include this effect.
     #[must_use]
     pub const fn with_cluster(mut self, nodes: u16, through: Through) -> Self {
         self.coordinator = Coordinator::Any { nodes };
@@ -174,11 +174,11 @@ impl Wars {
         self
     }
 
-    /// Sets the consistency levels of reads and writes, which take the place of R and W. Where there is `None`, R or
-    /// W counts.
+    /// Sets the consistency levels of reads and writes, which override R and W. A level of `None` leaves R or W in
+    /// effect.
     ///
-    /// The data centres are the regions of the [`Layout`](super::Layout)s. Without layouts there is one, or if
-    /// replicas are remote, one for each replica.
+    /// The data centres are the regions of the [`Layout`](super::Layout)s. Without layouts there is a single data
+    /// centre, or one for each replica if replicas are remote.
     #[must_use]
     pub fn with_levels(
         mut self,
@@ -197,12 +197,12 @@ impl Wars {
         self.n
     }
 
-    /// R, the number of answers that a read takes. Without effect if its level counts by data centre.
+    /// R, the number of answers that a read waits for. It has no effect if the read level counts by data centre.
     pub const fn r(&self) -> u16 {
         self.r
     }
 
-    /// W, the number of acknowledgements that a write waits for. Without effect if its level counts by data
+    /// W, the number of acknowledgements that a write waits for. It has no effect if the write level counts by data
     /// centre.
     pub const fn w(&self) -> u16 {
         self.w
@@ -218,7 +218,7 @@ impl Wars {
         self.coordinator
     }
 
-    /// The nodes through which a write and the read after it go.
+    /// Whether a write and the read after it use the same coordinator.
     pub const fn through(&self) -> Through {
         self.through
     }
@@ -243,7 +243,7 @@ impl Wars {
         [Needed::new(self.levels.read, self.r), Needed::new(self.levels.write, self.w)]
     }
 
-    /// Whether an operation counts answers by data centre.
+    /// Whether reads or writes count their answers by data centre.
     pub(super) const fn has_centres(&self) -> bool {
         !matches!(self.needed(), [Needed::Any(_), Needed::Any(_)])
     }

@@ -2,29 +2,28 @@
 
 /// The number of bins in an octave.
 const PER_OCTAVE: usize = 64;
-/// The last bin. It begins at 2^37 us less one bin, 38 hours, and counts all longer delays.
+/// The index of the last bin. It starts one bin below 2^37 us (38 hours), and also counts all longer delays.
 const LAST: usize = 32 * PER_OCTAVE - 1;
 
-/// Counts of delays in microseconds, which can be added and subtracted without loss.
+/// A histogram of delays in microseconds. Histograms can be added and subtracted without loss.
 ///
-/// A bin is exact below 128 us and at most 1/64 of its delays wide above; its middle stands for them, so
-/// that a quantile is within 0.8% of a counted delay. Zeros are counted separately: a second of fresh
-/// reads takes no memory. Only the octaves between the shortest and the longest delay are held, 8 KB at
-/// most.
+/// Delays below 128 us are exact. Above that, a bin's width is at most 1/64 of its delays, and its midpoint represents
+/// them, so a quantile is accurate to 0.8%. Zeros are counted separately, so a second of fresh reads allocates no
+/// memory. Only the octaves between the shortest and the longest delay are stored, which takes at most 8 KB.
 ///
-/// This is not a [`Histogram`](crate::Histogram), as the totals of a run are, because there are hundreds
-/// of windows: with two digits it would still take twice the memory, and with three ten times it.
+/// The totals of a run use a [`Histogram`](crate::Histogram), but that type is too large for hundreds of windows: it
+/// would take twice the memory with two digits, and ten times with three.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Bins {
     zeros: u64,
     above_zero: u64,
     max_us: u64,
-    /// The bin of the first count, at the beginning of an octave.
+    /// The bin that the first element of `counts` belongs to. It is always the first bin of an octave.
     first: usize,
     counts: Vec<u32>,
 }
 
-/// Closed [`Bins`], packed: only the bins that are not empty. In a quiet run, most are.
+/// A read-only form of [`Bins`] that stores only the nonempty bins. In a quiet run, most bins are empty.
 #[derive(Clone, Debug)]
 pub(super) struct PackedBins {
     zeros: u64,
@@ -48,8 +47,8 @@ impl PackedBins {
     }
 }
 
-/// Returns the rank of a quantile among `count` values, from 1 for the least: the lowest rank whose share
-/// reaches the quantile. A product that a rounding error put above a whole number counts as that number.
+/// Returns the nearest rank of a quantile among `count` values, where rank 1 is the smallest value. A tiny tolerance
+/// keeps a rounding error from raising the rank by one.
 pub(crate) fn rank(quantile: f64, count: u64) -> u64 {
     let rank = (quantile * count as f64 * (1.0 - 1e-12)).ceil() as u64;
     rank.clamp(1, count.max(1))
@@ -83,12 +82,12 @@ impl Bins {
         self.counts[bin - self.first] += 1;
     }
 
-    /// The number of delays counted, zeros included.
+    /// Returns the number of recorded delays, including zeros.
     pub(crate) const fn count(&self) -> u64 {
         self.zeros + self.above_zero
     }
 
-    /// The longest delay, or 0 if none is longer.
+    /// Returns the longest delay, or 0 if there is no positive delay.
     pub(crate) const fn max_us(&self) -> u64 {
         self.max_us
     }
@@ -112,7 +111,7 @@ impl Bins {
         pairs.for_each(|(count, more)| *count = count.saturating_add(*more));
     }
 
-    /// Subtracts the counts of other bins, which were added before. The longest delay stays as it was.
+    /// Subtracts the counts of `other`, which must have been added before. The longest delay is not updated.
     pub(crate) fn subtract(&mut self, other: &Self) {
         self.zeros -= other.zeros;
         if other.above_zero == 0 {
@@ -145,7 +144,7 @@ impl Bins {
         }
     }
 
-    /// Frees the memory that no count needs.
+    /// Frees unused capacity.
     pub(crate) fn shrink(&mut self) {
         self.counts.shrink_to_fit();
     }
@@ -156,8 +155,8 @@ impl Bins {
         (count > 0).then(|| self.largest_us(count - rank(quantile, count) + 1, std::iter::empty()))
     }
 
-    /// Returns the delay of a rank, from 1 for the longest, among these delays and others. The others are
-    /// delays above zero with their counts, longest first.
+    /// Returns the delay at `rank`, where rank 1 is the longest, among the recorded delays and `others`. `others`
+    /// yields positive delays with their counts, longest first.
     pub(crate) fn largest_us(&self, rank: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
         let (mut left, mut others) = (rank, others.peekable());
         let bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
@@ -183,12 +182,12 @@ impl Bins {
         0
     }
 
-    /// Returns the delay that stands for those of a bin.
+    /// Returns the delay that represents a bin.
     fn value_us(&self, bin: usize) -> u64 {
         if bin == LAST { self.max_us } else { middle_us(bin).min(self.max_us) }
     }
 
-    /// Makes room for the counts from one bin to another, by whole octaves.
+    /// Extends `counts` by whole octaves to cover the bins `from` to `to`, inclusive.
     fn cover(&mut self, from: usize, to: usize) {
         let from = from - from % PER_OCTAVE;
         if self.counts.is_empty() {

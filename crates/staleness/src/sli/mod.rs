@@ -7,8 +7,8 @@
 //!   finding --+--> totals of the run, the curve        at once
 //!             |
 //!             +--> the second --+--> series            windows of 1, 2, 4... seconds
-//!                   (Tally)     +--> board, full       the SLO as it is
-//!                               +--> board, compressed the SLO with durations divided
+//!                   (Tally)     +--> SLO, full         with its own durations
+//!                               +--> SLO, compressed   with its durations divided
 //! ```
 //!
 //! Memory is bounded, whatever the length of the run. Results depend on the findings and their times
@@ -34,11 +34,10 @@ use series::Series;
 use tally::Tally;
 use totals::Totals;
 
-/// The instruments that count the oracle's findings.
+/// Aggregates the oracle's findings into the metrics of a run.
 ///
-/// Time is advanced before the findings at that time are counted: [`advance_to`](Self::advance_to) comes
-/// first, and then [`record`](Self::record) for each finding. Two meters with the same findings at the
-/// same times agree in everything.
+/// Call [`advance_to`](Self::advance_to) for a time before calling [`record`](Self::record) for the findings at that
+/// time. The results depend only on the findings and their times.
 ///
 /// ```
 /// use std::collections::BTreeMap;
@@ -63,11 +62,11 @@ use totals::Totals;
 #[derive(Clone, Debug)]
 pub struct Meters {
     slo: Slo,
-    /// The number of the open second, from zero.
+    /// The index of the current second, starting at zero.
     second: u64,
-    /// The counts of the open second.
+    /// The counts of the current second.
     tally: Tally,
-    /// The counts of the open second for each objective.
+    /// The counts of the current second for each SLO target.
     counted: Vec<ObjectiveCounts>,
     totals: Totals,
     series: Series,
@@ -77,10 +76,10 @@ pub struct Meters {
 }
 
 impl Meters {
-    /// Creates the instruments of a run that begins at time zero, with two boards: one for the SLO as it
-    /// is, and one with all its durations divided by `compression`, which is 1 or more.
+    /// Creates the meters for a run that begins at time zero. The SLO is evaluated twice: in full, and with all its
+    /// durations divided by `compression`, which is 1 or more.
     ///
-    /// The SLO should have passed its [`check`](Slo::check). Another one does no harm, but its results are
+    /// The SLO should have passed its [`check`](Slo::check). An invalid SLO does no harm, but its results are
     /// meaningless.
     pub fn new(slo: Slo, compression: f64) -> Self {
         Self {
@@ -96,7 +95,7 @@ impl Meters {
         }
     }
 
-    /// Counts a finding. Time must have been [advanced](Self::advance_to) to it before.
+    /// Counts a finding. Time must already have been [advanced](Self::advance_to) to `at_us`.
     pub fn record(&mut self, at_us: u64, finding: &Finding) {
         debug_assert_eq!(at_us / SECOND_US, self.second, "time is advanced before what happens");
         self.totals.record(finding);
@@ -109,22 +108,22 @@ impl Meters {
         }
     }
 
-    /// Records the repair debt and the number of hints after an event. Their maxima are those of all recorded
-    /// levels, also of those within a second.
+    /// Records the size of the repair backlog and the number of hints after an event, so that the reported maxima
+    /// include peaks within a second.
     pub fn note_levels(&mut self, debt: u64, hints: u64) {
         self.totals.note_levels(debt, hints);
     }
 
-    /// Whether a second that ended at or before a time is not closed yet.
+    /// Whether the current second has ended by `at_us`, so that [`advance_to`](Self::advance_to) must be called.
     pub const fn is_due(&self, at_us: u64) -> bool {
         at_us >= (self.second + 1) * SECOND_US
     }
 
-    /// Closes every second that ended at or before a time.
+    /// Closes every second that has ended by `at_us`.
     ///
-    /// The gauges are those of that moment, before its findings; they are valid since the last finding.
-    /// `pending` counts the acknowledged writes that have not converged by the second of their
-    /// acknowledgement; `gauges.pending` is their total.
+    /// `gauges` are the values just before the findings at `at_us`, and have not changed since the last finding.
+    /// `pending` counts the acknowledged writes that have not converged, by the second of their acknowledgement;
+    /// `gauges.pending` is their total.
     pub fn advance_to(&mut self, at_us: u64, gauges: Gauges, pending: &BTreeMap<u64, u32>) {
         if !self.is_due(at_us) {
             return;
@@ -143,8 +142,8 @@ impl Meters {
         self.second = now_s;
     }
 
-    /// Returns everything measured so far. Sessions and the writes given up are counted elsewhere, and
-    /// passed through.
+    /// Returns everything measured so far. The oracle counts `sessions` and `given_up`, which are copied into the
+    /// result.
     pub fn measured(
         &self,
         now_us: u64,
@@ -160,8 +159,8 @@ impl Meters {
         self.totals.tallies(gauges, sessions, given_up)
     }
 
-    /// Lists the windows of the time series, oldest first: 600 at most, of equal length except for the last
-    /// one, which is open.
+    /// Lists the windows of the time series, oldest first. There are at most 600. They have equal length, except for
+    /// the last window, which is still open.
     pub fn series(&self, now_us: u64, gauges: Gauges) -> Vec<Window> {
         self.series.windows(&self.tally, now_us, gauges)
     }
@@ -171,7 +170,7 @@ impl Meters {
         self.series.recent_seconds()
     }
 
-    /// Returns the status of the run against its SLO, as of the latest sixtieth of the window that is over.
+    /// Returns the status of the run against its SLO, as of the last completed sixtieth of the window.
     pub fn board(&self, timescale: Timescale) -> Board {
         match timescale {
             Timescale::Full => self.full.board(&self.counted),
@@ -179,8 +178,8 @@ impl Meters {
         }
     }
 
-    /// Returns how often an alert of a board began or ended so far. A caller that has seen this number has
-    /// seen all changes.
+    /// Returns how often an alert has begun or ended on a timescale. Callers can compare this counter to detect
+    /// changes.
     pub const fn alert_changes(&self, timescale: Timescale) -> u64 {
         match timescale {
             Timescale::Full => self.full.alert_changes(),
@@ -198,7 +197,7 @@ impl Meters {
         self.curve = Curve::new();
     }
 
-    /// The SLO of the boards.
+    /// Returns the SLO that is monitored.
     pub const fn slo(&self) -> &Slo {
         &self.slo
     }

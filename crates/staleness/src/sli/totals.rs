@@ -13,16 +13,16 @@ use crate::report::{
 use crate::tallies::Tallies;
 use crate::units::ms;
 
-/// The number of seconds over which the flow of debt is averaged.
+/// The number of seconds over which the backlog's growth and repair rates are averaged.
 const FLOW_S: u64 = 60;
-/// The number of counts of replica lag; the last one includes all greater lags.
+/// The number of buckets for replica lag. The last bucket also counts all greater lags.
 const LAGS: usize = 8;
 
 /// Counts and histograms of the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Totals {
-    /// The counts that add up over runs, without the gauges at the end. Its histograms of age, lag and
-    /// convergence lack the zeros.
+    /// The counts that can be summed over runs, without the final gauges. The histograms of age, lag and convergence
+    /// exclude zeros, which the next three fields count.
     tallies: Tallies,
     ages: ZerosAndMax,
     lags: ZerosAndMax,
@@ -36,14 +36,14 @@ pub(super) struct Totals {
     most_debt: u64,
     most_hints: u64,
     repairs: Repairs,
-    /// The pairs that accrued and that were paid in each of the latest seconds.
+    /// For each recent second, the number of pairs that entered the backlog and the number that were repaired.
     flow: VecDeque<(u64, u64)>,
     /// Lost writes that had converged.
     lost_later: u64,
 }
 
-/// The zeros and the maximum of some values, counted beside a histogram of the others: most values are
-/// zero, and a histogram has three digits of the maximum only.
+/// The number of zeros and the exact maximum, which accompany a histogram of the nonzero values. Most values are zero,
+/// and the histogram knows the maximum only to three digits.
 #[derive(Clone, Copy, Debug, Default)]
 struct ZerosAndMax {
     zeros: u64,
@@ -76,12 +76,12 @@ impl ZerosAndMax {
         let Some(rank @ 1..) = rank(quantile, count).checked_sub(self.zeros) else {
             return Some(0);
         };
-        // Half a rank less, so that no rounding error yields the next rank.
+        // Subtract half a rank, so that a rounding error cannot select the next rank.
         let among = (rank as f64 - 0.5) / histogram.count() as f64;
         histogram.quantile(among).map(|value| value.min(self.max))
     }
 
-    /// Returns the histogram with the zeros.
+    /// Returns a clone of the histogram with the zeros added.
     fn whole(self, histogram: &Histogram) -> Histogram {
         let mut whole = histogram.clone();
         if self.zeros > 0 {
@@ -136,13 +136,13 @@ impl Totals {
         }
     }
 
-    /// Records the repair debt and the number of hints after an event, for their maxima.
+    /// Updates the peak backlog and the peak number of hints after an event.
     pub(super) fn note_levels(&mut self, debt: u64, hints: u64) {
         self.most_debt = self.most_debt.max(debt);
         self.most_hints = self.most_hints.max(hints);
     }
 
-    /// Adds a closed second, and `idle_s` more without findings after it.
+    /// Closes a second that was followed by `idle_s` seconds without findings.
     pub(super) fn close(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
         self.note_levels(gauges.debt, gauges.hints);
         self.flow.push_back((second.accrued, second.paid));

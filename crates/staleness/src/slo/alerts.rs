@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::{Alert, AlertEnd, Severity};
 
-/// The most alerts that are kept.
+/// The maximum number of alerts that are kept.
 const ALERTS_MAX: usize = 100;
 
 /// The active alerts, and the latest that ended.
@@ -32,7 +32,7 @@ pub(super) struct RuleReading {
 }
 
 impl Alerts {
-    /// Whether the alert of an objective's rule is active.
+    /// Whether the alert with this severity is active for an SLO target.
     pub(super) fn is_open(&self, objective: usize, severity: Severity) -> bool {
         self.position(objective, severity).is_some()
     }

@@ -23,7 +23,7 @@ pub struct SloError {
 pub enum SloFault {
     /// The window is not from a minute to 30 days.
     Window(f64),
-    /// There are more objectives than [`Slo::OBJECTIVES_MAX`].
+    /// There are more targets than [`Slo::OBJECTIVES_MAX`].
     TooMany(usize),
     /// A target of zero leaves no error budget.
     NoBudget,
@@ -54,7 +54,7 @@ impl SloError {
 }
 
 impl Slo {
-    /// The most objectives of an SLO.
+    /// The maximum number of targets in an SLO.
     pub const OBJECTIVES_MAX: usize = 16;
 
     /// Checks that every field is within its bounds.

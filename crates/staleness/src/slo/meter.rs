@@ -1,4 +1,4 @@
-//! Counting and measuring for one SLO.
+//! Counts and measures the events for one target of an SLO.
 
 use std::collections::BTreeMap;
 
@@ -7,14 +7,13 @@ use crate::finding::Finding;
 use crate::sli::{Bins, rank};
 use crate::units::{SECOND_US, ms};
 
-/// The number of rules of an objective: the warning, and the page.
+/// The number of alert rules for each target: one warns, and one pages the operator.
 pub(super) const RULES: usize = 2;
 
-/// The number of reads or writes that count for an objective, and of those above each of its limits: the
-/// target first, and then the limit of each rule.
+/// The number of reads or writes that count towards an SLO target, and how many of them exceed each limit. The limits
+/// are the target itself, followed by the limit of each rule.
 ///
-/// The counts are exact, and so are the judgements, which depend on them alone: a histogram only gives
-/// the value.
+/// Alerts depend only on these exact counts. The histograms are used only to report the indicator's value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ObjectiveCounts {
     pub(super) events: u64,
@@ -35,8 +34,8 @@ impl ObjectiveCounts {
 
 /// The acknowledged writes that have not converged at the end of some second.
 ///
-/// Of each write only the second of its acknowledgement is known. It counts by the least age that it can
-/// have, so that no alert comes too early; it may come a second late.
+/// Only the second in which each write was acknowledged is known. Each write is given its minimum possible age, so an
+/// alert never comes too early, but may come a second late.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingWrites<'a> {
     by_second: &'a BTreeMap<u64, u32>,
@@ -49,7 +48,7 @@ impl<'a> PendingWrites<'a> {
         Self { by_second, total, end_s: 0 }
     }
 
-    /// Returns the same writes at the end of another second.
+    /// Returns the same writes, with their ages measured at `end_s`.
     pub(super) const fn at(self, end_s: u64) -> Self {
         Self { end_s, ..self }
     }
@@ -58,7 +57,8 @@ impl<'a> PendingWrites<'a> {
         self.total
     }
 
-    /// Counts the writes older than `limit_us`: all but the few young ones.
+    /// Counts the writes that are older than `limit_us`. It is faster to subtract the few younger writes from the
+    /// total.
     fn older_than(&self, limit_us: u64) -> u64 {
         let first_young = self.end_s.saturating_sub(limit_us.div_ceil(SECOND_US));
         let young: u64 =
@@ -75,13 +75,13 @@ impl<'a> PendingWrites<'a> {
     }
 }
 
-/// An objective's indicator and its limits.
+/// The indicator and the limits of one SLO target.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ObjectiveMeter {
     pub(super) indicator: Indicator,
-    /// The target, the warning's limit and the page's, in the indicator's unit.
+    /// The target, the warning limit and the paging limit, in the indicator's unit.
     limits: [f64; 1 + RULES],
-    /// The limits in whole microseconds, for an age or a time.
+    /// The limits in whole microseconds, for indicators that measure time.
     limits_us: [u64; 1 + RULES],
 }
 
@@ -91,7 +91,7 @@ impl ObjectiveMeter {
         Self { indicator: objective.indicator, limits, limits_us: limits.map(whole_us) }
     }
 
-    /// Counts a finding, if it counts for this objective.
+    /// Adds a finding to `counted`, if the finding is relevant to this target's indicator.
     pub(super) fn count(&self, finding: &Finding, counted: &mut ObjectiveCounts) {
         let us = match (self.indicator, finding) {
             (Indicator::StalenessAge { .. }, Finding::Read(read)) => read.age_us,
@@ -112,12 +112,12 @@ impl ObjectiveMeter {
         limits.for_each(|(over, limit_us)| *over += u64::from(us > limit_us));
     }
 
-    /// Whether writes that have not converged count too.
+    /// Whether the indicator also counts writes that have not converged yet.
     pub(super) const fn counts_pending(&self) -> bool {
         matches!(self.indicator, Indicator::Convergence { .. })
     }
 
-    /// Returns the share of events that may be bad.
+    /// Returns the error budget: the share of events that may be bad.
     pub(super) fn allowed(&self) -> f64 {
         match self.indicator {
             Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
@@ -128,14 +128,14 @@ impl ObjectiveMeter {
     }
 }
 
-/// Returns the most whole microseconds that are not above a limit in milliseconds.
+/// Converts a limit from milliseconds to microseconds, rounding down.
 fn whole_us(limit_ms: f64) -> u64 {
     let us = (limit_ms * 1_000.0) as u64;
-    // The product may be a rounding error short of a whole number.
+    // A rounding error may leave the product just below a whole number.
     if ms(us.saturating_add(1)) <= limit_ms { us.saturating_add(1) } else { us }
 }
 
-/// The measurements for one objective over a span of time that has just ended.
+/// The measurements for one SLO target over a span of time that has just ended.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Span<'a> {
     meter: &'a ObjectiveMeter,
@@ -168,7 +168,7 @@ impl<'a> Span<'a> {
         self.counted
     }
 
-    /// Whether the indicator is above the limit of a rule; without events it is not.
+    /// Whether the indicator exceeds the limit of a rule. Returns `false` if the span has no events.
     pub(super) fn is_above(&self, rule: usize) -> bool {
         self.exceeds(1 + rule)
     }
@@ -188,8 +188,9 @@ impl<'a> Span<'a> {
         }
     }
 
-    /// Returns the indicator, or `None` without events, or with none but pending writes of the last second: nothing is known
-    /// yet of the time that they take. It is on the same side of each limit as the exact counts are.
+    /// Returns the indicator's value, clamped so that it is on the same side of each limit as the exact counts. Returns
+    /// `None` if there are no events, or only pending writes from the last second, whose convergence time is still
+    /// unknown.
     pub(super) fn value(&self) -> Option<f64> {
         let ObjectiveCounts { events, over } = self.counted;
         let latest = self.pending.map_or(0, |it| it.total - it.older_than(SECOND_US));

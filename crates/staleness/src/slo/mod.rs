@@ -19,28 +19,28 @@ pub(crate) use watch::SloWatch;
 /// The timescale on which the rules of an SLO run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Timescale {
-    /// The durations of the SLO.
+    /// The durations that the SLO specifies.
     Full,
-    /// All durations divided by the compression, usually 60: a class has no hour to watch.
+    /// All durations divided by the compression factor, usually 60, because a class cannot watch a run for an hour.
     #[default]
     Compressed,
 }
 
-/// A service level objective: promises over a sliding window, each with the rules of its alerts.
+/// A service level objective: a set of targets over a sliding window, each with its alert rules.
 ///
-/// A class has no hour to watch. So a board divides every duration here by its *compression*, and the same
-/// rules also run on a window of a minute; the promises themselves (milliseconds of age, shares of reads)
-/// stay as they are.
+/// A class cannot watch a run for an hour. So the same rules are also evaluated with every duration divided by a
+/// *compression* factor, which by default gives a window of a minute. The targets themselves (milliseconds of age,
+/// shares of reads) are not scaled.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Slo {
     /// The sliding window in milliseconds.
     pub window_ms: f64,
-    /// The promises.
+    /// The targets that the run must meet.
     pub objectives: Vec<Objective>,
 }
 
-/// One promise.
+/// One target of an SLO, with its alert rules.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Objective {
@@ -57,7 +57,7 @@ pub struct Objective {
     pub look_at: Vec<RunbookEntry>,
 }
 
-/// The indicator that an objective measures.
+/// The service level indicator that a target limits.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Indicator {
@@ -85,31 +85,31 @@ pub enum Indicator {
 pub struct AlertRule {
     /// The limit that the indicator must exceed.
     pub above: f64,
-    /// The time for which the indicator must exceed it.
+    /// How long the indicator must exceed the limit.
     pub lasting: Lasting,
 }
 
-/// The time for which an indicator must be above its limit.
+/// How long an indicator must exceed its limit before an alert is raised.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Lasting {
-    /// The indicator over the whole window is above the limit, for any time.
+    /// The alert is raised as soon as the indicator over the whole window exceeds the limit.
     AtOnce,
-    /// The indicator over each sixtieth of the window is above the limit, for this time in total within
+    /// The indicator is measured for each sixtieth of the window, and must exceed the limit for this total time within
     /// the window.
     Within {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// The indicator over each sixtieth of the window is above the limit, for longer than this without a
-    /// pause.
+    /// The indicator is measured for each sixtieth of the window, and must exceed the limit continuously for longer
+    /// than this time.
     Running {
         /// The time in milliseconds.
         ms: f64,
     },
 }
 
-/// An entry of the runbook: what to check when an objective is not met.
+/// An entry of the runbook: something to check when a target is missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RunbookEntry {
@@ -123,7 +123,7 @@ pub enum RunbookEntry {
     Load,
     /// Nodes that are down.
     NodesDown,
-    /// The write load, against W.
+    /// The write rate, in relation to W.
     WriteLoad,
     /// Hints that wait for their replicas.
     HintQueues,
@@ -135,13 +135,13 @@ pub enum RunbookEntry {
     Partitions,
     /// A replica that no longer accepts writes: take it out of rotation.
     StuckReplica,
-    /// Lost disks, against the copies that W guarantees.
+    /// Lost disks, in relation to the number of replicas that W guarantees.
     LostDisks,
-    /// Clocks that differ, where the last write wins.
+    /// Clock skew, if the last write wins.
     Clocks,
 }
 
-/// The severity of an objective's state: the gravest of its broken rules.
+/// The alert state of an SLO target: the most severe of its broken rules.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Severity {
@@ -159,45 +159,45 @@ pub enum Severity {
 pub struct Board {
     /// The length of the sliding window in milliseconds, after compression.
     pub window_ms: f64,
-    /// The number by which all durations were divided.
+    /// The factor by which all durations were divided.
     pub compression: f64,
-    /// Each objective, in the order of the SLO.
+    /// The status of each target, in the order of the SLO.
     pub objectives: Vec<ObjectiveStatus>,
-    /// The alerts: the active ones first, then the latest that ended; 100 at most.
+    /// The active alerts, followed by the most recently ended alerts. There are at most 100.
     pub alerts: Vec<Alert>,
 }
 
-/// The status of one objective.
+/// The status of one SLO target.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ObjectiveStatus {
-    /// The objective.
+    /// The target and its alert rules.
     pub objective: Objective,
-    /// The indicator over the whole window, or `None` if nothing was measured in it: writes that are pending, and were
-    /// acknowledged within the last second, are no measurement.
+    /// The indicator over the whole window, or `None` if nothing was measured. Pending writes that were acknowledged
+    /// within the last second do not count as a measurement.
     pub value: Option<f64>,
-    /// The gravest of its broken rules.
+    /// The most severe of the broken rules.
     pub state: Severity,
-    /// Since when it is in that state, in milliseconds of virtual time.
+    /// The time at which the target entered this state, in milliseconds of virtual time.
     pub since_ms: f64,
-    /// The error budget that is left of the window: 1 is all of it, 0 is none, and below 0 it is
-    /// overspent; `None` if nothing was measured.
+    /// The share of the window's error budget that is left: 1 if none is spent, 0 if all is spent, and negative if it
+    /// is overspent. `None` if nothing was measured.
     pub budget_left: Option<f64>,
-    /// The number of reads or writes in the window that count.
+    /// The number of reads or writes in the window that count towards the target.
     pub events: u64,
-    /// The number of them that were bad: stale, or above the target.
+    /// The number of these events that were bad: stale, lost, or above the target.
     pub bad: u64,
-    /// The number of further reads or writes, which count once the present part of the window ends.
+    /// The number of newer reads or writes, which will count once the current part of the window ends.
     pub unjudged: u64,
 }
 
 /// An alert: a rule that is or was broken.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Alert {
-    /// The index of its objective in the SLO.
+    /// The index of the alert's target in the SLO.
     pub objective: usize,
     /// The rule: a warning or a page.
     pub severity: Severity,
-    /// Since when, in milliseconds of virtual time.
+    /// The start of the alert, in milliseconds of virtual time.
     pub since_ms: f64,
     /// The end of the alert, or `None` while it lasts.
     pub until_ms: Option<f64>,
@@ -208,24 +208,24 @@ pub struct Alert {
     pub value: f64,
     /// The worst value of the indicator.
     pub worst: f64,
-    /// The reason for its end, or `None` while it lasts.
+    /// The reason why the alert ended, or `None` while it lasts.
     #[serde(skip)]
     pub ended_by: Option<AlertEnd>,
 }
 
-/// The reason for the end of an alert, by the rule that is no longer broken.
+/// The reason why an alert ended: the state of the rule that is no longer broken.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct AlertEnd {
     /// The indicator of the rule.
     pub indicator: Indicator,
-    /// The rule.
+    /// The rule that is no longer broken.
     pub rule: AlertRule,
     /// The value of the indicator, or `None` if nothing was measured.
     pub value: Option<f64>,
-    /// Whether there were reads or writes that could count.
+    /// Whether any reads or writes counted towards the indicator.
     pub has_events: bool,
     /// The time within the window in which the indicator was above the limit, in milliseconds.
     pub above_ms: f64,
-    /// The number by which the rule's durations are divided.
+    /// The factor by which the rule's durations are divided.
     pub compression: f64,
 }

@@ -2,11 +2,11 @@
 
 use super::{Lasting, Slo};
 
-/// The most parts into which a window is divided.
+/// The maximum number of parts into which a window is divided.
 const PARTS: u64 = 60;
 
-/// The parts into which the window of an SLO is divided. The window moves by a part, and the rules are judged when one
-/// ends.
+/// The parts into which the window of an SLO is divided. The window slides by one part at a time, and the rules are
+/// evaluated at the end of each part.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct WindowParts {
     /// The length of a part in seconds, after compression.

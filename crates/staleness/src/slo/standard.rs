@@ -5,8 +5,8 @@ use super::{AlertRule, Indicator, Lasting, Objective, RunbookEntry, Slo};
 const MINUTE_MS: f64 = 60_000.0;
 
 impl Default for Slo {
-    /// Returns an SLO that promises, over an hour: 95% of reads see data that is at most 500 ms stale, at
-    /// most 0.1% of reads are stale, 99.9% of writes converge within 5 s, and at most 0.01% of acknowledged writes are lost.
+    /// Returns an SLO with four targets over an hour: 95% of reads see data that is at most 500 ms stale, at most 0.1%
+    /// of reads are stale, 99.9% of writes converge within 5 s, and at most 0.01% of acknowledged writes are lost.
     fn default() -> Self {
         Self { window_ms: 60.0 * MINUTE_MS, objectives: vec![age(), rate(), convergence(), lost()] }
     }

@@ -5,8 +5,8 @@ use super::{Indicator, ObjectiveStatus, Severity};
 /// The share of the error budget below which none counts as left: a whole percentage would show zero.
 const NO_BUDGET: f64 = 0.01;
 
-/// The standing of an objective. A rule is broken only once its indicator has been above a limit for some time, so
-/// that an objective can miss its target without an alert.
+/// The standing of an SLO target. A rule may be broken only after its indicator has exceeded a limit for some time, so
+/// a target can be missed without an alert.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
     /// Nothing was measured in the window.
@@ -26,23 +26,23 @@ pub enum Standing {
     Page,
 }
 
-/// The number of reads from which on their stale share is a rate: one stale read of a few spends no budget and raises no alert.
+/// The minimum number of reads for a meaningful stale read rate. With fewer reads, a stale read raises no alert.
 pub const READS_FOR_A_RATE: u64 = 100;
 
 impl Indicator {
-    /// Returns the least number of events in a window by which the window is judged.
+    /// Returns the minimum number of events that a window needs before it is evaluated.
     pub const fn events_min(self) -> u64 {
         if matches!(self, Self::StaleReadRate) { READS_FOR_A_RATE } else { 0 }
     }
 }
 
 impl ObjectiveStatus {
-    /// Whether it is about the share of stale reads, and there are too few reads for one.
+    /// Whether the indicator is the stale read rate, and there are too few reads to evaluate it.
     pub const fn has_few_reads(&self) -> bool {
         self.events < self.objective.indicator.events_min()
     }
 
-    /// Returns the standing of the objective.
+    /// Returns the standing of the target.
     pub fn standing(&self) -> Standing {
         match (self.state, self.value, self.budget_left) {
             (Severity::Page, ..) => Standing::Page,

@@ -9,24 +9,24 @@ use super::{AlertEnd, Board, Lasting, Objective, ObjectiveStatus, Severity, Slo,
 use crate::finding::Finding;
 use crate::sli::Bins;
 
-/// An SLO evaluated over a sliding window, which moves by a sixtieth of itself.
+/// Evaluates an SLO over a sliding window, which advances in steps of a sixtieth of its length.
 ///
 /// ```text
 ///      |<------------- the window: 60 parts ------------->|
 ///   ...| 1 s | 1 s | 1 s |    ...     | 1 s | 1 s | 1 s   | open: 1 s |
-///                                                         ^ judged when a part ends
+///                                                         ^ evaluated when a part ends
 /// ```
 ///
-/// See [`WindowParts`] for the length of a part; the board has that of the window.
+/// See [`WindowParts`] for the length of a part.
 #[derive(Clone, Debug)]
 pub(crate) struct SloWatch {
     timing: WindowParts,
-    /// The end of the open part.
+    /// The time at which the open part ends, in seconds.
     end_s: u64,
     open: WindowPart,
-    /// The closed parts, which the clones of a watch share, for they don't change.
+    /// The closed parts. They never change, so clones of the watch share them.
     parts: VecDeque<Arc<WindowPart>>,
-    /// The sum of the parts.
+    /// The sum of the closed parts.
     window: WindowPart,
     tracks: Vec<ObjectiveTrack>,
     alerts: Alerts,
@@ -51,7 +51,7 @@ impl WindowPart {
         self.convergence.add(convergence);
     }
 
-    /// Returns the measurements for one objective.
+    /// Returns the measurements for the SLO target at index `number`.
     fn span<'a>(
         &'a self,
         number: usize,
@@ -68,16 +68,16 @@ impl WindowPart {
     }
 }
 
-/// One objective over the course of the run.
+/// The state of one SLO target over the course of the run.
 #[derive(Clone, Debug)]
 struct ObjectiveTrack {
     objective: Objective,
     meter: ObjectiveMeter,
-    /// Whether the indicator was above each rule's limit, by part of the window.
+    /// For each part of the window, whether the indicator exceeded each rule's limit.
     above: VecDeque<[bool; RULES]>,
-    /// The number of parts of the window in which it was above.
+    /// For each rule, the number of parts in the window in which the indicator exceeded the limit.
     within: [u64; RULES],
-    /// The number of latest parts in which it was above without a pause.
+    /// For each rule, the number of consecutive parts, up to the latest, in which the indicator exceeded the limit.
     running: [u64; RULES],
     value: Option<f64>,
     counted: ObjectiveCounts,
@@ -86,7 +86,7 @@ struct ObjectiveTrack {
 }
 
 impl SloWatch {
-    /// Creates a watch that begins at time zero, with all durations divided by a compression.
+    /// Creates a watch that begins at time zero, with all durations divided by `compression`.
     pub(crate) fn new(slo: &Slo, compression: f64) -> Self {
         let timing = slo.parts(compression);
         let objectives = slo.objectives.len();
@@ -101,7 +101,7 @@ impl SloWatch {
         }
     }
 
-    /// Counts a finding for each objective of the SLO.
+    /// Counts a finding for each target of the SLO.
     pub(crate) fn count(&self, finding: &Finding, counted: &mut [ObjectiveCounts]) {
         let tracks = self.tracks.iter().zip(counted);
         tracks.for_each(|(track, counted)| track.meter.count(finding, counted));
@@ -112,8 +112,8 @@ impl SloWatch {
         self.open.add(counted, ages, convergence);
     }
 
-    /// Closes every part that ended at or before the end of a second. There are no findings since the last
-    /// [`add`](Self::add), so all of the parts but the first are empty.
+    /// Closes every part that has ended by `end_s`. There have been no findings since the last [`add`](Self::add), so
+    /// all but the first of these parts are empty.
     pub(crate) fn advance_to(&mut self, end_s: u64, pending: PendingWrites<'_>) {
         while self.end_s <= end_s {
             self.close(pending);
@@ -123,7 +123,7 @@ impl SloWatch {
         }
     }
 
-    /// Closes the open part, slides the window, and judges each objective.
+    /// Closes the open part, slides the window, and evaluates each target's rules.
     fn close(&mut self, pending: PendingWrites<'_>) {
         let pending = pending.at(self.end_s);
         let mut part = std::mem::replace(&mut self.open, WindowPart::new(self.tracks.len()));
@@ -152,14 +152,14 @@ impl SloWatch {
         self.end_s += self.timing.part_s;
     }
 
-    /// Whether further empty parts change nothing but the ages of pending writes.
+    /// Whether further empty parts would change nothing but the ages of pending writes.
     fn is_steady(&self, pending: u64) -> bool {
         let longest = self.timing.count;
         let is_full = self.parts.len() as u64 == longest;
         is_full
             && self.tracks.iter().zip(&self.window.counted).all(|(track, counted)| {
                 let is_quiet = track.within == [0; RULES] && track.counted.events == 0;
-                // All of them are above every limit, for longer than any rule takes to break.
+                // All pending writes exceed every limit, and have done so for long enough to break any rule.
                 let is_stuck = track.counted.over == [pending; 1 + RULES]
                     && track.running.iter().all(|parts| *parts > longest);
                 *counted == ObjectiveCounts::default()
@@ -167,7 +167,7 @@ impl SloWatch {
             })
     }
 
-    /// Skips empty parts of a steady window, before one that is closed as usual.
+    /// Skips `parts` empty parts of a steady window without evaluating them.
     fn skip(&mut self, parts: u64) {
         self.end_s += parts * self.timing.part_s;
         for track in &mut self.tracks {
@@ -209,7 +209,8 @@ impl ObjectiveTrack {
         }
     }
 
-    /// Judges the objective by the latest part of the window, which ended at `at_ms`, and by the whole window.
+    /// Evaluates the target's rules against the latest part, which ended at `at_ms`, and the whole window. Begins,
+    /// continues or ends its alerts accordingly.
     fn judge(
         &mut self,
         number: usize,

@@ -7,7 +7,7 @@ use ringside_staleness::slo::{
 
 use super::{SECOND_US, before, between, convergence, ms, pending, quantile, reads};
 
-/// Returns an objective without a runbook.
+/// Returns an SLO target without a runbook.
 pub(crate) fn objective(
     indicator: Indicator,
     target: f64,
@@ -17,7 +17,7 @@ pub(crate) fn objective(
     Objective { indicator, target, warning, page, look_at: Vec::new() }
 }
 
-/// A board computed from all events.
+/// An SLO status computed from all events.
 pub(crate) struct Naive {
     pub(crate) window_ms: f64,
     pub(crate) objectives: Vec<ObjectiveStatus>,
@@ -25,7 +25,7 @@ pub(crate) struct Naive {
     pub(crate) alerts: Vec<Alert>,
 }
 
-/// A closed span of time, for one objective.
+/// A closed span of time, for one SLO target.
 struct Span {
     indicator: Indicator,
     values_us: Vec<u64>,

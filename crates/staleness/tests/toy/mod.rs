@@ -99,7 +99,7 @@ impl StoreModel for Toy {
 }
 
 impl Versions {
-    /// Returns a copy with one version alone.
+    /// Returns a version set with a single version.
     pub(crate) fn of(write: u32, follows: impl IntoIterator<Item = u32>) -> Self {
         let past = follows.into_iter().chain([write]).collect();
         Self(BTreeMap::from([(write, Arc::new(past))]))

@@ -58,7 +58,7 @@ pub(crate) enum Step {
         to: u8,
         key: u8,
     },
-    /// A node replaces its copy with another's, or drops the key.
+    /// A node replaces its versions with another node's versions, or drops the key.
     Replace {
         from: Option<u8>,
         to: u8,
@@ -287,7 +287,7 @@ impl World {
         }
     }
 
-    /// Returns an operation to its client. The answer to a read merges the copies of a set of nodes.
+    /// Returns an operation to its client. The answer to a read merges the versions of a set of nodes.
     fn return_to_client(&mut self, at: u64, operation: u8, nodes: u8) -> Option<Call> {
         let index = self.pick_live(operation)?;
         self.name(index, Some(nodes), nodes);

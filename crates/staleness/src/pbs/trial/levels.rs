@@ -7,10 +7,10 @@ use crate::pbs::ReadsTo;
 use crate::pbs::level::{Needed, ReplicaSets};
 
 impl Trials {
-    /// Runs the trials of some ordinals, in order, given the answers that a read and a write wait for.
+    /// Runs the trials in a range of ordinals, in order, given the answers that a read and a write wait for.
     ///
-    /// The replicas that count differ from trial to trial. So one trial is computed after the other, and only
-    /// the delays are drawn in blocks.
+    /// Which replicas count differs from trial to trial. So the trials are computed one at a time, and only the delays
+    /// are drawn in blocks.
     pub(super) fn run_by_region(
         &self,
         [read, write]: [Needed; 2],
@@ -48,8 +48,8 @@ impl Trials {
         }
     }
 
-    /// Returns the replicas that a read asks. If it asks no more than it needs, these are the coordinator
-    /// itself, if it is a replica, and then the first ones in the ring's order.
+    /// Returns the bit mask of the replicas that a read asks. A read that asks only a quorum prefers the coordinator
+    /// itself, if it is a replica, and then the first replicas in ring order.
     fn asked_by(&self, needed: Needed, replicas: ReplicaSets<'_>, own: Option<usize>) -> u64 {
         let mut asked = needed.counted(replicas);
         if self.reads_to == ReadsTo::Quorum {
@@ -64,7 +64,7 @@ impl Trials {
     }
 }
 
-/// Lists the members of a set of replicas.
+/// Lists the indices of the replicas in a bit mask.
 fn members(mut set: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let first = (set != 0).then(|| set.trailing_zeros() as usize);
@@ -73,8 +73,8 @@ fn members(mut set: u64) -> impl Iterator<Item = usize> {
     })
 }
 
-/// Takes the answers of the asked replicas in the order of their times until they are enough. Returns the
-/// replicas whose answers were taken, and the time of the last one.
+/// Takes answers from the `asked` replicas in order of arrival until `needed` is met. Returns the replicas whose
+/// answers were taken, and the arrival time of the last answer.
 fn wait(
     needed: Needed,
     replicas: ReplicaSets<'_>,
@@ -90,7 +90,7 @@ fn wait(
                 next = Some((replica, replica_ms));
             }
         }
-        // All replicas that count are always enough, so that there is a next one.
+        // The asked replicas together always meet the requirement, so `next` is never `None`.
         let Some((replica, replica_ms)) = next else { break };
         taken |= 1 << replica;
         at_ms = replica_ms;

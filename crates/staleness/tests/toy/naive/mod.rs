@@ -18,9 +18,9 @@ pub(crate) struct Naive {
     hints: BTreeMap<u8, (u32, u64, Option<u64>)>,
     pub(crate) writes: Vec<Acknowledged>,
     divergent: BTreeSet<(u8, u8)>,
-    /// The places in the log of the reads that went back.
+    /// The log positions of the reads that went back.
     went_back: BTreeSet<usize>,
-    /// The places of the reads that contradicted earlier reads of their clients' own writes.
+    /// The log positions of the reads that contradicted earlier reads of their clients' own writes.
     refuted: BTreeSet<usize>,
 }
 
@@ -34,7 +34,7 @@ pub(crate) struct Acknowledged {
     copy: Versions,
     at: u64,
     vanishes: u64,
-    /// The instant from which on an empty copy has it.
+    /// The time from which an empty replica counts as having the write.
     gone: u64,
     pending: bool,
     dropped: bool,
@@ -275,7 +275,7 @@ impl Naive {
         self.hinted.iter().any(|((_, key), copy)| *key == write.key && Toy::has(copy, write.write))
     }
 
-    /// Compares the divergent pairs with those before. `receives` is the pair whose replica has a new copy.
+    /// Compares the divergent pairs with the previous pairs. `receives` is the pair whose replica has new versions.
     fn diverge(&mut self, at: u64, receives: Option<(u8, u8)>, pairs: &mut [u32; 3]) {
         let mut now = BTreeSet::new();
         for it in self.writes.iter().filter(|it| it.is_in_frontier()) {
@@ -372,7 +372,7 @@ impl Acknowledged {
         !self.followed && !self.gone_for_good
     }
 
-    /// Whether a replica's copy lacks it. An empty copy does not lack what has vanished.
+    /// Whether a replica lacks the write. An empty replica does not lack a write that has vanished.
     fn is_lacked_by(&self, copy: &Versions, at: u64) -> bool {
         if copy.0.is_empty() { self.vanishes > at } else { !Toy::has(copy, self.write) }
     }

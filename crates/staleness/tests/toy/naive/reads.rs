@@ -119,7 +119,7 @@ impl Naive {
             })
     }
 
-    /// Returns the place in the log of the latest read before `at` that returned a write to a client, if no later one has
+    /// Returns the log position of the latest read before `at` that returned a write to a client, if no later one has
     /// replaced it, whether there is a value for the client since, and the beginning of the latest read that found it gone.
     fn remembered(
         &self,
