@@ -1,6 +1,6 @@
 //! Compares the program's texts with their translations.
 //!
-//! A text that a language lacks is shown in English: only a release needs every text.
+//! A text without a translation is shown in English, so only a release needs every translation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -11,33 +11,33 @@ use ringside_lab::{BUILT_IN, Scenario};
 use ringside_teaching::{gallery, lesson};
 use syn::LitStr;
 
-/// The macros that have texts of the page, each with the index of the text among its literals.
+/// The macros that mark translatable texts, each with the index of the text among the macro's string literals.
 const MACROS: [(&str, usize); 3] = [("text", 0), ("label", 0), ("count", 1)];
 
-/// The names of the plural categories that a language may have beside that of its plural.
+/// The plural categories that a language may define in addition to its general plural.
 const CATEGORIES: [&str; 5] = ["zero", "one", "two", "few", "many"];
 
-/// The texts of the program, as the files of the languages name them.
+/// The translatable texts of the program, spelled as the keys of the language files.
 #[derive(Debug, Default)]
 pub struct Texts(BTreeSet<String>);
 
-/// The faults in the translations of a language.
+/// The problems in the translations of one language.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Gaps {
-    /// The texts that are shown in English.
+    /// The texts that have no translation.
     pub missing: Vec<String>,
     /// The translations that no text needs any more.
     pub unused: Vec<String>,
-    /// The translations whose places for values are not those of their text.
+    /// The texts whose translations have mismatched placeholders.
     pub damaged: Vec<String>,
 }
 
 impl Texts {
-    /// Collects the texts of the project in a folder: those of its sources and of its data.
+    /// Collects the texts from the sources and the built-in data of the project at `root`.
     ///
     /// # Panics
     ///
-    /// If a file can't be read, because the project does not compile then.
+    /// Panics if a source file cannot be read.
     pub fn of_project(root: &Path) -> Self {
         let mut texts = Self::default();
         for folder in ["crates", "web"] {
@@ -51,11 +51,11 @@ impl Texts {
         texts
     }
 
-    /// Adds the texts of a Rust source.
+    /// Adds the texts in a Rust source file.
     ///
     /// # Panics
     ///
-    /// If it is not Rust.
+    /// Panics if `source` cannot be tokenized as Rust.
     pub fn add_source(&mut self, source: &str) {
         collect(source.parse().expect("Rust"), &mut self.0);
     }
@@ -82,11 +82,11 @@ impl Texts {
     }
 }
 
-/// Reads the translations of each language of the project in a folder, by the name of its file.
+/// Reads the translations of every language of the project at `root`, keyed by file name.
 ///
 /// # Errors
 ///
-/// If a file is no table of texts.
+/// Returns an error if a file cannot be read, or is not a JSON object of strings.
 pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, String>>, String> {
     let read = |file: PathBuf| {
         let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -97,13 +97,13 @@ pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, Str
     files(&root.join("static/languages")).into_iter().map(read).collect()
 }
 
-/// The names of a text's places for values, without their formats.
+/// Returns the names of the placeholders in a text, without their format specifiers.
 fn places(text: &str) -> Vec<&str> {
     let inside = |after| str::split(after, ['}', ':']).next().unwrap_or_default();
     text.split('{').skip(1).map(inside).collect()
 }
 
-/// Returns the texts of the data that the page shows.
+/// Returns the texts in the built-in scenarios, gallery and lessons.
 fn texts_of_data() -> BTreeSet<String> {
     let mut texts = BTreeSet::new();
     for built_in in BUILT_IN {
@@ -138,7 +138,7 @@ fn texts_of(scenario: &Scenario) -> [String; 2] {
     [scenario.title.clone(), scenario.description.clone()]
 }
 
-/// Adds the texts that the macros in some tokens have.
+/// Adds the text of every translation macro in `tokens` to `texts`.
 fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     for (place, token) in tokens.iter().enumerate() {
@@ -153,7 +153,7 @@ fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
     }
 }
 
-/// Returns the text of a macro's input, with its context.
+/// Extracts the text from a macro's input. A context after `in` is appended in square brackets.
 fn text(input: TokenStream, index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();
@@ -164,7 +164,7 @@ fn text(input: TokenStream, index: usize) -> Option<String> {
     Some(context.map_or_else(|| text.value(), |it| format!("{} [{}]", text.value(), it.value())))
 }
 
-/// Lists the Rust files below a folder, without those of tests.
+/// Lists the Rust files below a folder, skipping `tests` folders.
 fn sources(folder: &Path) -> Vec<PathBuf> {
     let (folders, files): (Vec<_>, Vec<_>) = files(folder).into_iter().partition(|it| it.is_dir());
     let is_source = |file: &PathBuf| file.extension().is_some_and(|it| it == "rs");

@@ -31,8 +31,8 @@ mod work {
     use ringside_tests::throughput::interval_log;
     use serde_json::{Value, json};
 
-    /// The scenario of all runs, and its changed fields. Its keys are registers, so that the history holds and
-    /// a check does no more than it must.
+    /// The scenario that all runs use, and its overrides. The keys are registers, so that the history is linearizable
+    /// and the check does only the minimum of work.
     const SCENARIO: &str = "healthy";
     const SETTINGS: [&str; 5] = [
         "load.rate=10000",
@@ -41,20 +41,21 @@ mod work {
         "store.quorum.register=true",
         "store.versions.order=last_write_wins",
     ];
-    /// The virtual seconds of a measured run, of the run that makes a million operations, and of a run of the sweep.
+    /// The virtual duration in seconds of a measured run, of the run with a million operations, and of each run in the
+    /// sweep.
     const RUN_S: u64 = 10;
     const MILLION_S: u64 = 100;
     const CELL_S: u64 = 1;
-    /// The sweep: one varied field, and the seeds of each value.
+    /// The field that the sweep varies, and the number of seeds for each value.
     const VARY: &str = "cluster.r=1..2";
     const SEEDS: u32 = 4;
-    /// The trials of the prediction, and those of one in the sweep.
+    /// The number of trials for `predict`, and for each prediction in the sweep.
     const TRIALS: u32 = 20_000_000;
     const SWEEP_TRIALS: u32 = 100_000;
     const TIMES_MS: [f64; 5] = [0.0, 1.0, 5.0, 10.0, 100.0];
-    /// The history with a million operations.
+    /// The file name of the history with a million operations.
     const MILLION: &str = "million.jsonl";
-    /// The log of latencies, and the number of its intervals.
+    /// The file name of the latency log, and the number of intervals in it.
     const LOG: &str = "million.hlog";
     const INTERVALS: usize = 1_000_000;
 
@@ -83,7 +84,8 @@ mod work {
         println!("{}", start.elapsed().as_secs_f64() * 1e3);
     }
 
-    /// Returns the arguments of each command, by name; first, the one that makes the history.
+    /// Returns the name and arguments of each command. The first command generates the history. Also writes the latency
+    /// log.
     fn list(folder: &Path) -> Value {
         let run = |seconds: u64, history: Option<&str>| {
             let until = format!("{seconds}s");
@@ -171,7 +173,7 @@ mod work {
         black_box(whole.report());
     }
 
-    /// Reads the log on one core. The command reads it on all, and makes a short prediction from it.
+    /// Reads the log on one core. The real command reads it on all cores, and then makes a short prediction.
     fn read_log(log: &[u8]) {
         let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
         black_box(latencies::read(LOG, log, &options).expect("it is a log"));

@@ -1,4 +1,4 @@
-//! The swarm over many seeds, on all cores; `cargo xtask swarm` builds and runs it.
+//! Runs the swarm test over many seeds, on all cores. `cargo xtask swarm` builds and runs this program.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
@@ -24,7 +24,7 @@ mod sweep {
     use ringside_tests::swarm::sometimes::CaseCounts;
     use ringside_tests::swarm::{self, SeedReport};
 
-    /// The number of seeds from which on every rare case must be reached.
+    /// A sweep of at least this many seeds must reach every rare case.
     const SEEDS_FOR_ALL_CASES: u64 = 1_000;
     /// The number of failures after which the sweep stops.
     const FAILURES_MAX: usize = 10;
@@ -49,7 +49,7 @@ mod sweep {
     }
 
     thread_local! {
-        /// The seed that this thread runs, for the message after a panic.
+        /// The seed that this thread is running, for the panic message.
         static SEED: Cell<u64> = const { Cell::new(0) };
     }
 
@@ -59,7 +59,7 @@ mod sweep {
         case_counts: CaseCounts,
         failures: Vec<(u64, String)>,
         handled: u64,
-        /// The seeds that were run: fewer than asked for if too many have failed.
+        /// The number of seeds that were run, which is less than requested if too many have failed.
         seeds: u64,
     }
 
@@ -83,7 +83,7 @@ mod sweep {
         print_summary(&arguments, &findings, start.elapsed().as_secs_f64())
     }
 
-    /// Writes the journal of one seed. The sweep reports the seed's result.
+    /// Writes the journal of one seed to a file. The seed's result is ignored here, because the sweep reports it.
     fn write_journal(path: &Path, seed: u64) -> std::io::Result<()> {
         SEED.set(seed);
         let mut file = BufWriter::new(File::create(path)?);

@@ -73,8 +73,8 @@ fn measure(now: impl Fn() -> f64) -> String {
     .to_string()
 }
 
-/// Makes a prediction and its report, like the page's worker, and returns the bits of its longest
-/// delay, which show whether two predictions are equal.
+/// Makes a prediction and its report, like the app's worker, and returns the bits of its longest delay, which show
+/// whether two predictions are equal.
 fn predict() -> u64 {
     let wars = Wars::new(3, 1, 1, ReadsTo::All, Preset::LnkdDisk.legs()).expect("it is possible");
     let mut prediction = Prediction::new(wars, &TIMES_MS, 7).expect("they are times");

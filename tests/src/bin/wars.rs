@@ -1,6 +1,7 @@
-//! Comparison of the cluster with the predictor under the assumptions of WARS, as a table in Markdown.
+//! Compares the simulated cluster with the predictor under the assumptions of WARS, and prints a Markdown table.
 //!
-//! It fails if they differ too much. `cargo xtask test --all` runs it, and `docs/accuracy.md` has its table.
+//! The program fails if the two differ too much. `cargo xtask test --all` runs it, and `docs/accuracy.md` has its
+//! table.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
@@ -163,7 +164,7 @@ mod table {
         }
     }
 
-    /// Returns N, R and W, or N and the levels of reads and writes.
+    /// Formats N, R and W, or N and the consistency levels of reads and writes.
     fn sizes(setup: &Setup) -> String {
         let (n, r, w) = setup.sizes;
         match setup.levels {

@@ -1,7 +1,7 @@
-//! The laws of counters and sets. A seed's plan runs once more, with all its faults, on keys that have these types.
+//! Checks counters and sets. A seed's plan runs again, with all its faults, on keys that have these types.
 //!
-//! A naive model keeps every update. After healing, the replicas must agree on the value that the model gives for the
-//! updates which they have, and these must include all acknowledged updates whose disks were not lost.
+//! A naive model records every update. After healing, the replicas must agree on the value that the model computes from
+//! the updates that they contain. They must contain every acknowledged update, unless its disks were lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,33 +19,33 @@ use ringside_store::{Event, Key, UnavailableReason};
 use super::plan::Plan;
 use super::{CHECK_PERIOD, QUIESCENCE_TIMEOUT, quiescence};
 
-/// The most keys of the workload. Each then gets many concurrent updates.
+/// The maximum number of keys in the workload. It is small, so that each key gets many concurrent updates.
 const KEYS: u32 = 4;
 
-/// An update, with all that is known of it.
+/// An update, and what the journal has reported about it.
 #[derive(Debug)]
 struct Update {
     key: Key,
     operation: Operation,
     value: String,
-    /// The updates that its client had seen of its member.
+    /// The updates that the client had seen when it made this update, for the whole key or for this member.
     seen: VersionVector,
     dot: Option<Dot>,
-    /// The number of the journal entry of its acknowledgement.
+    /// The number of the journal entry that acknowledged the update.
     acknowledged: Option<u64>,
-    /// The nodes that stored it when it was made, and have not lost their disks since.
+    /// The nodes that stored the update when it was made, and have not lost their disks since.
     disks: BTreeSet<NodeId>,
-    /// Whether any node has lost its disk since it began.
+    /// Whether any node has lost its disk since the update began.
     has_seen_loss: bool,
 }
 
-/// All updates of a run, and its stale reads.
+/// The naive model, which records all updates of a run and counts its stale reads.
 #[derive(Debug, Default)]
 struct Model {
     updates: BTreeMap<RequestId, Update>,
     /// The open reads, each with its key and the number of its first journal entry.
     reads: BTreeMap<RequestId, (Key, u64)>,
-    /// What each client has seen of a whole key, and of a member that it has added.
+    /// The updates that each client has seen of a whole key (`None`), or of a member that it has added (`Some`).
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
     stale_reads: u64,
 }
@@ -54,7 +54,7 @@ struct Model {
 ///
 /// # Errors
 ///
-/// Names the law that is broken.
+/// Returns a description of the property that was violated.
 pub fn check(seed: u64) -> Result<(), String> {
     let mut plan = Plan::draw(seed);
     let scenario = &mut plan.scenario;
@@ -90,7 +90,7 @@ pub fn check(seed: u64) -> Result<(), String> {
 impl Model {
     fn command(&mut self, lab: &mut Lab, command: Command) {
         let before = lab.written();
-        // The state of the cluster may not allow it.
+        // The cluster may refuse the command in its current state.
         let _ = lab.command(command);
         lab.journal(before..lab.written()).for_each(|entry| self.observe(entry));
     }
@@ -213,7 +213,7 @@ impl Model {
         }
     }
 
-    /// Checks that a state has the value of the updates in its clock.
+    /// Checks that the agreed value equals the value computed from the updates in its clock.
     fn check_value(&self, key: &Key, agreed: &Siblings) -> Result<(), String> {
         let Some(state) = agreed.state() else { return Ok(()) };
         let clock = agreed.clock();
@@ -253,7 +253,7 @@ impl Model {
 
     /// Checks that a state lacks an acknowledged update only if every disk that held it was lost.
     fn check_kept(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<(), String> {
-        // A node that gives keys away holds them no longer, and the journal does not say who has them then.
+        // A node drops the keys that it hands over, and the journal does not say which node holds them afterwards.
         let keys_move = plan.steps.iter().any(|(_, step)| {
             matches!(
                 step,

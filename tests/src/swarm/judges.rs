@@ -13,7 +13,7 @@ use ringside_sim::EntryKind;
 /// The number of the latest operations whose frames are compared. Each frame reads the whole journal.
 const OPERATIONS_COMPARED: usize = 16;
 
-/// The exported history of a run, which a judge of its own reads.
+/// Cross-checks a run's checkers. It exports the run's history, so that an independent checker can read it.
 #[derive(Debug)]
 pub struct Judges {
     transcript: Transcript,
@@ -23,7 +23,7 @@ pub struct Judges {
 }
 
 impl Judges {
-    /// Begins with a run that was just opened.
+    /// Creates the checkers for a run that was just opened.
     pub fn new(lab: &Lab) -> Self {
         Self { transcript: Transcript::new(lab), history: Vec::new(), ended: Vec::new() }
     }
@@ -40,7 +40,7 @@ impl Judges {
     ///
     /// # Errors
     ///
-    /// If one is broken; the text names the guarantee and the judges.
+    /// Returns a description of the first violation, which names the guarantee and the checkers that disagree.
     pub fn check(&self, lab: &mut Lab) -> Result<(), String> {
         let invariants = lab.invariants_of_all_keys();
         self.check_agreement(lab, &invariants)?;
@@ -48,8 +48,8 @@ impl Judges {
         check_promises(lab, &invariants)
     }
 
-    /// Repeats the run from its link as the command does, without the page's observers. Its counters must be those of its
-    /// operations, and each operation must have the anomalies that the page shows.
+    /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
+    /// many anomalies as the app counts, and each operation must have the anomalies that the app shows.
     fn check_front_ends(&self, page: &mut Lab) -> Result<(), String> {
         let (command, end) = Lab::open_link(&page.link()).map_err(|error| error.to_string())?;
         let mut command = command.for_interest(Interest::Operations);
@@ -83,7 +83,7 @@ impl Judges {
     }
 
     fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
-        // Without a successful operation there is nothing to judge.
+        // Without a successful operation there is nothing to check.
         let Ok(record) = read(&self.history) else { return Ok(()) };
         let updates = updates::check(&record.history, &Datum::Nil, Datum::as_list);
         let lost = lab.updates().lost;
@@ -132,7 +132,7 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
     }
 }
 
-/// Checks that no invariant was promised all the time from the beginning of the operation that broke it.
+/// Checks that each broken invariant had an exception at some time during the operation that broke it.
 fn check_promises(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
     let longest = lab.scenario().network.client_timeout.as_us();
     let mut unexcused = Vec::new();

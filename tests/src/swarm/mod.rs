@@ -1,11 +1,10 @@
 //! The swarm: whole clusters with random settings, workloads and faults, each from one seed, run to the end and then
 //! healed.
 //!
-//! It checks three kinds of property, like Stateright. *Always*: no entry may break a rule of
-//! [`rules`], and the counters and verdicts must obey the laws of [`accounts`] and [`judges`], and model checking that of
-//! [`proofs`], and counters and sets those of [`data_types`]. *Eventually*: after the
-//! faults, [`quiescence`] must be reached. *Sometimes*: each of the rare cases in [`sometimes`] must be reached by some seed of the sweep, because otherwise the swarm
-//! covers less than it should.
+//! The swarm checks three kinds of property, like Stateright. *Always*: no journal entry may break a rule in [`rules`],
+//! and the checks in [`accounts`], [`judges`], [`proofs`] and [`data_types`] must pass. *Eventually*: after the faults,
+//! the cluster must reach [`quiescence`]. *Sometimes*: some seed of the sweep must reach each rare case in
+//! [`sometimes`], because otherwise the swarm covers less than it should.
 
 pub mod accounts;
 pub mod data_types;
@@ -26,11 +25,11 @@ use sometimes::CaseCounts;
 
 /// The virtual time in which a healed cluster must become quiescent.
 const QUIESCENCE_TIMEOUT: Duration = Duration::from_secs(120);
-/// The virtual time between two checks of that.
+/// The virtual time between two checks for quiescence.
 const CHECK_PERIOD: Duration = Duration::from_secs(1);
 /// The journal entries between two checks of the rules.
 const SLICE: u64 = 4_096;
-/// The same for the second run of a seed, which checks that nothing depends on it.
+/// The slice size for the second run of a seed, which checks that the journal does not depend on the slice size.
 const ODD_SLICE: u64 = 97;
 /// One seed in this many is run twice.
 const RUN_TWICE_EVERY: u64 = 32;
@@ -48,12 +47,12 @@ pub struct SeedReport {
     pub handled: u64,
 }
 
-/// Runs one seed, and passes each journal entry to `sink`. The laws of the judges take as long as several runs, and
-/// are checked if `is_judged`.
+/// Runs one seed, and passes each journal entry to `sink`. The slow checks (checkers, model checking and data types)
+/// take as long as several runs, and are made only if `is_judged` is true.
 ///
 /// # Panics
 ///
-/// If a node or the simulator does, which is a failure as well.
+/// Panics if a node or the simulator panics, which also counts as a failure.
 pub fn run(seed: u64, is_judged: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
     let mut report = play(seed, SLICE, is_judged, sink);
     if seed.is_multiple_of(RUN_TWICE_EVERY) && report.failure.is_none() {

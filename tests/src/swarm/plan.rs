@@ -15,7 +15,7 @@ use ringside_lab::{
 use ringside_random::{Draws, Seed};
 use ringside_store::{Detection, Quorum};
 
-/// The purposes of a plan's draws.
+/// The IDs of the independent random streams from which a plan is drawn.
 mod purpose {
     pub(super) const PLAN: u64 = 0x5741_524D;
     pub(super) const CLUSTER: u64 = 1;
@@ -26,14 +26,14 @@ mod purpose {
     pub(super) const PLACEMENT: u64 = 6;
 }
 
-/// The plan of a seed.
+/// A random cluster and its faults, drawn from one seed.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The cluster, its settings and its load, without a schedule.
+    /// The cluster, its settings and its workload, without any events.
     pub scenario: Scenario,
-    /// The commands, in order of time. The state of the cluster may not allow one, which is then refused.
+    /// The commands, in order of time. The cluster may refuse a command, depending on its state.
     pub steps: Vec<(Instant, Command)>,
-    /// The end of the faults.
+    /// The time at which the faults end.
     pub end: Instant,
 }
 
@@ -64,7 +64,7 @@ impl Plan {
         Self { scenario, steps, end }
     }
 
-    /// Returns the quorum at the beginning.
+    /// Returns the initial quorum.
     pub fn quorum(&self) -> Quorum {
         let Cluster { n, r, w, read_level, write_level, .. } = self.scenario.cluster;
         let levels = Levels { read: read_level, write: write_level };
@@ -72,7 +72,7 @@ impl Plan {
         levels.sizes(quorum, self.scenario.cluster.placement.as_ref())
     }
 
-    /// Returns the order of versions.
+    /// Returns the version order that is in effect. Registers always use last write wins.
     pub fn order(&self) -> Order {
         if self.scenario.store.quorum.register {
             Order::LastWriteWins
@@ -81,8 +81,8 @@ impl Plan {
         }
     }
 
-    /// Whether no acknowledged write may be lost: no disk is lost, no tombstone is collected, and no
-    /// hint that counted as an acknowledgement is dropped.
+    /// Whether every acknowledged write must survive: no disk is lost, no tombstone is collected, no clock is
+    /// truncated, and no hint that counted as an acknowledgement expires.
     pub fn keeps_all(&self) -> bool {
         let Settings { versions, quorum, hints, deletes, .. } = &self.scenario.store;
         let loses = |(_, step): &(Instant, Command)| {
@@ -95,8 +95,8 @@ impl Plan {
             && safe
     }
 
-    /// Returns the commands that end all faults of a cluster with this number of nodes, and switch on the
-    /// mechanisms that make replicas converge. Most nodes are neither down nor paused, and refuse.
+    /// Returns the commands that end all faults in a cluster of `nodes` nodes, and enable the mechanisms that make
+    /// replicas converge. Every node gets a restart and a resume, which a running node simply refuses.
     pub fn heal(&self, nodes: u16) -> Vec<Command> {
         let mut settings = self.scenario.store.clone();
         settings.gossip.on = true;
@@ -132,7 +132,7 @@ fn one_of<T: Clone>(draws: &mut Draws, values: &[T]) -> T {
     values[draws.below(values.len() as u64) as usize].clone()
 }
 
-/// Draws a duration between two numbers of milliseconds.
+/// Draws a duration from `low` up to `high` milliseconds, exclusive.
 fn between_ms(draws: &mut Draws, low: u64, high: u64) -> Duration {
     Duration::from_ms(low + draws.below(high - low))
 }
@@ -207,7 +207,7 @@ fn cluster(draws: &mut Draws) -> (Cluster, Network) {
     (cluster, network)
 }
 
-/// Divides the nodes of every fourth cluster among two data centres, with levels for most of them.
+/// With probability 1/4, divides the nodes between two data centres, usually with consistency levels.
 fn place(draws: &mut Draws, cluster: &mut Cluster, network: &mut Network) {
     if !draws.happens(0.25) {
         return;
@@ -312,7 +312,7 @@ fn load(draws: &mut Draws) -> Load {
     }
 }
 
-/// Draws the changes of the cluster: single ones at random times, and perhaps chaos.
+/// Draws the faults and membership changes at random times, and sometimes enables chaos mode.
 fn steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, Command)> {
     let mut steps = Vec::new();
     if draws.happens(0.4) {

@@ -1,8 +1,9 @@
-//! The law of model checking: where it says "never", no random run within its scope shows the anomaly.
+//! Tests the model checker: if it says that an anomaly never happens, no random run within its scope may show the
+//! anomaly.
 //!
-//! A seed draws a small cluster, with skewed clocks, a sloppy quorum, plain vectors or registers, and a few requests. It
-//! runs them many times with random delays. Model checking is asked only about the anomalies that some run has shown,
-//! which is the same law and much quicker.
+//! Each seed draws a small cluster and a few requests. The cluster may have skewed clocks, a sloppy quorum, plain
+//! vectors or registers. The requests run many times with random delays. The model checker is then asked only about the
+//! anomalies that some run has shown, which tests the same property and is much faster.
 
 use ringside_lab::orders::{Answer, Faults, Inquiry, Limits, Question, Setting};
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
@@ -14,39 +15,40 @@ use ringside_lab::{
 use ringside_random::{Draws, Seed};
 use ringside_store::Key;
 
-/// The purpose of the draws.
+/// The ID of this module's random stream.
 const PURPOSE: u64 = 0x5052_4F4F;
 /// The number of random runs of a seed's requests.
 const RUNS: u32 = 20;
-/// The limits of a search. One that reaches them says nothing, so it breaks no law.
+/// The limits of a search. A search that reaches them is undecided, which is not a failure.
 const LIMITS: Limits = Limits { states: 20_000, megabytes: 50 };
 const KEY: &str = "colour";
-/// The time in which every message arrives, and by which no clock is behind.
+/// A time that is longer than any message delay and any clock lag.
 const CALM: Duration = Duration::from_secs(2);
-/// The time in which both sides of a partition notice it.
+/// The time that both sides of a partition need to detect it.
 const NOTICED: Duration = Duration::from_secs(8);
 
-/// A request of a person.
+/// A request that one person makes in a run.
 #[derive(Clone, Copy, Debug)]
 struct Request {
     person: Person,
     operation: Operation,
     /// The coordinator, or `None` for a random one.
     through: Option<NodeId>,
-    /// Whether it waits for the other person's earlier requests too.
+    /// Whether the request also waits for the other person's earlier requests.
     waits: bool,
 }
 
-/// Checks the law for one seed. Returns the number of anomalies that a run showed and model checking found too.
+/// Tests one seed. Returns the number of anomalies that a run showed and model checking also found.
 ///
 /// # Errors
 ///
-/// Describes an anomaly that a run shows although model checking says "never".
+/// Returns a description of an anomaly that a run shows although model checking says "never" or cannot check it.
 pub fn check(seed: u64) -> Result<u64, String> {
     let draws = &mut Seed::new(seed).child(PURPOSE).draws();
     let mut scenario = scenario(draws);
     let asked = pick(draws, &Question::ALL);
-    // Half of the seeds ask as `ringside quorum` and the app do, and the others as `ringside find --orders` does.
+    // Half of the seeds query the model checker as `ringside quorum` and the app do, and the others as
+    // `ringside find --orders` does.
     let is_scheduled = draws.below(2) == 0;
     let requests = if is_scheduled { any_requests(draws, &scenario) } else { requests_of(asked) };
     let mut shown: Vec<(Question, Lab)> = Vec::new();
@@ -141,7 +143,7 @@ fn store(draws: &mut Draws) -> Settings {
     store
 }
 
-/// Returns the requests of a question, as the manual describes them.
+/// Returns the requests that the model checker uses for a question, as the manual describes them.
 fn requests_of(question: Question) -> Vec<Request> {
     use Operation::{Get, Put};
     let requests: &[(Person, Operation, bool)] = match question {

@@ -1,4 +1,4 @@
-//! The rules that must hold always, under any faults.
+//! The safety rules that must always hold, under any faults.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,13 +14,13 @@ use ringside_store::{
 
 use super::plan::Plan;
 
-/// An operation in progress, from the journal.
+/// An operation in progress, as reconstructed from the journal.
 #[derive(Clone, Debug)]
 struct OperationState {
     operation: Operation,
     key: Key,
     coordinator: Option<NodeId>,
-    /// The answers that it needed when it began to be coordinated.
+    /// The answers that the operation needed when its coordinator accepted it.
     needed: Needed,
     /// The nodes whose answer has been delivered to the coordinator.
     answered: BTreeSet<NodeId>,
@@ -28,7 +28,7 @@ struct OperationState {
     stored: BTreeSet<NodeId>,
 }
 
-/// The rules, with the state that they need.
+/// Checks the safety rules against each journal entry of a run.
 #[derive(Debug)]
 pub struct Rules {
     order: Order,
@@ -37,7 +37,7 @@ pub struct Rules {
     replicas: Vec<u16>,
     /// Whether a hint may count as an acknowledgement.
     hints_count: bool,
-    /// Whether no acknowledged write may be lost.
+    /// Whether every acknowledged write must survive.
     keeps_all: bool,
     operations: BTreeMap<RequestId, OperationState>,
     values: BTreeMap<Key, BTreeSet<Value>>,
@@ -66,7 +66,7 @@ impl Rules {
     ///
     /// # Errors
     ///
-    /// If a rule is broken; the text names the rule and the cause.
+    /// Returns a description of the broken rule and its cause.
     pub fn observe(&mut self, entry: &Entry) -> Result<(), String> {
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
@@ -109,7 +109,8 @@ impl Rules {
                 let needed = self.needed(*operation, *level, node);
                 if let Some(state) = self.operations.get_mut(request) {
                     if *operation != Operation::Get {
-                        // A register's writer reads first: an answer to that read is no vote for the write.
+                        // A write to a register reads first, and the answers to that read do not count as
+                        // acknowledgements.
                         state.answered.clear();
                     }
                     (state.coordinator, state.needed) = (Some(node), needed);
@@ -131,7 +132,7 @@ impl Rules {
         Ok(())
     }
 
-    /// Returns the answers that an operation needs at a level, or by the quorum in force.
+    /// Returns the answers that an operation needs at `level`, or under the current quorum if it has no level.
     fn needed(&self, operation: Operation, level: Option<Level>, coordinator: NodeId) -> Needed {
         let local = coordinator.0 % self.replicas.len() as u16;
         match (level, operation) {
@@ -196,7 +197,7 @@ impl Rules {
         }
     }
 
-    /// Checks that under dotted vectors no version of a set supersedes another.
+    /// Checks that no sibling supersedes another under dotted vectors, and that last write wins leaves no siblings.
     fn check_siblings(&self, siblings: &Siblings) -> Result<(), String> {
         if self.order != Order::Dotted {
             let single = self.order == Order::Plain || siblings.len() <= 1;
@@ -217,7 +218,7 @@ impl Rules {
         Ok(())
     }
 
-    /// Checks that a key's versions have only values that a client put there.
+    /// Checks that every value of a key was written by some client.
     fn check_values(&self, key: &Key, siblings: &Siblings) -> Result<(), String> {
         let put = self.values.get(key);
         match siblings.values().find(|value| put.is_none_or(|put| !put.contains(value))) {
@@ -226,11 +227,11 @@ impl Rules {
         }
     }
 
-    /// Checks a quiescent cluster: every acknowledged write is there, or one that supersedes it.
+    /// Checks that a quiescent cluster holds every acknowledged write, or a version that supersedes it.
     ///
     /// # Errors
     ///
-    /// If a write is lost, or a set breaks a rule.
+    /// Returns an error if a write is lost, or if a node holds invalid siblings or values.
     pub fn check_quiescent(&self, cluster: &Cluster) -> Result<(), String> {
         let mut held: BTreeMap<&Key, Siblings> = BTreeMap::new();
         for node in cluster.nodes().filter(|node| node.up) {

@@ -5,8 +5,8 @@ use ringside_lab::pbs::{Layout, Prediction, Quantile, Wars};
 use super::trials::APART_MS;
 use super::{Measured, NODES, Setup};
 
-/// The largest allowed difference of freshness, as a root mean square over the times, in percentage
-/// points: the one that the paper reports against Cassandra (section 5.2).
+/// The maximum allowed root mean square error between the measured and predicted shares of fresh reads, in percentage
+/// points. The paper reports this error against Cassandra (section 5.2).
 pub const MOST_RMSE_POINTS: f64 = 0.3;
 /// The width of the predictor's buckets, relative to their values.
 const PRECISION: f64 = 1.0 / 2_048.0;
@@ -20,7 +20,7 @@ pub struct Predicted {
 /// The probability of a fresh read at a time after the write's quorum.
 #[derive(Clone, Copy, Debug)]
 pub struct Point {
-    /// The time.
+    /// The time after the write's quorum, in milliseconds.
     pub t_ms: f64,
     /// The share of the cluster's reads that were fresh, from 0 to 1.
     pub measured: f64,
@@ -33,17 +33,17 @@ pub struct Point {
 pub struct Percentile {
     /// The quantile's rank, from 0 to 1.
     pub share: f64,
-    /// The cluster's, in milliseconds.
+    /// The latency measured in the cluster, in milliseconds.
     pub measured_ms: f64,
-    /// The prediction's, in milliseconds.
+    /// The predicted latency, in milliseconds.
     pub predicted_ms: f64,
-    /// The shares of the cluster's operations that took no longer than slightly less and slightly more
-    /// than the predicted quantile, because the cluster rounds each message to a whole microsecond, and
-    /// the predictor counts in buckets.
+    /// The shares of measured operations that were faster than the lower and the upper end of a small margin around the
+    /// predicted latency. The margin is needed because the cluster rounds each delay to a whole microsecond, and the
+    /// predictor counts in buckets.
     pub within: (f64, f64),
 }
 
-/// The latency of an operation.
+/// The measured and predicted latency of one kind of operation.
 #[derive(Clone, Debug)]
 pub struct Latency {
     /// The number of measured operations.
@@ -55,7 +55,7 @@ pub struct Latency {
 /// The measurements of a setup beside its prediction.
 #[derive(Clone, Debug)]
 pub struct Comparison {
-    /// Freshness by time.
+    /// The measured and predicted share of fresh reads at each time.
     pub points: Vec<Point>,
     /// The latency of reads.
     pub reads: Latency,
@@ -68,7 +68,7 @@ impl Predicted {
     ///
     /// # Panics
     ///
-    /// If the sizes or the times are impossible.
+    /// Panics if the sizes or the times are invalid.
     pub fn new(setup: &Setup, times_us: &[u64], trials: u32) -> Self {
         let (n, r, w) = setup.sizes;
         let mut legs = setup.preset.legs();
@@ -89,8 +89,8 @@ impl Predicted {
         Self { prediction }
     }
 
-    /// Returns the number of trials of a cluster with which sampling noise alone has a root mean square
-    /// of `rmse_points` percentage points over the times.
+    /// Returns the number of trials that the cluster must run so that sampling noise alone has a root mean square of
+    /// `rmse_points` percentage points over the times.
     pub fn trials_for(&self, rmse_points: f64) -> u32 {
         let shares = self.prediction.p_consistent();
         let variance = shares.iter().map(|it| it.share.value * (1.0 - it.share.value)).sum::<f64>();
@@ -157,8 +157,8 @@ impl Latency {
         self.percentiles.iter().find(|percentile| percentile.share >= share)
     }
 
-    /// Returns the root mean square difference of the percentiles, in percent of the range of the
-    /// predicted ones; zero if the operation waits for no message, so that all are zero.
+    /// Returns the root mean square difference of the percentiles, as a percentage of the range of the predicted
+    /// percentiles. The result is zero if the operation waits for no message, so that all latencies are zero.
     pub fn rmse_percent(&self) -> f64 {
         let [first, .., last] = &self.percentiles[..] else { return 0.0 };
         let range = last.predicted_ms - first.predicted_ms;
@@ -173,7 +173,7 @@ fn root_mean_square(values: impl ExactSizeIterator<Item = f64>) -> f64 {
     f64::sqrt(values.map(|value| value * value).sum::<f64>() / count)
 }
 
-/// A quantile of ascending times in microseconds, in milliseconds.
+/// Returns a quantile of the sorted times, converted from microseconds to milliseconds.
 fn quantile_ms(sorted_us: &[u64], share: f64) -> f64 {
     let rank = (share * sorted_us.len() as f64) as usize;
     let found = sorted_us.get(rank).or(sorted_us.last());

@@ -1,4 +1,4 @@
-//! Trials in a cluster: writes, and reads of the written keys.
+//! Runs WARS trials in a simulated cluster. Each trial writes a key, and then reads it at several times.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -15,28 +15,28 @@ use ringside_store::{
     RequestId, Response, Value,
 };
 
-/// The number of nodes: large enough that most are no replicas of a key, and a multiple of WAN's three
-/// regions.
+/// The number of nodes. It is large enough that most nodes are not replicas of a given key, and is a multiple of the
+/// WAN preset's three regions.
 pub const NODES: u16 = 9;
 const REGIONS: u16 = 3;
-/// The most trials in one cluster: each leaves a key behind.
+/// The maximum number of trials in one cluster, because each trial leaves a key in memory.
 const BATCH: u32 = 1_000;
-/// Longer than any operation takes: a timeout would be a failure.
+/// A timeout that is longer than any operation takes, so that no trial fails.
 const NEVER: Duration = Duration::from_secs(1_000_000_000);
 
 /// The settings of the trials.
 #[derive(Clone, Copy, Debug)]
 pub struct Setup {
-    /// The delays.
+    /// The preset that supplies the delays.
     pub preset: Preset,
     /// N, R and W.
     pub sizes: (u16, u16, u16),
     /// The replicas that a read contacts.
     pub reads_to: ReadsTo,
-    /// The node that coordinates.
+    /// The nodes from which coordinators are drawn.
     pub coordinator: Coordinator,
-    /// The consistency levels of reads and of writes, between two data centres with half of the replicas each, or `None`
-    /// for R and W.
+    /// The consistency levels of reads and of writes, or `None` to use R and W. With levels, the cluster has two data
+    /// centres, each with half of the replicas.
     pub levels: Option<[Level; 2]>,
 }
 
@@ -62,16 +62,16 @@ pub struct Measured {
 ///
 /// # Panics
 ///
-/// If an operation fails, which none can under these assumptions.
+/// Panics if an operation fails, which cannot happen under these assumptions.
 pub fn measure(setup: &Setup, times_us: &[u64], trials: u32, seed: u64) -> Measured {
     measure_with(setup, times_us, trials, seed, &mut |_, _| {})
 }
 
-/// The same as [`measure`], and passes each journal entry to `sink`, with the number of its cluster.
+/// Like [`measure`], but also passes each journal entry to `sink`, with the index of its batch.
 ///
 /// # Panics
 ///
-/// The same as [`measure`].
+/// Panics in the same cases as [`measure`].
 pub fn measure_with(
     setup: &Setup,
     times_us: &[u64],
@@ -98,13 +98,13 @@ pub fn measure_with(
 #[derive(Clone, Copy, Debug)]
 struct PendingOperation {
     began: Instant,
-    /// The key, by number.
+    /// The index of the key in `keys`.
     key: u32,
-    /// The index of a read's time after the write's quorum, or `None` for the write.
+    /// For a read, the index of its start time in `times_us`. `None` for the write.
     time: Option<usize>,
 }
 
-/// Some trials in one cluster.
+/// A batch of trials that share one cluster.
 struct Run<'setup> {
     setup: &'setup Setup,
     times_us: &'setup [u64],
@@ -112,7 +112,7 @@ struct Run<'setup> {
     draws: Draws,
     keys: Vec<Key>,
     pending: BTreeMap<RequestId, PendingOperation>,
-    /// The reads to begin: the moment, the key's number and the index of the time.
+    /// The scheduled reads: the start time, the index of the key, and the index in `times_us`.
     due: BinaryHeap<Reverse<(Instant, u32, usize)>>,
     /// The number of journal entries that were read.
     seen: u64,
@@ -133,7 +133,7 @@ impl<'setup> Run<'setup> {
         }
     }
 
-    /// Begins all writes, now.
+    /// Begins the writes of all trials at the current time.
     fn write_all(&mut self, trials: u32) {
         let names = (0_u32..).map(|number| Key::new(&format!("k{number}")));
         let is_suitable = |key: &Key| {
@@ -148,7 +148,7 @@ impl<'setup> Run<'setup> {
         }
     }
 
-    /// Begins the write of a key, or a read of it, now.
+    /// Begins an operation now: the write of a key if `time` is `None`, and otherwise a read of the key.
     fn begin(&mut self, key: u32, time: Option<usize>) {
         let name = &self.keys[key as usize];
         let through = match self.setup.coordinator {
@@ -186,7 +186,7 @@ impl<'setup> Run<'setup> {
         }
     }
 
-    /// Reads the journal entries since the last time.
+    /// Processes the new journal entries.
     fn read_journal(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
         let written = self.cluster.journal().written();
         for entry in self.cluster.journal().since(self.seen) {
@@ -215,7 +215,7 @@ impl<'setup> Run<'setup> {
 }
 
 impl Measured {
-    /// Counts an operation that has returned to its client, without a delay on the way.
+    /// Records an operation that has returned. Clients have no latency, so the time taken is the coordinator's.
     fn count(&mut self, operation: PendingOperation, at: Instant, outcome: &Outcome) {
         let took_us = at.since(operation.began).as_us();
         match (outcome, operation.time) {
@@ -240,7 +240,7 @@ fn config(setup: &Setup, seed: u64) -> Config {
         None => Regions { count: REGIONS, apart: Duration::from_us((fits.remote_ms * 1e3) as u64) },
         Some(_) => Regions { count: 2, apart: Duration::from_ms(APART_MS.into()) },
     };
-    // The store's levels have the same names, and nothing else in common with the predictor's.
+    // The store and the predictor have separate types for levels, so match them by name.
     let levels = setup.levels.map(|levels| {
         levels.map(|level| {
             let named = ringside_store::Level::ALL.into_iter().find(|it| it.name() == level.name());
@@ -266,7 +266,7 @@ fn config(setup: &Setup, seed: u64) -> Config {
         service: Service::default(),
         clocks: [].into(),
         channels: Channels {
-            // No node sends a message that is on none of the legs.
+            // This default latency is never used, because every message belongs to one of the four legs.
             latency: Latency::Constant { us: 1_000_000 },
             legs,
             regions: Some(regions),
