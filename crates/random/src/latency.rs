@@ -38,17 +38,17 @@ pub enum Latency {
     Pareto {
         /// The shortest delay, called `x_m` in the literature.
         scale_us: f64,
-        /// The tail index, called alpha: the smaller, the heavier the tail.
+        /// The tail index, called alpha. A smaller value gives a heavier tail.
         shape: f64,
     },
     /// One of several models, chosen for each delay in proportion to its weight.
     Mixture(Vec<(f64, Latency)>),
 }
 
-/// The reason why a latency model is impossible.
+/// The reason why a latency model is invalid.
 #[derive(Clone, Debug, PartialEq)]
 pub enum LatencyError {
-    /// A number that must be positive and finite is not.
+    /// A parameter is zero, negative, infinite or NaN.
     NotPositive {
         /// The field's name.
         field: &'static str,
@@ -69,14 +69,14 @@ pub enum LatencyError {
 }
 
 impl Latency {
-    /// The deepest nesting of mixtures.
+    /// The maximum nesting depth of mixtures.
     pub const DEEPEST: usize = 4;
 
     /// Checks that delays can be drawn from the model.
     ///
     /// # Errors
     ///
-    /// Names the first number that is impossible, and the reason.
+    /// Returns the first invalid parameter and the reason.
     pub fn check(&self) -> Result<(), LatencyError> {
         self.check_at(0)
     }
@@ -127,8 +127,7 @@ impl Latency {
                     left -= weight;
                     left <= 0.0
                 });
-                // By rounding, the draw may exceed the sum of the weights; it belongs to the last
-                // part then.
+                // Rounding can push the draw above the sum of the weights. In that case the last part is chosen.
                 chosen.or(last).map_or(0, |(_, part)| part.sample_us(draws))
             }
         }
@@ -162,7 +161,7 @@ fn not_too_long(field: &'static str, us: f64) -> Result<(), LatencyError> {
     if us <= MAX_US { Ok(()) } else { Err(LatencyError::TooLong { field }) }
 }
 
-/// Rounds to whole microseconds, at most [`MAX_US`], which NaN becomes as well.
+/// Rounds to whole microseconds, capped at [`MAX_US`]. NaN also becomes [`MAX_US`].
 fn whole_us(us: f64) -> u64 {
     (us.min(MAX_US) + 0.5) as u64
 }

@@ -5,42 +5,42 @@ use crate::Draws;
 /// A distribution over the key numbers `0..keys`, to which keys can be added.
 ///
 /// Zipf's law gives the key of rank `k` a weight of `1 / k^exponent`; an exponent of zero is the
-/// uniform distribution. YCSB (Cooper et al., `SoCC` 2010) made 0.99 the usual choice, and named the
-/// other two *latest* and *hotspot*.
+/// uniform distribution. YCSB (Cooper et al., `SoCC` 2010) made 0.99 the usual exponent. It calls the newest-first
+/// distribution *latest* and the hot set *hotspot*.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Popularity {
     keys: u32,
     law: Law,
 }
 
-/// The law by which keys are chosen.
+/// The shape of the distribution.
 #[derive(Clone, Debug, PartialEq)]
 enum Law {
     Uniform,
     Zipf {
         exponent: f64,
-        /// The weights of the ranks up to and including each index, summed.
+        /// The running total of the weights, indexed by rank.
         cumulative: Vec<f64>,
-        /// Whether the key with the greatest number has the first rank, and not number 0.
+        /// Whether the highest key number is the most popular. Otherwise key 0 is.
         newest_first: bool,
     },
-    /// A set of keys, and the other ones. Within each of the two, all are equally popular.
+    /// A hot set and a cold set of keys. Within each set, all keys are equally popular.
     Hotspot {
-        /// The share of the keys that are in the set: those with the lowest numbers.
+        /// The share of the keys that are hot. The hot keys have the lowest numbers.
         keys: f64,
-        /// The share of the draws that choose from the set.
+        /// The share of the draws that choose a hot key.
         draws: f64,
     },
 }
 
-/// The reason why a popularity distribution is impossible.
+/// The reason why a popularity distribution is invalid.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PopularityError {
     /// The number of keys is zero or above a million.
     Keys(u32),
     /// The exponent is negative, too large or NaN.
     Exponent(f64),
-    /// A share of a hot set is not from 0 to 1.
+    /// The share of hot keys or of hot draws is outside 0 to 1.
     Share(f64),
 }
 
@@ -66,13 +66,13 @@ impl Popularity {
     ///
     /// # Errors
     ///
-    /// Refuses what [`Popularity::uniform`] does, and an exponent outside 0 to 10.
+    /// Refuses zero keys, more than a million keys, and an exponent outside 0 to 10.
     pub fn zipf(keys: u32, exponent: f64) -> Result<Self, PopularityError> {
         Self::by_rank(keys, exponent, false)
     }
 
-    /// Creates the distribution of [`Popularity::zipf`] in which the key with the greatest number is the
-    /// most popular: each key that is added takes the first rank (YCSB's *latest*).
+    /// Creates a Zipf distribution in which the highest key number is the most popular, so each added key takes the
+    /// first rank (YCSB's *latest*).
     ///
     /// # Errors
     ///
@@ -92,12 +92,12 @@ impl Popularity {
         Ok(popularity)
     }
 
-    /// Creates the distribution in which a share of the draws chooses from a set with a share of the keys,
-    /// and the rest from the other keys (YCSB's *hotspot*). The set has one key at least.
+    /// Creates a distribution with a hot set (YCSB's *hotspot*). The share `hot_draws` of the draws goes to the share
+    /// `hot_keys` of the keys, and the other draws go to the other keys. At least one key is hot.
     ///
     /// # Errors
     ///
-    /// Refuses what [`Popularity::uniform`] does, and shares outside 0 to 1.
+    /// Refuses zero keys, more than a million keys, and shares outside 0 to 1.
     pub fn hotspot(keys: u32, hot_keys: f64, hot_draws: f64) -> Result<Self, PopularityError> {
         let uniform = Self::uniform(keys)?;
         match [hot_keys, hot_draws].into_iter().find(|share| !(0.0..=1.0).contains(share)) {
@@ -106,7 +106,7 @@ impl Popularity {
         }
     }
 
-    /// Adds keys until there are `keys`, at most a million. Fewer than there are change nothing.
+    /// Adds keys until there are `keys`, up to a million. It never removes keys.
     pub fn grow_to(&mut self, keys: u32) {
         let keys = keys.min(Self::MOST_KEYS).max(self.keys);
         if let Law::Zipf { exponent, cumulative, .. } = &mut self.law {
