@@ -1,11 +1,11 @@
-//! Plan of chaos: the kind, time, nodes, severity and duration of each fault.
+//! Planning of random faults (chaos): the kind, time, nodes, severity and duration of each fault.
 
 use ringside_random::{Draws, Seed};
 use ringside_store::{Duration, NodeId};
 
 use crate::shuffle::shuffle;
 
-/// A fault of chaos.
+/// A random fault.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Fault {
     /// A node crashes, and restarts later.
@@ -18,7 +18,7 @@ pub(crate) enum Fault {
     Isolate(NodeId),
     /// These nodes, a minority, are cut off from the others.
     Partition(Vec<NodeId>),
-    /// A node takes this much longer for each message.
+    /// A node takes this much longer to handle each message.
     Slow(NodeId, Duration),
     /// Messages wait at a link, in one direction.
     Clog(NodeId, NodeId),
@@ -42,11 +42,12 @@ const MIN_MEAN_S: f64 = 1.0;
 /// The exponent by which the mean grows as the intensity decreases: log10(20), so that at 0.1 it is
 /// 20 seconds.
 const STEEPNESS: f64 = 1.301_029_995_663_981_2;
-/// The shortest duration of a fault, in seconds, and the ratio of the longest to it.
+/// The shortest duration of a fault, in seconds.
 const MIN_DURATION_S: f64 = 0.2;
+/// The ratio of the longest duration of a fault to the shortest.
 const DURATION_RATIO: f64 = 25.0;
 
-/// Returns the mean time between faults, in microseconds, of an intensity above zero.
+/// Returns the mean time between faults in microseconds. The intensity must be above zero.
 fn mean_us(intensity: f64) -> f64 {
     MIN_MEAN_S * 1e6 * libm::pow(intensity, -STEEPNESS)
 }
@@ -56,17 +57,17 @@ pub(crate) fn mean_gap(intensity: f64) -> Option<Duration> {
     (intensity > 0.0).then(|| Duration::from_us((mean_us(intensity) + 0.5) as u64))
 }
 
-/// Returns the time from fault number `ordinal - 1`, or from when the intensity was set, to number
-/// `ordinal`. Times are exponential, because faults do not come at regular intervals.
+/// Returns the delay before fault number `ordinal`, counted from the previous fault or from when the intensity was
+/// set. Delays are exponentially distributed, because real faults do not come at regular intervals.
 pub(crate) fn gap(seed: Seed, ordinal: u64, intensity: f64) -> Duration {
     let us = -libm::log(seed.child(ordinal).draws().unit()) * mean_us(intensity);
     // At an intensity near zero the gap is longer than any run; the cast saturates.
     Duration::from_us((us + 0.5) as u64)
 }
 
-/// Returns fault number `ordinal` for a cluster of these nodes, or `None` if it needs more nodes.
-/// It depends on nothing else: a fault of a node that is down already has no effect, and leaves
-/// later ones as they are.
+/// Returns fault number `ordinal` for a cluster of these nodes, or `None` if that fault needs more nodes. The result
+/// depends only on the arguments, so a fault that has no effect (such as crashing a stopped node) does not change
+/// later faults.
 pub(crate) fn plan_fault(seed: Seed, ordinal: u64, nodes: &[NodeId]) -> Option<PlannedFault> {
     let mut draws = seed.child(ordinal).draws();
     let _gap = draws.unit();
@@ -95,7 +96,7 @@ pub(crate) fn plan_fault(seed: Seed, ordinal: u64, nodes: &[NodeId]) -> Option<P
         _ => {
             let size = 2 + draws.below(shuffled.len().saturating_sub(1).max(1) as u64) as usize;
             let nodes = shuffled.get(..size)?.to_vec();
-            // It isolates and heals each node within its duration.
+            // The interval is short enough to isolate and heal every node within the fault's duration.
             let every = Duration::from_us((lasts.as_us() / (2 * nodes.len() as u64)).max(1));
             Fault::Swizzle(nodes, every)
         }
@@ -103,7 +104,7 @@ pub(crate) fn plan_fault(seed: Seed, ordinal: u64, nodes: &[NodeId]) -> Option<P
     Some(PlannedFault { fault, lasts })
 }
 
-/// Draws a share of messages: 5 to 50 per cent.
+/// Draws the share of messages that a fault affects, from 5% to 50%.
 fn share(draws: &mut Draws) -> f64 {
     (5 + draws.below(46)) as f64 / 100.0
 }

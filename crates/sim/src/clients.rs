@@ -1,4 +1,4 @@
-//! Clients: their pending operations and what they have seen.
+//! Clients: their pending operations and the writes that they have seen.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -14,20 +14,20 @@ use crate::ClientId;
 /// An operation that a client waits for.
 #[derive(Clone, Debug)]
 pub(crate) struct Pending {
-    /// The request, which is sent to the next node if one refuses it.
+    /// The request. If a node refuses it, the client sends it to the next candidate.
     pub(crate) request: Request,
     /// The nodes that may be asked, in order.
     candidates: PreferenceList,
     /// The number of candidates tried so far.
     tried: usize,
-    /// The put that follows a get that succeeds, or `None` if it is not the get of a read-modify-write.
+    /// For the get of a read-modify-write, the put that follows if the get succeeds.
     pub(crate) modification: Option<Modification>,
 }
 
-/// The put of a read-modify-write, before its get has returned.
+/// The put of a read-modify-write whose get has not returned yet.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Modification {
-    /// The time to live of its value, or `None` if it has none.
+    /// The time to live of the written value, if any.
     pub(crate) ttl: Option<Duration>,
 }
 
@@ -38,13 +38,14 @@ struct SessionKey {
     key: Key,
 }
 
-/// A client's memory of a key.
+/// The state that a client remembers about one key.
 #[derive(Clone, Debug, Default)]
 struct Session {
+    /// The writes that the client has seen.
     seen: Context,
-    /// For each member that it has added to a set, the clock of the set at that add.
+    /// For each member that the client has added to a set, the set's clock at the time of the add.
     added: Vec<(Value, VersionVector)>,
-    /// The replica that answered its last read of the key first.
+    /// The replica that answered first in the client's last read of the key.
     fastest: Option<NodeId>,
 }
 
@@ -52,20 +53,20 @@ struct Session {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
     pending: HashTable<RequestId, Pending>,
-    /// The deadlines of operations, earliest first: all have the same timeout, so they are in the
-    /// order in which they began. An answered one stays until it is first.
+    /// The deadlines of operations, earliest first. All operations have the same timeout, so appending keeps the
+    /// order. The deadline of a finished operation stays until it reaches the front.
     deadlines: VecDeque<(Instant, RequestId)>,
-    /// Each client's memory of each key.
+    /// The session of each client for each key.
     sessions: HashTable<SessionKey, Session>,
-    /// The context of each key that each of the user's clients could have heard from the others. No request uses it
-    /// before it becomes a part of the client's session.
+    /// The writes that each of the user's clients could have learned of from other clients, by key. Requests do not
+    /// use them until [`Clients::inform`] adds them to the client's session.
     heard: BTreeMap<(ClientId, Key), Context>,
     /// The number of requests that each of the user's clients has made.
     ordinals: BTreeMap<ClientId, u64>,
 }
 
 impl Clients {
-    /// Returns the id of this client's next request.
+    /// Allocates the id of this client's next request.
     pub(crate) fn next_request(&mut self, client: ClientId) -> RequestId {
         let ordinal = self.ordinals.entry(client).or_default();
         let request = client.request(*ordinal);
@@ -79,7 +80,8 @@ impl Clients {
         session.map(|session| session.seen.clone()).unwrap_or_default()
     }
 
-    /// Returns a clock with the adds of a member that a client has seen: by reading the set, or by adding the member itself.
+    /// Returns a clock that covers the adds of `member` that a client has seen, by reading the set or by adding the
+    /// member itself.
     pub(crate) fn seen_adds(&self, client: ClientId, key: &Key, member: &Value) -> VersionVector {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
         let Some(session) = session else { return VersionVector::new() };
@@ -90,7 +92,7 @@ impl Clients {
         seen
     }
 
-    /// Returns a client's context of a key together with what it could have heard from others.
+    /// Returns a client's context of a key, merged with the writes that it could have learned of from other clients.
     pub(crate) fn informed_context(&self, client: ClientId, key: &Key) -> Context {
         let mut seen = self.context(client, key);
         if let Some(heard) = self.heard.get(&(client, key.clone())) {
@@ -99,7 +101,8 @@ impl Clients {
         seen
     }
 
-    /// Adds what a client could have heard of a key to its session, and returns it.
+    /// Adds the writes that a client could have learned of from other clients to its session, and returns those
+    /// writes.
     pub(crate) fn inform(&mut self, client: ClientId, key: &Key) -> Option<Context> {
         let heard = self.heard.get(&(client, key.clone()))?;
         let session = SessionKey { client, key: key.clone() };
@@ -107,7 +110,7 @@ impl Clients {
         Some(heard.clone())
     }
 
-    /// Notes what a client could hear of a key from another one.
+    /// Records writes that a client could learn of from another client.
     pub(crate) fn hear(&mut self, client: ClientId, key: &Key, seen: &Context) {
         self.heard.entry((client, key.clone())).or_default().merge(seen);
     }
@@ -122,18 +125,17 @@ impl Clients {
         })
     }
 
-    /// Returns the replica that answered a client's last read of a key first, or `None` if there
-    /// was no read.
+    /// Returns the replica that answered first in a client's last read of a key, or `None` if there was no read.
     pub(crate) fn fastest(&self, client: ClientId, key: &Key) -> Option<NodeId> {
         self.sessions.get(&SessionKey { client, key: key.clone() })?.fastest
     }
 
-    /// Returns the id that this client's next request will have.
+    /// Returns the id that this client's next request will have, without allocating it.
     pub(crate) fn coming_request(&self, client: ClientId) -> RequestId {
         client.request(self.ordinals.get(&client).copied().unwrap_or_default())
     }
 
-    /// Sets the deadline of a pending operation. It is not before any other deadline.
+    /// Sets the deadline of a pending operation. The deadline must not be earlier than any other.
     pub(crate) fn set_deadline(&mut self, id: RequestId, deadline: Instant) {
         self.deadlines.push_back((deadline, id));
     }
@@ -163,7 +165,7 @@ impl Clients {
         self.pending.swap_remove(&id)
     }
 
-    /// Adds what a response shows to its client's session.
+    /// Adds the writes in a response to the session of the client that asked.
     pub(crate) fn learn(&mut self, id: RequestId, request: &Request, response: &Response) {
         let first = match response {
             Response::Found { siblings, first } if !siblings.is_empty() || first.is_some() => {
@@ -186,7 +188,7 @@ impl Clients {
         session.fastest = first.or(session.fastest);
     }
 
-    /// Returns the time at which the client gives up an operation, or `None` if it has ended.
+    /// Returns the time at which the client gives up an operation, or `None` if the operation has ended.
     pub(crate) fn deadline(&self, id: RequestId) -> Option<Instant> {
         self.pending.get(&id)?;
         self.deadlines.iter().find(|(_, it)| *it == id).map(|(at, _)| *at)
@@ -206,7 +208,7 @@ impl Clients {
     }
 }
 
-/// Adds the versions that a response shows to a context.
+/// Adds the writes in a response to a context.
 pub(crate) fn add_shown(seen: &mut Context, response: &Response) {
     let mut add = |version: &Version| {
         seen.merge(&version.past);
@@ -214,7 +216,7 @@ pub(crate) fn add_shown(seen: &mut Context, response: &Response) {
     };
     match response {
         Response::Found { siblings, .. } => siblings.iter().for_each(|version| add(version)),
-        // The acknowledgement of an update does not show the state.
+        // The acknowledgement of an update does not reveal the counter's or set's state to the client.
         Response::Stored { version } if version.state.is_none() => add(version),
         Response::Stored { .. } | Response::Unavailable { .. } => {}
     }

@@ -10,16 +10,16 @@ use serde::Serialize;
 
 use crate::ClientId;
 
-/// The parameters of a load.
+/// The parameters of a workload.
 ///
 /// Arrivals are a Poisson process. Each key belongs to one client, which alone writes it (as a
 /// session owns its shopping cart), so that conflicts come from races and faults and not from
 /// clients that overwrite each other blindly. Any client reads any key. Both can be changed: with
 /// `shared_keys` any client writes any key, and `blind` puts have an empty context.
 ///
-/// A read-modify-write is a get, and once that has found something or nothing, a put by the same client. The put's
-/// context is what the get returned, and nothing else that the client has seen; its value counts the modifications
-/// since the key was written otherwise. No other client is kept from doing the same at the same time.
+/// A read-modify-write is a get followed by a put from the same client. The put's context is exactly what the get
+/// returned, and its value counts the modifications since the key's last ordinary write. There is no locking: other
+/// clients may modify the same key at the same time.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Load {
     /// The number of operations per second, over all clients.
@@ -38,13 +38,14 @@ pub struct Load {
     pub blind: f64,
     /// Whether any client writes any key.
     pub shared_keys: bool,
-    /// The time to live of the values of its puts, or `None` if they have none.
+    /// The time to live of the written values, if any.
     pub ttl: Option<Duration>,
-    // The journals of loads without the following fields are as they were before there were any.
+    // The following fields are skipped at their defaults, so that journals from before they existed keep their
+    // digests.
     /// The keys that are the most popular.
     #[serde(skip_serializing_if = "PopularKeys::are_first")]
     pub popular: PopularKeys,
-    /// The share of the puts that are the put of a read-modify-write, from 0 to 1.
+    /// The share of the puts that belong to a read-modify-write, from 0 to 1.
     #[serde(skip_serializing_if = "is_zero")]
     pub modify_share: f64,
     /// The share of the puts that write a new key, from 0 to 1.
@@ -52,16 +53,16 @@ pub struct Load {
     pub insert_share: f64,
 }
 
-/// The most popular keys of a load.
+/// Which keys of a workload are the most popular.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PopularKeys {
-    /// The keys with the lowest numbers, by the load's exponent.
+    /// The keys with the lowest numbers, following Zipf's law with the workload's exponent.
     #[default]
     First,
-    /// The keys that were inserted last, by the load's exponent.
+    /// The most recently inserted keys, following Zipf's law with the workload's exponent.
     Newest,
-    /// A set of keys. Within it and outside of it, all are equally popular, whatever the exponent.
+    /// A hot set of keys. Keys are chosen uniformly inside and outside the set, and the exponent is ignored.
     Hotspot {
         /// The share of the keys that are in the set, from 0 to 1.
         keys: f64,
@@ -70,7 +71,7 @@ pub enum PopularKeys {
     },
 }
 
-/// One arrival of the load.
+/// One operation of the workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Arrival {
     pub(crate) client: ClientId,
@@ -85,34 +86,36 @@ pub(crate) enum ArrivalKind {
     Get,
     Put,
     Delete,
-    /// A get, and a put of what it returned, modified.
+    /// A read-modify-write: a get, followed by a put that replaces the versions it returned.
     Modify,
     /// A put of a new key.
     Insert,
 }
 
-/// The keys that the loads of a run have added to their own.
+/// The keys that the workloads of a run have inserted, in addition to their initial keys.
 ///
-/// They are known to the clients in the order of their numbers, and each only once its insert has ended, as in YCSB:
-/// nobody looks for a key that may not be there yet.
+/// As in YCSB, a key becomes visible to clients only when its insert and all earlier inserts have ended. So no client
+/// reads a key that may not exist yet.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct InsertedKeys {
+    /// The number of inserts that have begun.
     begun: u32,
-    /// The keys whose inserts have not ended, by the ordinals of the requests. Both ascend.
+    /// The key numbers of the unfinished inserts, by request ordinal. A later request has a higher key number.
     open: BTreeMap<u64, u32>,
 }
 
-/// A running load. An arrival is a pure function of the seed, its number and the inserted keys.
+/// A running workload. Each arrival is a pure function of the seed, the arrival's number and the inserted keys.
 #[derive(Clone, Debug)]
 pub(crate) struct Arrivals {
     load: Load,
     popularity: Popularity,
+    /// A cache of keys, by number.
     keys: Vec<Option<Key>>,
     seed: Seed,
 }
 
 /// Whether a share is zero. (The signature is serde's.)
-// On a target with narrower pointers the reference is no larger, and there is nothing to expect.
+// This is `allow` and not `expect`, because the lint does not fire on targets with 32-bit pointers.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero(share: &f64) -> bool {
     *share == 0.0
@@ -136,32 +139,32 @@ impl ArrivalKind {
 }
 
 impl InsertedKeys {
-    /// Notes that a request begins to insert the next key.
+    /// Records that a request begins to insert the next key.
     pub(crate) fn begin(&mut self, request: RequestId) {
         self.open.insert(ClientId::ordinal(request), self.begun);
         self.begun += 1;
     }
 
-    /// Notes that a request has ended, in whatever way. Most are no inserts.
+    /// Records that a request has ended, successfully or not. Does nothing if the request is not an insert.
     pub(crate) fn end(&mut self, request: RequestId) {
         if !self.open.is_empty() && !ClientId::of(request).is_user() {
             self.open.remove(&ClientId::ordinal(request));
         }
     }
 
-    /// Returns the number of keys up to the first one whose insert has not ended.
+    /// Returns the number of inserted keys that are visible to clients: all keys before the first unfinished insert.
     fn known(&self) -> u32 {
         self.open.first_key_value().map_or(self.begun, |(_, key)| *key)
     }
 }
 
 impl Load {
-    /// Returns the key of a number, from zero. Its name is `k` and the number.
+    /// Returns the key with this number, counted from zero. Its name is `k` followed by the number.
     pub fn key(number: u32) -> Key {
         Key::new(&format!("k{number}"))
     }
 
-    /// Returns the value that the load's operation of a number writes: `v` and the number.
+    /// Returns the value that the workload's operation number `ordinal` writes: `v` followed by that number.
     pub(crate) fn value(ordinal: u64) -> Value {
         // Written digit by digit, which takes a tenth of the instructions of the standard formatting.
         let mut text = [0; 21];
@@ -179,8 +182,8 @@ impl Load {
         Value::new(std::str::from_utf8(&text[start..]).unwrap_or_default())
     }
 
-    /// Returns the update that the load makes in place of a write to a counter or a set. It counts by one, and uses a few
-    /// members again and again.
+    /// Returns the update that replaces a write if the key is a counter or a set. Counters change by one, and sets
+    /// reuse a few members.
     pub(crate) fn update(
         data_type: DataType,
         kind: ArrivalKind,
@@ -194,11 +197,11 @@ impl Load {
         (if kind == ArrivalKind::Delete { opposite } else { Operation::Add }, value)
     }
 
-    /// Returns the value that a read-modify-write puts after it has read `siblings`: the value of its number, `+`, and
-    /// the number of modifications in a row. After `v17+4` comes `v23+5`.
+    /// Returns the value that a read-modify-write puts after it has read `siblings`: the operation's usual value,
+    /// `+`, and the number of consecutive modifications. For example, operation 23 turns `v17+4` into `v23+5`.
     ///
-    /// Of several versions, the one with the most modifications counts. So the number is too low once an update is
-    /// lost, as that of any counter that is read and written back.
+    /// With several siblings, the highest count is used. So a lost update makes the count too low, as with any
+    /// counter that is read and written back.
     pub(crate) fn modified(ordinal: u64, siblings: &Siblings) -> Value {
         let count = |value: &Value| value.as_str().rsplit_once('+')?.1.parse::<u64>().ok();
         let before = siblings.values().filter_map(count).max().unwrap_or_default();
@@ -207,11 +210,11 @@ impl Load {
 }
 
 impl Arrivals {
-    /// Creates the arrivals of a load.
+    /// Creates the arrivals of a workload.
     ///
     /// # Errors
     ///
-    /// Refuses an impossible key count, exponent or hot set.
+    /// Refuses an invalid key count, exponent or hot set.
     pub(crate) fn new(load: Load, seed: Seed) -> Result<Self, PopularityError> {
         let (keys, exponent) = (load.keys, load.exponent);
         let popularity = match load.popular {
@@ -238,7 +241,7 @@ impl Arrivals {
         Duration::from_us((seconds * 1e6 + 0.5) as u64)
     }
 
-    /// Returns arrival number `ordinal`, which chooses among the load's own keys and the inserted ones that are known.
+    /// Returns arrival number `ordinal`. Its key is one of the workload's initial keys or a visible inserted key.
     pub(crate) fn arrival(&mut self, ordinal: u64, inserted: &InsertedKeys) -> Arrival {
         self.popularity.grow_to(self.load.keys.saturating_add(inserted.known()));
         let mut draws = self.draws(ordinal);
@@ -246,7 +249,7 @@ impl Arrivals {
         let reads = draws.happens(self.load.read_share);
         let reader = draws.below(u64::from(self.load.clients.max(1))) as u16;
         let known = self.popularity.sample(&mut draws);
-        // Later additions draw last, so that they leave all other draws as they were.
+        // Features that were added later draw last, so that they do not change the earlier draws.
         let deletes = draws.happens(self.load.delete_share);
         let blind = draws.happens(self.load.blind);
         let put = draws.unit();
@@ -259,7 +262,7 @@ impl Arrivals {
             }
             (false, false) => ArrivalKind::Put,
         };
-        // There is an end to the keys that a load can have. From then on, its inserts write keys that are there.
+        // Once the workload has the maximum number of keys, an insert becomes a put of an existing key.
         let next = self.load.keys.saturating_add(inserted.begun);
         let (kind, key) = match kind {
             ArrivalKind::Insert if next < Popularity::MOST_KEYS => (kind, next),
@@ -272,8 +275,8 @@ impl Arrivals {
         Arrival { client: ClientId(client + 1), kind, key, blind }
     }
 
-    /// Returns the key of a number, cached. Inserted keys are named `n` and their own number, so that they are new
-    /// also if the load had more keys before.
+    /// Returns the key with this number, from a cache. Inserted keys are numbered separately and named `n0`, `n1` and
+    /// so on, so they are new even if an earlier workload had more keys.
     pub(crate) fn key(&mut self, number: u32) -> Key {
         let (index, own) = (number as usize, self.load.keys);
         if index >= self.keys.len() {

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 /// A client, by number.
 ///
-/// Client zero is the user, whose operations go to any suitable node or to the one that the user names; the load's clients
-/// count from one; and each node has a client of its own, through which a schedule asks just that node.
+/// Client zero is the user, whose operations go to any suitable node or to a node that the user names. The workload's
+/// clients count from one. Each node also has its own client, which sends requests to that node only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClientId(pub u16);
@@ -18,7 +18,7 @@ impl ClientId {
     /// The user, whose operations go to any suitable node.
     pub const USER: Self = Self(0);
 
-    /// A second person beside the user, who hears nothing from anybody.
+    /// A second person besides the user. This client never learns of writes from other clients.
     pub const OTHER: Self = Self(0x3FFF);
 
     /// Returns the client of the person with this number, which is below [`NodeId::MOST_PEOPLE`]. The first two are
@@ -36,7 +36,7 @@ impl ClientId {
         }
     }
 
-    /// The first of the clients at nodes.
+    /// The lowest id of the clients at nodes.
     const AT_NODES: u16 = 0x8000;
 
     /// Returns the client at a node.
@@ -52,7 +52,7 @@ impl ClientId {
         }
     }
 
-    /// The first of the identifiers of nodes' background work.
+    /// The lowest id of the nodes' background work.
     const BACKGROUND: u16 = 0x4000;
 
     /// Returns the identifier under which a node does its background work: gossip, anti-entropy,
@@ -66,7 +66,7 @@ impl ClientId {
         self.0 >= Self::BACKGROUND && self.0 < Self::AT_NODES
     }
 
-    /// Whether this is a client of the user, and not of the load.
+    /// Whether this client belongs to the user rather than to the workload.
     pub const fn is_user(self) -> bool {
         self.person().is_some() || self.0 >= Self::AT_NODES
     }
@@ -90,8 +90,7 @@ impl ClientId {
         RequestId(read.0 | Self::MODIFIED)
     }
 
-    /// Returns the id of the get whose result a request of the load modifies, or `None` if the request is not the
-    /// put of a read-modify-write.
+    /// For the put of a read-modify-write, returns the id of its get. Returns `None` for any other request.
     pub const fn modified_by(request: RequestId) -> Option<RequestId> {
         let client = Self::of(request);
         let modifies = request.0 & Self::MODIFIED != 0;
@@ -107,7 +106,7 @@ impl ClientId {
         Self((request.0 >> 48) as u16)
     }
 
-    /// Returns the number of a request among its client's, from zero.
+    /// Returns the number of a request among its client's requests, from zero.
     pub const fn ordinal(request: RequestId) -> u64 {
         request.0 & 0xFFFF_FFFF_FFFF
     }
@@ -129,7 +128,7 @@ pub enum Endpoint {
 }
 
 impl Endpoint {
-    /// Returns the endpoint as pictures show it: a person's own node is drawn as her.
+    /// Returns the endpoint as pictures show it: a person's own node is drawn as that person.
     #[must_use]
     pub const fn shown(self) -> Self {
         match self {
@@ -158,7 +157,7 @@ pub(crate) enum Payload {
     Node(Message),
 }
 
-/// The contents of a message, as far as a picture shows them.
+/// A summary of a message's contents, for pictures.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Contents {
     /// A value.
@@ -169,7 +168,7 @@ pub enum Contents {
     NoValue,
     /// An update of a counter or a set, on its way to the replica that applies it.
     Update,
-    /// A read.
+    /// A request for data.
     Question,
     /// An acknowledgement, or a digest in place of a value.
     Acknowledgement,
@@ -177,7 +176,7 @@ pub enum Contents {
     Failure,
     /// Hashes of a Merkle tree, or of the keys in its leaves.
     Hashes,
-    /// This many keys of a range that is streamed, at least one.
+    /// A part of a streamed range, with this many keys (at least one).
     Keys(u32),
     /// Gossip, or anything else without a value.
     Other,
@@ -194,7 +193,7 @@ impl Contents {
 }
 
 impl Payload {
-    /// Returns the contents, with their key if the message names it. Of the many keys in an exchange of anti-entropy,
+    /// Returns the contents, and the key if the message has one. For an anti-entropy message that carries many keys,
     /// only `wanted` is reported.
     pub(crate) fn contents(&self, wanted: Option<&Key>) -> (Contents, Option<&Key>) {
         let of = Contents::of;
@@ -266,15 +265,15 @@ pub struct InFlight {
     pub to: Endpoint,
     /// The time at which it was sent.
     pub sent: Instant,
-    /// The time of its arrival, unless it is lost on its way; for a held message, had it not been
-    /// held.
+    /// The time at which it arrives, unless it is lost on the way. For a held message, this excludes the current
+    /// hold.
     pub arrives: Instant,
-    /// Since when it is held, or `None` if it is moving.
+    /// The time since which it is held, or `None` if it is moving.
     pub held: Option<Instant>,
 }
 
 impl InFlight {
-    /// Returns the part of its way that lies behind the message, from 0 to 1. A held message stands still.
+    /// Returns the fraction of its path that the message has travelled, from 0 to 1. A held message stands still.
     pub fn progress(&self, now: Instant) -> f64 {
         let gone = self.held.unwrap_or(now).since(self.sent).as_us();
         let whole = self.arrives.since(self.sent).as_us().max(1);

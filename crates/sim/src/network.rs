@@ -17,24 +17,23 @@ pub struct Channels {
     pub legs: Legs,
     /// The regions, or `None` if all nodes are near each other.
     pub regions: Option<Regions>,
-    /// The latency of messages between a client and a node. They are never lost: a client's faults
-    /// would hide the store's.
+    /// The latency of messages between a client and a node. These messages are never lost, because such faults would
+    /// obscure the behaviour of the store.
     pub client_latency: Latency,
     /// The share of messages between nodes that are lost, from 0 to 1.
     pub loss: f64,
-    /// The share of messages between nodes that arrive a second time, from 0 to 1. The second copy
-    /// has draws of its own.
+    /// The share of messages between nodes that arrive twice, from 0 to 1. The duplicate has its own random delay and
+    /// loss.
     pub duplication: f64,
-    /// The share of messages between nodes that take a second delay on top of theirs, from 0 to 1,
-    /// so that later ones overtake them even if the latency is constant.
+    /// The share of messages between nodes that are delayed twice, from 0 to 1. Later messages then overtake them
+    /// even if the latency is constant.
     pub reordering: f64,
-    /// The links with a behaviour of their own, by sender and receiver.
+    /// The links that override these defaults, by sender and receiver.
     pub links: SortedMap<(NodeId, NodeId), LinkModel>,
 }
 
 impl Channels {
-    /// Returns the latency model of a message on a link without one of its own, and the additional
-    /// delay between regions.
+    /// Returns the latency model for a message on a link without an override, and the extra delay between regions.
     fn usual(&self, kind: MessageKind, from: NodeId, to: NodeId) -> (&Latency, Duration) {
         let is_far = |regions: &Regions| regions.of(from) != regions.of(to);
         let extra = self.regions.filter(is_far).map_or(Duration::ZERO, |regions| regions.apart);
@@ -42,8 +41,8 @@ impl Channels {
     }
 }
 
-/// The latencies of the four legs of WARS (Bailis et al., VLDB 2012, section 4.1); a leg without
-/// one has that of all other messages.
+/// The latencies of the four legs of WARS (Bailis et al., VLDB 2012, section 4.1). A leg that is `None` uses
+/// [`Channels::latency`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Legs {
     /// A write from its coordinator to a replica.
@@ -57,7 +56,7 @@ pub struct Legs {
 }
 
 impl Legs {
-    /// Returns the model of a kind of message, or `None` if it has none of its own.
+    /// Returns the latency model for a kind of message, or `None` if the default applies.
     const fn of(&self, kind: MessageKind) -> Option<&Latency> {
         match kind {
             MessageKind::Write => self.w.as_ref(),
@@ -69,13 +68,13 @@ impl Legs {
     }
 }
 
-/// Regions, such as data centres: a message from one to another takes longer.
+/// Regions, such as data centres. Messages between regions take longer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Regions {
     /// The number of regions. The nodes are assigned to them round-robin.
     pub count: u16,
-    /// The additional delay of a message from one to another.
+    /// The extra delay of a message between two regions.
     pub apart: Duration,
 }
 
@@ -89,15 +88,14 @@ impl Regions {
 /// The behaviour of one direction of a link, if it differs from other links.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LinkModel {
-    /// The latency of messages of every kind and between any regions, or `None` for that of other
-    /// links.
+    /// The latency of all messages on this link, regardless of their kind and of regions, or `None` for the default.
     pub latency: Option<Latency>,
-    /// The share of messages lost, or `None` for that of other links.
+    /// The share of messages that are lost, or `None` for the default.
     pub loss: Option<f64>,
 }
 
-/// The identity of a message, from which its random draws follow. It does not depend on when the
-/// message was sent or on what happened before.
+/// The identity of a message, which seeds its random draws. The identity does not depend on when the message was sent
+/// or on what happened before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Identity {
     /// The request that caused it.
@@ -108,18 +106,17 @@ pub(crate) struct Identity {
     /// Distinguishes the messages of one kind that one request causes between the same two
     /// endpoints.
     pub(crate) step: u32,
-    /// Whether it is the second copy that a channel made.
+    /// Whether the message is a duplicate that its channel made.
     pub(crate) copy: bool,
 }
 
-/// The child seeds of a message beyond that of its delay. Steps, which are below 2^32, have child
-/// seeds as well.
+/// Labels for the child seeds of a message. They start at 2^32, because steps use the labels below that.
 const COPY: u64 = 1 << 32;
 const DUPLICATION: u64 = 2 << 32;
 const REORDERING: u64 = 3 << 32;
 
 impl Identity {
-    /// Returns the seed of this message, derived from that of a purpose.
+    /// Derives this message's seed from the seed of a stream of random numbers, such as delays or service times.
     pub(crate) const fn seed(&self, purpose: Seed) -> Seed {
         let leg =
             (self.kind.number() as u64) << 40 | self.from.identity() << 20 | self.to.identity();
@@ -140,7 +137,7 @@ pub(crate) struct Fate {
     pub(crate) delay: Duration,
     /// Whether it is lost on its way.
     pub(crate) lost: bool,
-    /// Whether a second copy of it is sent. Copies are not duplicated again.
+    /// Whether the channel sends a duplicate. A duplicate is never duplicated again.
     pub(crate) duplicated: bool,
 }
 
@@ -149,11 +146,11 @@ pub(crate) struct Fate {
 pub struct LinkImpairment {
     /// The additional delay of each message.
     pub slower: Duration,
-    /// The share of messages lost, or `None` for that of its channel.
+    /// The share of messages that are lost, or `None` for the channel's usual share.
     pub loss: Option<f64>,
 }
 
-/// The network: the channels, and the cuts, clogs and impairments in force.
+/// The network: the channels, and the current cuts, clogs and impairments.
 #[derive(Clone, Debug)]
 pub(crate) struct Network {
     pub(crate) channels: Channels,
@@ -179,8 +176,7 @@ impl Network {
     pub(crate) fn fate(&self, message: &Identity) -> Fate {
         let seed = message.seed(self.seed);
         let mut draws = seed.draws();
-        // Whether it is lost is drawn first and always, so that a change of the loss leaves the
-        // delays as they were.
+        // The draw for loss always comes first, so that changing the loss rate does not change the delays.
         let chance = draws.unit();
         let channels = &self.channels;
         let (Endpoint::Node(from), Endpoint::Node(to)) = (message.from, message.to) else {
@@ -195,13 +191,13 @@ impl Network {
             None => channels.usual(message.kind, from, to),
         };
         let mut us = latency.sample_us(&mut draws).saturating_add(extra.as_us());
-        // Draws of their own, so that these shares leave all other draws as they were.
+        // Reordering and duplication have separate seeds, so that changing their rates does not change other draws.
         let mut overtaken = seed.child(REORDERING).draws();
         if channels.reordering > 0.0 && overtaken.happens(channels.reordering) {
             us = us.saturating_add(latency.sample_us(&mut overtaken));
         }
         us = us.saturating_add(impairment.slower.as_us());
-        // A forwarded request travels on a connection like that of a client, which repeats nothing.
+        // A forwarded request travels over a connection like a client's, which never duplicates messages.
         let duplicated = channels.duplication > 0.0
             && message.kind != MessageKind::Request
             && !message.copy
@@ -209,12 +205,12 @@ impl Network {
         Fate { delay: Duration::from_us(us), lost: chance <= loss, duplicated }
     }
 
-    /// Whether a link is cut in this direction. Links of clients never are.
+    /// Whether a link is cut in this direction. A client's links are never cut.
     pub(crate) fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
         is_in(&self.cuts, from, to)
     }
 
-    /// Whether a link is clogged in this direction. Links of clients never are.
+    /// Whether a link is clogged in this direction. A client's links are never clogged.
     pub(crate) fn is_clogged(&self, from: Endpoint, to: Endpoint) -> bool {
         is_in(&self.clogs, from, to)
     }
@@ -224,12 +220,12 @@ impl Network {
         from != to && self.cuts.insert((from, to))
     }
 
-    /// Mends a link in one direction. Returns `false` if it was not cut.
+    /// Heals a link in one direction. Returns `false` if it was not cut.
     pub(crate) fn mend(&mut self, from: NodeId, to: NodeId) -> bool {
         self.cuts.remove(&(from, to))
     }
 
-    /// Mends every cut.
+    /// Heals every cut link.
     pub(crate) fn heal(&mut self) {
         self.cuts.clear();
     }

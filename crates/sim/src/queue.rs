@@ -7,42 +7,39 @@ use ringside_store::Instant;
 /// The number of buckets: one for each bit of an instant.
 const BUCKETS: usize = 64;
 
-/// The most events of a bucket that are sorted at once.
+/// The maximum size of a bucket that is sorted directly. A larger bucket is split first.
 const SORTED_MAX: usize = 32;
 
-/// The instant of an event, in microseconds, and the slot that holds it.
+/// The sort key of an event: its time in microseconds, and the slot that holds the event.
 #[derive(Clone, Copy, Debug)]
 struct Due {
     at: u64,
     slot: u32,
 }
 
-/// A priority queue of events by their instants of virtual time; events at one instant come out in
-/// the order in which they went in.
+/// A priority queue of events, ordered by virtual time. Events with the same time come out in insertion order.
 ///
-/// The next events are sorted. Later ones wait in a radix heap (Ahuja et al., "Faster algorithms for
-/// the shortest path problem", 1990): in a bucket by the highest bit in which their instant differs
-/// from the horizon, the last instant of the sorted ones. When no sorted event is left, the lowest
-/// bucket is sorted, or spread over those below it if it is large. So an event is compared with few
-/// others, however many there are:
+/// Events up to a time called the horizon are kept sorted. Later events wait in a radix heap (Ahuja et al., "Faster
+/// algorithms for the shortest path problem", 1990): an event's bucket is the highest bit in which its time differs
+/// from the horizon. When the sorted list runs out, the lowest bucket is sorted, or split into lower buckets if it is
+/// large. So each event is compared with only a few others, however long the queue is:
 ///
 /// ```text
 ///   horizon = 1007       sorted [1003 1001 1001]
 ///   buckets, by bit      3 [1010 1012 1009]    4 [1031 1016]    5 []    6 [1040 1087]
 /// ```
 ///
-/// These lists hold small keys, and a slab beside them the events themselves, so that an event is moved
-/// twice whatever its size.
+/// The lists hold only small keys. The events themselves are in a slab, so each event is moved only twice.
 #[derive(Clone, Debug)]
 pub(crate) struct Queue<T> {
-    /// The events up to the horizon, the first one last.
+    /// The keys of the events up to the horizon, latest first.
     sorted: Vec<Due>,
     horizon: u64,
-    /// The events after the horizon, those of one instant in the order in which they went in.
+    /// The keys of the events after the horizon. Keys with the same time are in insertion order.
     buckets: Vec<Vec<Due>>,
-    /// One bit for each bucket, the lowest first: whether it has events.
+    /// A bit mask of the buckets that are not empty.
     occupied: u64,
-    /// The slab, with the number of each event among all.
+    /// The slab of events, each with its insertion number.
     slots: Vec<Option<(u64, T)>>,
     free: Vec<u32>,
     pushed: u64,
@@ -101,7 +98,7 @@ impl<T> Queue<T> {
         self.slots.iter().flatten().map(|(_, event)| event)
     }
 
-    /// Removes and returns the events that match, in the order in which they went in.
+    /// Removes and returns the events that match, in insertion order.
     pub(crate) fn take_where(&mut self, matches: impl Fn(&T) -> bool) -> Vec<T> {
         let mut taken = Vec::new();
         for (index, slot) in self.slots.iter_mut().enumerate() {
@@ -134,14 +131,14 @@ impl<T> Queue<T> {
         }
     }
 
-    /// Sorts the next events. No sorted ones may be left.
+    /// Refills the sorted list from the lowest bucket. The sorted list must be empty.
     fn sort_next(&mut self) {
         while self.sorted.is_empty() && self.occupied != 0 {
             let bucket = self.occupied.trailing_zeros() as usize;
             self.occupied &= self.occupied - 1;
             let mut dues = std::mem::take(&mut self.buckets[bucket]);
             if dues.len() <= SORTED_MAX {
-                // The instants of a bucket differ in the bits below its own.
+                // The times in a bucket differ only in the bits below the bucket's bit.
                 self.horizon = dues[0].at | ((1 << bucket) - 1);
                 self.sorted.extend(dues.drain(..).rev());
                 self.sorted.sort_by_key(|due| Reverse(due.at));
@@ -149,7 +146,7 @@ impl<T> Queue<T> {
                 self.horizon = dues.iter().map(|due| due.at).min().unwrap_or(self.horizon);
                 dues.drain(..).for_each(|due| self.add(due));
             }
-            // The memory is used again.
+            // Put the empty vector back to reuse its allocation.
             self.buckets[bucket] = dues;
         }
     }

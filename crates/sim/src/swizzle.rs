@@ -10,7 +10,7 @@ use crate::shuffle::shuffle;
 pub(crate) enum Step {
     /// A node is cut off from all others.
     Isolate(NodeId),
-    /// A node's links to all nodes that are not isolated are mended.
+    /// A node's links to all nodes that are not isolated are healed.
     Heal(NodeId),
 }
 

@@ -11,7 +11,7 @@ use crate::ClusterError;
 use crate::chaos::{Fault, gap, mean_gap, plan_fault};
 use crate::journal::Intervention;
 
-/// The action that ends a fault. It undoes what chaos did, and nothing that was done from outside.
+/// The action that ends a fault. It reverts the fault's own change, and leaves the caller's interventions in place.
 #[derive(Clone, Debug, PartialEq)]
 enum Undo {
     Restart(NodeId),
@@ -30,21 +30,22 @@ impl Undo {
     }
 }
 
-/// The intensity of chaos, and the faults in force.
+/// The intensity of chaos, and the active faults.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chaos {
     intensity: f64,
-    /// Counts how often the intensity was set, to recognize faults that were scheduled before.
+    /// The number of times that the intensity was set. A fault that was scheduled in an earlier epoch is skipped.
     epoch: u64,
     /// The number of the next fault.
     ordinal: u64,
+    /// How to end each active fault, by the fault's number.
     in_force: SortedMap<u64, Undo>,
 }
 
 impl Cluster {
-    /// Sets the intensity of chaos, from 0 to 1: the higher, the more random faults there are, each
-    /// for a limited time. Zero ends the faults in force and begins no more. Disks are never wiped,
-    /// and the last running node is spared.
+    /// Sets the intensity of chaos, from 0 to 1. A higher intensity causes more random faults, each of limited
+    /// duration. Zero ends the active faults and starts no more. Chaos never wipes a disk, and never stops the last
+    /// running node.
     pub fn set_chaos(&mut self, intensity: f64) {
         self.chaos.intensity = intensity;
         self.chaos.epoch += 1;
@@ -68,12 +69,12 @@ impl Cluster {
         mean_gap(self.chaos.intensity)
     }
 
-    /// The number of faults of chaos in force.
+    /// The number of active random faults.
     pub fn chaos_faults(&self) -> usize {
         self.chaos.in_force.len()
     }
 
-    /// Begins the next fault, unless the intensity was set since it was scheduled.
+    /// Starts the next fault, unless the intensity was set again after the fault was scheduled.
     pub(super) fn start_fault(&mut self, epoch: u64) {
         if epoch != self.chaos.epoch {
             return;
@@ -83,7 +84,7 @@ impl Cluster {
         self.schedule_fault();
         let nodes = self.ring().nodes().to_vec();
         let Some(planned) = plan_fault(self.chaos_seed(), ordinal, &nodes) else { return };
-        // Its node may be down already; then the fault has no effect.
+        // The fault has no effect if, for example, its node is already down.
         if let Ok(Some(undo)) = self.apply_fault(ordinal, planned.fault) {
             self.chaos.in_force.insert(ordinal, undo);
             self.queue.push(self.now + planned.lasts, Due::FaultEnd(ordinal));
@@ -106,8 +107,8 @@ impl Cluster {
         self.queue.push(at, Due::FaultStart { epoch: self.chaos.epoch });
     }
 
-    /// Applies a fault by the same calls that interventions use. Returns how to undo it, or `None`
-    /// if it has no effect.
+    /// Applies a fault through the same methods as interventions. Returns the action that ends the fault, or `None`
+    /// if the fault has no effect.
     fn apply_fault(&mut self, ordinal: u64, fault: Fault) -> Result<Option<Undo>, ClusterError> {
         let in_force = &self.chaos.in_force;
         let channels = &self.network.channels;
@@ -131,7 +132,8 @@ impl Cluster {
                 let links = self.links_across(&side)?;
                 Undo::Mend(self.cut_all(&links))
             }
-            // One at a time: the second would otherwise restore the first one's value.
+            // Allow one such fault at a time. Otherwise ending the second fault would restore the first fault's
+            // value.
             Fault::Slow(node, _) if in_force.values().any(|undo| undo.slows(node)) => {
                 return Ok(None);
             }
@@ -167,9 +169,9 @@ impl Cluster {
         }))
     }
 
-    /// Undoes a fault. What an intervention changed meanwhile stays.
+    /// Ends a fault. Changes that interventions made in the meantime stay.
     fn undo(&mut self, undo: Undo) {
-        // A refusal means that an intervention has undone it already.
+        // An error means that an intervention has already undone the fault.
         let _ = match undo {
             Undo::Restart(node) => self.restart(node),
             Undo::Resume(node) => self.resume(node),

@@ -21,20 +21,21 @@ struct ClientOperation {
     key: Key,
     value: Option<Value>,
     ttl: Option<Duration>,
-    /// The versions that a write replaces, or `None` for all that its client has seen.
+    /// The versions that a write replaces, or `None` to replace every version that its client has seen.
     basis: Option<Siblings>,
-    /// The put that follows a get, or `None` if none does.
+    /// For the get of a read-modify-write, the put that follows.
     modification: Option<Modification>,
+    /// The only node to ask, or `None` to choose a coordinator.
     through: Option<NodeId>,
 }
 
 impl Cluster {
-    /// Starts an operation of the user now, and returns its request. A put takes a value, and an update its amount or member.
+    /// Starts an operation of the user now, and returns its request id. `value` is the value of a put, or the amount
+    /// or member of an update.
     ///
-    /// With `through` the user asks that node and no other, as the client at that node: each node
-    /// has a client of its own, which remembers what it has seen itself. So two puts through two
-    /// nodes are written without knowledge of each other. Without it, one of the key's replicas is
-    /// chosen, and the next if it is stopped.
+    /// With `through`, the request goes to that node only, and comes from the client at that node. Each node has its
+    /// own client with its own session, so two puts through two nodes are concurrent. Without `through`, the request
+    /// goes to one of the key's replicas, and to the next replica if that one is stopped.
     ///
     /// # Errors
     ///
@@ -49,7 +50,7 @@ impl Cluster {
         self.request_as(ClientId::through(through), operation, key, value, None, through)
     }
 
-    /// Starts a put as [`Cluster::request`] does, with a time to live of its value.
+    /// Starts a put like [`Cluster::request`], with a time to live for its value.
     ///
     /// # Errors
     ///
@@ -65,8 +66,8 @@ impl Cluster {
         self.request_as(client, Operation::Put, key, Some(value), Some(ttl), through)
     }
 
-    /// Starts an operation of one of the user's clients now, which may ask any node, and returns its request. A
-    /// person who has a node of her own coordinates there, unless `through` names another one.
+    /// Starts an operation of one of the user's clients now, and returns its request id. If the client is a person
+    /// with their own node, that node coordinates, unless `through` names another node.
     ///
     /// # Errors
     ///
@@ -114,8 +115,8 @@ impl Cluster {
         through.map_or(Ok(()), |node| self.check_node(node))
     }
 
-    /// Returns the first replica to which a person can connect from her own node. She sends an update straight there,
-    /// because only a replica can apply it.
+    /// Returns the first replica that a person can reach from their own node. An update goes straight to that
+    /// replica, because only a replica can apply it.
     fn reachable_replica(&self, id: RequestId, own: NodeId, key: &Key) -> Option<NodeId> {
         let handling = self.handlings.get(&id);
         self.preference_list(key).into_iter().find(|replica| {
@@ -127,7 +128,7 @@ impl Cluster {
         })
     }
 
-    /// Starts an operation as [`Cluster::request_as`] does, and handles it in a way of its own.
+    /// Starts an operation like [`Cluster::request_as`], with scripted handling of its messages.
     ///
     /// # Errors
     ///
@@ -148,8 +149,8 @@ impl Cluster {
         self.request_as(client, operation, key, value, None, through)
     }
 
-    /// Writes a starting value to all replicas of a key, in no time, and lets all people know it. The client at the
-    /// key's first replica makes the write. The value is added to a counter or a set.
+    /// Writes an initial value to all replicas of a key without delay, and adds the write to every person's session.
+    /// The client at the key's first replica makes the write. For a counter or a set, the value is added.
     ///
     /// # Errors
     ///
@@ -170,12 +171,12 @@ impl Cluster {
         )
     }
 
-    /// Returns the context that a client has of a key: its next put will carry it.
+    /// Returns a client's context of a key, which the client's next put will carry.
     pub fn client_context(&self, key: &Key, client: ClientId) -> Context {
         self.clients.context(client, key)
     }
 
-    /// Returns the context that one of the user's clients has of a key after [`Cluster::inform`].
+    /// Returns the context of a key that one of the user's clients would have after [`Cluster::inform`].
     pub fn informed_context(&self, key: &Key, client: ClientId) -> Context {
         self.clients.informed_context(client, key)
     }
@@ -185,11 +186,11 @@ impl Cluster {
         self.clients.is_writing(client, key)
     }
 
-    /// Lets the user's client at the node `through`, or the one that asks any node, know what the user's other
-    /// clients have read of a key while they could reach it.
+    /// Adds to a client's session the writes to a key that the user's other clients saw while they could reach it.
+    /// The client is the one at the node `through`, or [`ClientId::USER`] if `through` is `None`.
     ///
-    /// So one person can write at several nodes, and versions conflict only if they were written without knowledge
-    /// of each other: at the same time, or on two sides of a partition.
+    /// This lets one user write through several nodes. Versions then conflict only if they were written at the same
+    /// time or on two sides of a partition.
     ///
     /// # Errors
     ///
@@ -202,8 +203,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Lets all people know the versions of a key that its replicas hold, as if each had
-    /// read them all. Writes on the two sides of a later partition then have a common parent.
+    /// Adds the versions of a key that its replicas hold to every person's session, as if each person had read them
+    /// all. Writes on the two sides of a later partition then have a common parent.
     pub fn inform_people(&mut self, key: &Key) {
         let replicas = self.preference_list(key);
         let mut held = Context::new();
@@ -225,13 +226,13 @@ impl Cluster {
         }
     }
 
-    /// Passes on what one of the user's clients has read to those that it can reach.
+    /// Offers the writes that one of the user's clients has seen to the other clients that it can reach.
     fn spread(&mut self, from: ClientId, key: &Key, seen: &Context) {
         let clients: Vec<ClientId> = self.ids().map(ClientId::at).chain([ClientId::USER]).collect();
         for to in clients {
             let is_reached = match (from.node(), to.node()) {
                 (Some(from), Some(to)) => !self.cuts().contains(&(from, to)),
-                // The client that asks any node is on no side of a cut, so it hears only from a whole network.
+                // `ClientId::USER` is on neither side of a partition, so it shares writes only while no link is cut.
                 _ => self.cuts().is_empty(),
             };
             if is_reached && to != from {
@@ -240,11 +241,11 @@ impl Cluster {
         }
     }
 
-    /// Changes the load from now on; `None` turns it off. Operations in progress go on.
+    /// Changes the workload from now on; `None` turns it off. Operations in progress continue.
     ///
     /// # Errors
     ///
-    /// Refuses impossible key counts and exponents; the load is unchanged then.
+    /// Refuses invalid key counts and exponents; the workload is unchanged then.
     pub fn set_load(&mut self, load: Option<Load>) -> Result<(), PopularityError> {
         self.start_load(load.clone())?;
         self.record(Intervention::Load(load));
@@ -266,7 +267,7 @@ impl Cluster {
         }
     }
 
-    /// Starts the load's next operation.
+    /// Starts the workload's next operation.
     pub(super) fn start_next_operation(&mut self) {
         let ordinal = self.arrived;
         let Some(load) = &mut self.load else { return };
@@ -341,7 +342,7 @@ impl Cluster {
         self.ask_next_candidate(id);
     }
 
-    /// Returns the request of an update. A remove carries the adds that its client has seen.
+    /// Builds the request for an update. A remove carries the adds that its client has seen.
     fn update(
         &mut self,
         id: RequestId,
@@ -370,7 +371,7 @@ impl Cluster {
         self.schedule_client_deadline();
     }
 
-    /// Returns the nodes that may be asked, the first choice first.
+    /// Returns the nodes that may coordinate a request, in the order in which the client tries them.
     fn candidates(&self, id: RequestId, key: &Key) -> PreferenceList {
         let seed = self.seed.child(purpose::COORDINATOR);
         let any = || PreferenceList::from_slice(self.ring().nodes());
@@ -390,8 +391,7 @@ impl Cluster {
             }
         };
         if !candidates.is_empty() {
-            // The draw's high bits choose, so that a longer list leaves the choice near where it
-            // was.
+            // The choice uses the draw's high bits, so it moves only a little when the list grows.
             let first = seed.draws().below(candidates.len() as u64) as usize;
             candidates.rotate_left(first);
         }
@@ -464,8 +464,8 @@ impl Cluster {
     }
 }
 
-/// Returns the put of a read-modify-write whose get has returned `siblings`. It replaces these, and no other version
-/// that its client has seen.
+/// Returns the put of a read-modify-write whose get has returned `siblings`. The put replaces exactly these versions,
+/// even if its client has seen others.
 fn modified(
     read: RequestId,
     key: &Key,

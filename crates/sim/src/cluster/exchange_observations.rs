@@ -65,7 +65,7 @@ pub(super) struct WatchedDetector {
 }
 
 impl Cluster {
-    /// Starts to observe changes of the heartbeat statistics by which a node judges a peer, given
+    /// Starts to observe changes of the heartbeat statistics that a node keeps about a peer, given
     /// as (observer, peer); `None` stops it. One pair is watched at a time, and only while the
     /// cluster is watched.
     pub fn watch_detector(&mut self, pair: Option<(NodeId, NodeId)>) {
@@ -75,7 +75,7 @@ impl Cluster {
         }
     }
 
-    /// Returns the heartbeat statistics by which a node judges a peer now, or `None` if the node is
+    /// Returns the heartbeat statistics that a node currently keeps about a peer, or `None` if the node is
     /// stopped or does not expect heartbeats of the peer.
     pub fn heartbeat_stats(&self, (observer, peer): (NodeId, NodeId)) -> Option<HeartbeatStats> {
         self.hosts.get(observer).and_then(|it| it.node()?.heartbeat_stats(peer))

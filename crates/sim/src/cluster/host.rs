@@ -19,16 +19,16 @@ pub(super) enum State {
 #[derive(Clone, Debug)]
 pub(super) struct Host {
     pub(super) state: State,
-    /// The earliest queued wake-up, so that the same one is not queued repeatedly.
+    /// The time of the earliest queued wake-up, kept to avoid queueing the same wake-up twice.
     pub(super) wake: Option<Instant>,
-    /// The messages that have reached the node and are not handled yet; paused if the node is.
+    /// The messages that have reached the node and are not handled yet. Pausing the node pauses its mailbox.
     pub(super) mailbox: Mailbox<Packet>,
-    /// The additional time that it takes for a message.
+    /// The extra time that the node takes to handle each message.
     pub(super) slow_by: Duration,
     pub(super) clock: Clock,
     /// Whether the settings changed while the node was paused.
     pub(super) missed_settings: bool,
-    /// Its state at the latest observation, while the cluster is watched.
+    /// The node's state at the latest observation. It is updated only while the cluster is watched.
     pub(super) last_observed: LastObserved,
 }
 
@@ -50,7 +50,7 @@ impl Hosts {
         self.members.get_mut(id.index()).or_else(|| self.people.get_mut(id.person()?))
     }
 
-    /// Lists the ids of all nodes, those of people last.
+    /// Lists the ids of all nodes: first the members, then the people's own nodes.
     pub(super) fn ids(&self) -> Vec<NodeId> {
         let people = (0..self.people.len()).map(NodeId::of_person);
         (0..self.members.len() as u16).map(NodeId).chain(people).collect()
@@ -76,7 +76,7 @@ impl IndexMut<NodeId> for Hosts {
 /// The state of a node at its latest observation, to notice changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastObserved {
-    /// The revision of its hints.
+    /// The revision number of the node's hints.
     pub(super) hints: u64,
     pub(super) ring: Option<Arc<Ring>>,
 }
@@ -86,15 +86,15 @@ pub(super) struct LastObserved {
 pub struct NodeView<'a> {
     /// The node.
     pub id: NodeId,
-    /// Whether it runs; a paused node does.
+    /// Whether the node is running. A paused node counts as running.
     pub up: bool,
     /// Whether it is paused.
     pub paused: bool,
-    /// The additional time that it takes for a message.
+    /// The extra time that the node takes to handle each message.
     pub slow_by: Duration,
     /// The number of messages that wait in its mailbox.
     pub waiting: u32,
-    /// Whether a message is in service.
+    /// Whether the node is busy with a message.
     pub serving: bool,
     /// Its wall clock.
     pub clock: Clock,
@@ -158,10 +158,10 @@ impl Host {
         }
     }
 
-    /// Stops the node, if it runs. Returns the messages that it had not handled, oldest first.
+    /// Stops the node if it is running. Returns the messages that it had not handled, oldest first.
     pub(super) fn stop(&mut self) -> Vec<Packet> {
         if let State::Up(node) = &mut self.state {
-            // The node is moved out by way of an empty disk, which is replaced at once.
+            // An empty disk is a temporary placeholder, so that the node can be moved out of `self.state`.
             let empty = State::Down(Box::new(Disk::new(node.id(), 0, [])));
             if let State::Up(node) = std::mem::replace(&mut self.state, empty) {
                 self.state = State::Down(Box::new(node.into_disk()));

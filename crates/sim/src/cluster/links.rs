@@ -46,7 +46,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Mends links, each in its direction only. Links that are not cut stay as they are.
+    /// Heals cut links, each in the given direction only. Links that are not cut stay as they are.
     ///
     /// # Errors
     ///
@@ -57,8 +57,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Restores every link: mends every cut, unclogs every clogged link, and ends the impairments
-    /// of slowed and lossy links.
+    /// Restores every link: heals all cuts, unclogs all clogged links, and resets slowed and lossy links.
     pub fn heal(&mut self) {
         self.network.heal();
         self.record(Intervention::Heal);
@@ -78,8 +77,7 @@ impl Cluster {
         }
     }
 
-    /// Makes messages sent from now on take longer on a link in one direction; zero restores its
-    /// usual delay.
+    /// Adds a delay to messages sent from now on over one direction of a link. Zero restores the link's usual delay.
     ///
     /// # Errors
     ///
@@ -95,8 +93,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Changes the share of messages sent from now on that a link loses in one direction; `None`
-    /// restores its usual share.
+    /// Sets the loss rate for messages sent from now on over one direction of a link. `None` restores the link's
+    /// usual rate.
     ///
     /// # Errors
     ///
@@ -135,8 +133,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Unclogs a link: the messages that wait on it go the rest of their way, or are lost if the
-    /// link is cut.
+    /// Unclogs a link. The waiting messages continue to their receiver, or are lost if the link is cut.
     ///
     /// # Errors
     ///
@@ -168,20 +165,19 @@ impl Cluster {
         self.record(Intervention::Regions(regions));
     }
 
-    /// Changes the share of messages between nodes sent from now on that are lost.
+    /// Sets the loss rate for messages sent between nodes from now on.
     pub fn set_loss(&mut self, loss: f64) {
         self.network.channels.loss = loss;
         self.record(Intervention::Loss(loss));
     }
 
-    /// Changes the share of messages between nodes sent from now on that arrive twice.
+    /// Sets the duplication rate for messages sent between nodes from now on.
     pub fn set_duplication(&mut self, duplication: f64) {
         self.network.channels.duplication = duplication;
         self.record(Intervention::Duplication(duplication));
     }
 
-    /// Changes the share of messages between nodes sent from now on that take a second delay on top
-    /// of theirs.
+    /// Sets the reordering rate for messages sent between nodes from now on. A reordered message is delayed twice.
     pub fn set_reordering(&mut self, reordering: f64) {
         self.network.channels.reordering = reordering;
         self.record(Intervention::Reordering(reordering));
@@ -215,7 +211,7 @@ impl Cluster {
         Ok(pairs.flat_map(|(near, far)| [(near, far), (far, near)]).collect())
     }
 
-    /// Cuts links between known nodes. Returns those that were not cut before.
+    /// Cuts links between known nodes. Returns the links that were not already cut.
     pub(super) fn cut_all(&mut self, links: &[Link]) -> Vec<Link> {
         let mut cut = links.to_vec();
         cut.retain(|&(from, to)| self.network.cut(from, to));
@@ -224,7 +220,7 @@ impl Cluster {
         cut
     }
 
-    /// Mends links between known nodes.
+    /// Heals links between known nodes.
     pub(super) fn mend_all(&mut self, links: &[Link]) {
         let mut mended = links.to_vec();
         mended.retain(|&(from, to)| self.network.mend(from, to));
@@ -271,6 +267,7 @@ impl Cluster {
         if from == to { Err(ClusterError::SelfLink(from)) } else { Ok(()) }
     }
 
+    /// Drops the messages in flight on cut links.
     fn lose_what_is_cut(&mut self) {
         let network = &self.network;
         let is_cut = |due: &Due| due.link().is_some_and(|(from, to)| network.is_cut(from, to));

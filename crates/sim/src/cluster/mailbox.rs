@@ -7,15 +7,15 @@ use ringside_store::{Duration, Instant};
 /// The outcome of [`Mailbox::accept`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Admission<T> {
-    /// The mailbox was free: the message can be handled, or its service begun.
+    /// The mailbox was free, so the caller gets the message back to serve it at once.
     Free(T),
-    /// It waits. The number of waiting messages, this one included.
+    /// The message was queued. The number is the length of the queue, including this message.
     Waits(u32),
     /// The mailbox is full.
     Refused(T),
 }
 
-/// A message in service.
+/// The message that the node is busy with.
 #[derive(Clone, Debug)]
 struct InService<T> {
     message: T,
@@ -33,10 +33,10 @@ struct InService<T> {
 pub(super) struct Mailbox<T> {
     waiting: VecDeque<T>,
     service: Option<InService<T>>,
-    /// Counts services and pauses, to distinguish the end of this service from one that was
-    /// postponed.
+    /// A number that identifies the current service. It increases when a service begins, resumes or is cancelled, so
+    /// that an outdated end-of-service event can be recognized.
     turn: u64,
-    /// Since when it is paused.
+    /// The time at which the mailbox was paused, or `None` if it is not paused.
     paused: Option<Instant>,
 }
 
@@ -47,13 +47,13 @@ impl<T> Default for Mailbox<T> {
 }
 
 impl<T> Mailbox<T> {
-    /// Whether no message is waiting or in service, and the mailbox is not paused: the next one can be
-    /// handled at once.
+    /// Whether the next message can be handled at once: no message is waiting or in service, and the mailbox is not
+    /// paused.
     pub(super) fn is_free(&self) -> bool {
         self.paused.is_none() && self.service.is_none() && self.waiting.is_empty()
     }
 
-    /// Accepts a message, if fewer than `capacity` wait.
+    /// Accepts a message, unless `capacity` messages are already waiting.
     pub(super) fn accept(&mut self, message: T, capacity: u32) -> Admission<T> {
         if self.is_free() {
             return Admission::Free(message);
@@ -96,8 +96,8 @@ impl<T> Mailbox<T> {
         running
     }
 
-    /// Resumes the mailbox, or returns `None` if it was not paused. A service in progress gets a
-    /// new turn and a new end.
+    /// Resumes the mailbox, or returns `None` if it was not paused. A service in progress gets a new turn number and
+    /// a later end time.
     pub(super) fn resume(&mut self, now: Instant) -> Option<Resumed> {
         let paused = self.paused.take()?;
         let Some(service) = &mut self.service else { return Some(Resumed { service: None }) };
@@ -123,7 +123,7 @@ impl<T> Mailbox<T> {
         self.service.is_some()
     }
 
-    /// The number of waiting messages, without the one in service.
+    /// The number of waiting messages, excluding the message in service.
     pub(super) fn waiting(&self) -> u32 {
         self.waiting.len() as u32
     }
@@ -132,7 +132,7 @@ impl<T> Mailbox<T> {
 /// The state of a mailbox that was just resumed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Resumed {
-    /// The new turn and the new end of the service in progress, if there is one.
+    /// The new turn number and end time of the service in progress, if there is one.
     pub(super) service: Option<(u64, Instant)>,
 }
 

@@ -69,7 +69,7 @@ impl Cluster {
     /// # Errors
     ///
     /// Refuses a message that is neither, and a client's request or its reply, also if it is forwarded: a client's channel
-    /// makes no second copies. Nothing has changed then.
+    /// never duplicates messages. Nothing has changed then.
     pub fn duplicate(&mut self, id: MessageId) -> Result<(), ClusterError> {
         let packet = self.packet(id).ok_or(ClusterError::NotInFlight(id))?;
         if matches!(packet.envelope.kind, MessageKind::Request | MessageKind::Reply) {

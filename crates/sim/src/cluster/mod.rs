@@ -46,7 +46,7 @@ pub use handling::Handling;
 pub use host::NodeView;
 pub use observations::{Observation, ObservationKind};
 
-/// The purposes of draws; each has a seed of its own.
+/// Labels for the independent streams of random numbers. Each label derives its own seed from the run's seed.
 mod purpose {
     pub(super) const CHANNELS: u64 = 1;
     pub(super) const LOAD: u64 = 2;
@@ -65,7 +65,7 @@ enum Due {
     Message(Packet),
     /// A node's timeout is due.
     Wake(NodeId),
-    /// The load's next operation arrives, unless the load has changed since.
+    /// The workload's next operation arrives, unless the workload has changed in the meantime.
     Arrival { epoch: u64 },
     /// A client's operation exceeds its timeout.
     ClientDeadline,
@@ -73,14 +73,14 @@ enum Due {
     Served { node: NodeId, turn: u64 },
     /// The next step of a swizzle is due.
     Swizzle(u64),
-    /// A fault of chaos begins, unless the intensity was set since.
+    /// A random fault begins, unless the intensity of chaos was set in the meantime.
     FaultStart { epoch: u64 },
-    /// A fault of chaos ends.
+    /// The random fault with this number ends.
     FaultEnd(u64),
 }
 
 impl Due {
-    /// Returns the two endpoints of a message, or `None` if this is no message.
+    /// Returns the sender and receiver of a message, or `None` for any other event.
     const fn link(&self) -> Option<(Endpoint, Endpoint)> {
         match self {
             Self::Message(packet) => Some((packet.envelope.from, packet.envelope.to)),
@@ -98,7 +98,7 @@ pub struct Cluster {
     now: Instant,
     queue: Queue<Due>,
     hosts: Hosts,
-    /// The keys that have a type, or a position that is chosen by hand.
+    /// The keys that have a data type or an explicit position.
     declared_keys: Arc<[Key]>,
     /// The ring at the start of the run.
     first_ring: Arc<Ring>,
@@ -106,20 +106,25 @@ pub struct Cluster {
     config: NodeConfig,
     service: Service,
     network: Network,
+    /// The messages that are held, by an intervention or on a clogged link.
     held: SortedMap<MessageId, Packet>,
-    /// The requests that are handled in a way of their own.
+    /// The requests whose messages have scripted handling.
     handlings: SortedMap<RequestId, Handling>,
+    /// The number of messages sent so far, which is also the id of the next message.
     sent: u64,
     swizzles: Swizzles,
     chaos: Chaos,
     clients: Clients,
     coordinator: CoordinatorChoice,
     client_timeout: Duration,
+    /// The time of the queued check of client deadlines, if one is queued.
     client_wake: Option<Instant>,
     load: Option<Arrivals>,
+    /// The number of times that the workload was set. An arrival from an earlier epoch is skipped.
     load_epoch: u64,
+    /// The number of workload operations started so far.
     arrived: u64,
-    /// The keys that loads have inserted. They stay when the load changes.
+    /// The keys that workloads have inserted. They stay when the workload changes.
     inserted: InsertedKeys,
     handled: u64,
     seed: Seed,
@@ -133,7 +138,7 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Refuses a load with an impossible key count or exponent.
+    /// Refuses a workload with an invalid key count or exponent.
     pub fn new(config: Config) -> Result<Self, PopularityError> {
         let seed = Seed::new(config.seed);
         let ids = (0..config.nodes).map(NodeId);
@@ -203,8 +208,8 @@ impl Cluster {
     /// Handles every event due up to and at `until`, but stops once about `max_entries` journal
     /// entries are written.
     ///
-    /// Returns `true` if it reached `until`, which is the virtual time then; otherwise the virtual
-    /// time is that of the last event handled, and the call is to be repeated.
+    /// Returns `true` if the virtual time has reached `until`. Otherwise the virtual time is that of the last handled
+    /// event, and the caller should call again.
     pub fn advance(&mut self, until: Instant, max_entries: u64) -> bool {
         let stop = self.journal.written().saturating_add(max_entries);
         while self.journal.written() < stop {
@@ -218,14 +223,14 @@ impl Cluster {
         false
     }
 
-    /// Handles events up to the next one that writes into the journal, at `until` or before.
-    /// Returns `true` if there was one.
+    /// Handles events until one of them writes a journal entry, but no events after `until`. Returns whether an entry
+    /// was written.
     pub fn step(&mut self, until: Instant) -> bool {
         self.step_within(until, u64::MAX)
     }
 
-    /// As [`Cluster::step`], but gives up after `most_events` events. Periodic timers can go on for ever without writing
-    /// anything, such as those that look for hints to deliver.
+    /// Like [`Cluster::step`], but gives up after `most_events` events. Periodic timers, such as the check for hints
+    /// to deliver, can fire forever without writing an entry.
     pub fn step_within(&mut self, until: Instant, most_events: u64) -> bool {
         let before = self.journal.written();
         for _ in 0..most_events {
@@ -250,7 +255,7 @@ impl Cluster {
         &self.journal
     }
 
-    /// The journal, to forget entries that are no longer needed.
+    /// Mutable access to the journal, to drop entries that are no longer needed.
     pub const fn journal_mut(&mut self) -> &mut Journal {
         &mut self.journal
     }
@@ -270,7 +275,8 @@ impl Cluster {
         self.hosts.ids().into_iter().map(|id| self.hosts[id].view(id))
     }
 
-    /// Returns the key with a name: at the position that was chosen for it, or else at its hash.
+    /// Returns the key with this name. A declared key has its declared type and position; any other key is at the
+    /// hash of its name.
     pub fn key(&self, name: &str) -> Key {
         let placed = self.declared_keys.iter().find(|key| key.name() == name);
         placed.cloned().unwrap_or_else(|| Key::new(name))
@@ -286,7 +292,7 @@ impl Cluster {
         &self.network.channels
     }
 
-    /// The load, or `None` if it is off.
+    /// The workload, or `None` if it is off.
     pub fn load(&self) -> Option<&Load> {
         self.load.as_ref().map(Arrivals::load)
     }
@@ -301,7 +307,8 @@ impl Cluster {
         self.packets().map(Packet::in_flight)
     }
 
-    /// Returns the same messages, each with its contents, and with its key if it names one.
+    /// Like [`Cluster::in_flight`], with each message's contents and key. For an anti-entropy message that carries
+    /// many keys, only `wanted` is reported.
     pub fn in_flight_with_contents(
         &self,
         wanted: Option<&Key>,
@@ -320,11 +327,11 @@ impl Cluster {
         queued.chain(self.held.values()).map(|packet| -> &Packet { packet })
     }
 
-    /// Returns the next time at which somebody gives up an operation, its coordinator or its client, or `None`
-    /// if it has ended.
+    /// Returns the earliest timeout of an operation and whose it is (the coordinator's or the client's), or `None` if
+    /// the operation has ended.
     pub fn deadline(&self, request: RequestId) -> Option<(Endpoint, Instant)> {
         let client = (Endpoint::Client(ClientId::of(request)), self.clients.deadline(request)?);
-        // A paused node gives up nothing before it resumes.
+        // The timeouts of a paused node do not fire until it resumes.
         let nodes = self.nodes_and_people().filter(|view| !view.paused).filter_map(|view| {
             let at = view.node?.deadline(request)?;
             Some((Endpoint::Node(view.id), at))
@@ -354,7 +361,7 @@ impl Cluster {
         }
     }
 
-    /// Calls a node, if it runs, and carries out its outputs.
+    /// Calls a node if it is running, and carries out its outputs.
     fn drive(&mut self, id: NodeId, call: impl FnOnce(&mut Node, Instant)) {
         let State::Up(node) = &mut self.hosts[id].state else { return };
         call(node, self.now);

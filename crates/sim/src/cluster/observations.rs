@@ -14,7 +14,7 @@ use super::host::State;
 use super::{Cluster, Intervention};
 use crate::ClientId;
 
-/// An observation, with its place in the journal.
+/// An observation, with its position in the journal.
 #[derive(Clone, Debug)]
 pub struct Observation {
     /// The number of the next journal entry.
@@ -28,7 +28,7 @@ pub struct Observation {
 /// The kind of an observation, with its data.
 #[derive(Clone, Debug)]
 pub enum ObservationKind {
-    /// A node's copy of a key changed.
+    /// The versions that a node stores for a key changed.
     Copy {
         /// The node.
         node: NodeId,
@@ -37,7 +37,7 @@ pub enum ObservationKind {
         /// The versions that it holds now; empty if it has forgotten the key.
         siblings: Siblings,
     },
-    /// The hints that a node keeps of a key changed.
+    /// A node's hints for a key changed.
     Hinted {
         /// The node.
         node: NodeId,
@@ -46,17 +46,17 @@ pub enum ObservationKind {
         /// The versions of all its hints of the key; empty if it has none.
         siblings: Siblings,
     },
-    /// A coordinator named a write. This comes before the changes of copies that have the write.
+    /// A coordinator assigned a dot to a write. This observation comes before any replica stores the write.
     Named {
         /// The write's request.
         request: RequestId,
         /// The key.
         key: Key,
-        /// The name.
+        /// The write's dot.
         dot: Dot,
     },
-    /// The write that was just invoked is based on these versions, and not on all that its client has seen: it is a
-    /// read-modify-write, or it is blind.
+    /// The write that was just invoked replaces exactly these versions, instead of all versions that its client has
+    /// seen. It is a read-modify-write or a blind write.
     Basis {
         /// The write.
         request: RequestId,
@@ -81,7 +81,7 @@ pub enum ObservationKind {
         /// The writes.
         writes: Box<Context>,
     },
-    /// A node lost its disk, with all its copies and hints.
+    /// A node lost its disk, with all its keys and hints.
     Wiped(NodeId),
     /// The number or the size of the hints that a node keeps changed.
     Hints {
@@ -95,7 +95,7 @@ pub enum ObservationKind {
         oldest: Option<Instant>,
         /// The number of hints that the node's disk has ever kept.
         kept: u64,
-        /// The number of these that became the node's own keys, because their replica is gone.
+        /// The number of hints that became the node's own keys, because their target left the cluster.
         adopted: u64,
     },
     /// The replicas of keys changed: the ring, as [`Cluster::ring`] sees it, or N.
@@ -111,8 +111,8 @@ pub enum ObservationKind {
     ExchangeSent(ExchangeSent),
     /// A replica found that its peer holds other versions of a key.
     KeyDiffers(Box<DifferingKey>),
-    /// The heartbeat statistics of the watched failure detector changed; `None` if it no longer
-    /// judges the peer, or its node is stopped.
+    /// The heartbeat statistics of the watched failure detector changed. They are `None` if the detector no longer
+    /// tracks the peer, or if its node is stopped.
     Detector(Option<HeartbeatStats>),
 }
 
@@ -122,7 +122,7 @@ pub(super) struct Observations {
     pending: Vec<Observation>,
     /// The failure detector that is watched.
     pub(super) detector: Option<WatchedDetector>,
-    /// The number of keys counted for exchanges.
+    /// The number of keys read so far to measure the buckets of exchanges, which is limited.
     pub(super) keys_counted: u64,
     /// The ring last observed.
     ring: Arc<Ring>,
@@ -131,8 +131,8 @@ pub(super) struct Observations {
 }
 
 impl Cluster {
-    /// Starts to observe the cluster, beginning with the ring and N. What nodes hold already is not
-    /// reported: to observe everything, call this before the run starts.
+    /// Starts to observe the cluster, beginning with the ring and N. Data that nodes already hold is not reported, so
+    /// call this before the run starts to observe everything.
     pub fn watch(&mut self) {
         let (ring, n) = (Arc::clone(self.ring()), self.config.quorum.n());
         let (pending, detector, keys_counted) = (Vec::new(), None, 0);
@@ -158,7 +158,7 @@ impl Cluster {
         let (before, at) = (self.journal.written(), self.now);
         let host = &mut self.hosts[id];
         let State::Up(node) = &mut host.state else { return };
-        // A node that has just started is not watched yet, and has changed no key yet.
+        // A node that has just started is not recording yet. Nothing is missed, because it has not changed a key.
         node.record_changes();
         for output in node.outputs() {
             if let Output::Event(Event::Coordinating { request, key, dot: Some(dot), .. }) = output
@@ -211,7 +211,8 @@ impl Cluster {
                 self.hosts[*node].last_observed.hints = 0;
                 observations.push(before, at, ObservationKind::Wiped(*node));
             }
-            // It may start with the ring that it had, and be the node in whose view the cluster is seen.
+            // The joining node may become the node whose ring `Cluster::ring` returns, even if its own ring is
+            // unchanged.
             Intervention::Join(node) => {
                 self.hosts[*node].last_observed.ring = None;
                 return;

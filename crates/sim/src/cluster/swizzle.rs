@@ -19,7 +19,7 @@ pub(super) struct Swizzle {
     steps: VecDeque<Step>,
     every: Duration,
     isolated: SortedSet<NodeId>,
-    /// The links that it has cut itself. It does not mend those that were cut before.
+    /// The links that this swizzle has cut. It does not heal links that were already cut.
     cut: SortedSet<Link>,
 }
 
@@ -100,7 +100,7 @@ impl Cluster {
         self.queue.push(self.now + every, Due::Swizzle(id));
     }
 
-    /// Ends a swizzle early: all links that it cut are mended at once.
+    /// Ends a swizzle early, and heals all links that it cut.
     pub(super) fn end_swizzle(&mut self, id: u64) {
         let Some(swizzle) = self.swizzles.running.remove(&id) else { return };
         let links: Vec<Link> = swizzle.cut.into_iter().collect();
@@ -109,7 +109,7 @@ impl Cluster {
 }
 
 impl Swizzle {
-    /// Removes a node from the isolated ones. Returns the links to mend.
+    /// Ends the isolation of a node. Returns the links to heal.
     fn heal(&mut self, node: NodeId) -> Vec<Link> {
         self.isolated.remove(&node);
         let isolated = &self.isolated;

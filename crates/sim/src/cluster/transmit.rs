@@ -14,18 +14,20 @@ pub(super) struct Packet {
     pub(super) envelope: Envelope,
     pub(super) sent: Instant,
     pub(super) arrives: Instant,
+    /// The time since which the message is held, or `None` if it is moving.
     pub(super) held: Option<Instant>,
-    /// Whether it is held because its link is clogged, and not by [`Cluster::hold`].
+    /// Whether the message is held by a clogged link, rather than by [`Cluster::hold`].
     pub(super) clogged: bool,
-    /// The reason why it is lost halfway, or `None` if it is not.
+    /// The reason why the message will be lost halfway, or `None` if it will arrive.
     lost: Option<Loss>,
+    /// See [`Identity::step`].
     step: u32,
     copy: bool,
     pub(super) payload: Payload,
 }
 
 impl Packet {
-    /// Returns when the message arrives, or is lost halfway.
+    /// Returns the time at which the message arrives, or is lost halfway.
     pub(super) fn due(&self) -> Instant {
         if self.lost.is_some() {
             let delay = self.arrives.since(self.sent);
@@ -41,8 +43,8 @@ impl Packet {
         self.clogged = clogged;
     }
 
-    /// Releases a held message, which goes on from where it was held: the times at which it was
-    /// sent and arrives both move by the time for which it was held.
+    /// Releases a held message, which continues from where it stopped. Its send and arrival times both move forward
+    /// by the time that it was held.
     pub(super) fn release(&mut self, now: Instant) {
         let waited = now.since(self.held.take().unwrap_or(now));
         self.sent = self.sent + waited;
@@ -50,9 +52,9 @@ impl Packet {
         self.clogged = false;
     }
 
-    /// Makes the rest of the message's way take `by` longer. The message keeps its place between
-    /// its endpoints, or moves back a little if it would have to have been sent before the run
-    /// began.
+    /// Delays the message's arrival by `by`. The send time moves back so that the message stays at the same point
+    /// between its endpoints in pictures. The send time cannot precede the start of the run, so the point may shift a
+    /// little.
     pub(super) fn delay(&mut self, now: Instant, by: Duration) {
         let here = self.held.unwrap_or(now);
         let (elapsed, left) = (here.since(self.sent), self.arrives.since(here));
@@ -65,7 +67,7 @@ impl Packet {
         }
     }
 
-    /// Returns a second copy that is sent now and takes as long as the message takes in all.
+    /// Returns a duplicate that is sent now and has the same total delay as this message.
     pub(super) fn duplicate(&self, id: MessageId, now: Instant) -> Self {
         let envelope = Envelope { id, ..self.envelope };
         let arrives = now + self.arrives.since(self.sent);
@@ -103,7 +105,7 @@ impl Cluster {
     /// Sends a coordinator's response to the client that asked.
     pub(super) fn reply(&mut self, from: NodeId, request: RequestId, response: Response) {
         if from.person().is_some() {
-            // A person who coordinates needs no message to learn the outcome.
+            // A person who coordinates on their own node learns the outcome without a message.
             let is_lost = self.handlings.get(&request).is_some_and(|handling| handling.loses_reply);
             return self.finish(
                 request,
@@ -129,8 +131,7 @@ impl Cluster {
         }
     }
 
-    /// Puts one copy of a message on its channel. Returns the content of a second copy, if the
-    /// channel makes one.
+    /// Puts a message on its channel. If the channel duplicates the message, returns the payload for the duplicate.
     fn put_on_channel(&mut self, identity: Identity, payload: Payload) -> Option<Payload> {
         let Identity { request, kind, from, to, step, copy } = identity;
         let id = MessageId(self.sent);
@@ -201,8 +202,8 @@ impl Cluster {
         }
     }
 
-    /// Loses a message that its receiver refuses. If it is a client's request, the client asks the
-    /// next node: it can tell a refused connection from a silent one.
+    /// Drops a message that its receiver refuses. If the message is a client's request, the client tries the next
+    /// node, because a client can tell a refused connection from silence.
     pub(super) fn refuse(&mut self, packet: &Packet, why: Loss) {
         self.lose(packet.envelope, why);
         if matches!(packet.payload, Payload::Request(_)) {

@@ -13,11 +13,10 @@ use serde::ser::{self, Serialize, Serializer};
 use super::{EntryKind, Envelope};
 use crate::Endpoint;
 
-/// The least number of bytes by which a buffer grows.
+/// The minimum number of bytes by which a buffer grows.
 const GROWTH: usize = 4_096;
 
-/// Bytes to be hashed. Memory is cleared once and not before each use, so that a number is written in a
-/// few instructions.
+/// Bytes to be hashed. The memory is zeroed only when it grows, so writing a number takes a few instructions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Buffer {
     memory: Vec<u8>,
@@ -59,8 +58,8 @@ impl Buffer {
 
 /// Appends a journal entry's binary form to a buffer.
 ///
-/// The form is that of its `Serialize`. Most entries are of a few kinds, whose numbers are written
-/// at once; a test compares them with the general form.
+/// The bytes are the same as the entry's `Serialize` implementation would produce. The most common kinds of entry
+/// take a faster path that writes their numbers directly; a test checks that both paths agree.
 #[inline]
 pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &mut Buffer) {
     let at = at.as_us();
@@ -111,7 +110,7 @@ fn write_event(event: &Event, buffer: &mut Buffer) {
     }
 }
 
-/// Appends whether an answer counts, unless it does as usual.
+/// Appends the `counts` field of an answer. Like serde, this skips the field when it is `true`.
 #[inline]
 fn write_unusual(counts: bool, buffer: &mut Buffer) {
     if !counts {
@@ -119,13 +118,13 @@ fn write_unusual(counts: bool, buffer: &mut Buffer) {
     }
 }
 
-/// Returns the numbers of a dot's binary form.
+/// Returns the numbers that encode a dot.
 #[inline]
 const fn name(dot: Dot) -> [u64; 3] {
     [dot.actor.node.0 as u64, dot.actor.generation as u64, dot.counter]
 }
 
-/// Returns the numbers of a message's binary form.
+/// Returns the numbers that encode a message's envelope.
 #[inline]
 const fn envelope(message: &Envelope) -> [u64; 7] {
     let Envelope { id, kind, request, from, to } = message;
@@ -143,23 +142,24 @@ const fn endpoint(endpoint: Endpoint) -> [u64; 2] {
 
 /// Appends a value's binary form to a buffer.
 fn write(value: &impl Serialize, buffer: &mut Buffer) {
-    // Writing to memory can't fail. What can is a type's own `Serialize`, and none of ours does.
+    // Writing to memory cannot fail. Only a custom `Serialize` implementation could, and none of ours does.
     let written = value.serialize(&mut Binary(buffer));
     assert!(written.is_ok(), "a journal entry has no binary form");
 }
 
+/// A serde serializer that appends the binary form to a buffer.
 struct Binary<'a>(&'a mut Buffer);
 
 impl Binary<'_> {
-    /// Appends a number. Only unusual entries come this way, and copies of it in all their fields would be a large part of the
-    /// program that a page loads first.
+    /// Appends a number. It is never inlined: only rare entries use it, and inlining it for every field would
+    /// noticeably enlarge the app's first download.
     #[inline(never)]
     fn number(&mut self, number: u64) {
         self.0.write(&number.to_le_bytes());
     }
 }
 
-/// A value that has no binary form; only a type's own `Serialize` can raise it.
+/// The error for a value that cannot be written in binary form.
 #[derive(Debug)]
 pub(super) struct NoBinaryForm;
 

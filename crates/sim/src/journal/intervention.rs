@@ -18,7 +18,7 @@ pub enum Intervention {
     Wipe(NodeId),
     /// Links were cut, each with its direction.
     Cut(Vec<(NodeId, NodeId)>),
-    /// Every cut was mended.
+    /// Every cut link was healed.
     Heal,
     /// N, R and W changed.
     Quorum(Quorum),
@@ -47,7 +47,7 @@ pub enum Intervention {
         /// The additional time; zero restores the usual time.
         by: Duration,
     },
-    /// Cut links were mended, each with its direction.
+    /// These links were healed, each in the given direction.
     Mend(Vec<(NodeId, NodeId)>),
     /// A link was clogged: messages wait on it, including those already on their way.
     Clog {

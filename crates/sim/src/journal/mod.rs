@@ -30,7 +30,7 @@ pub struct Entry {
 }
 
 impl Clone for Entry {
-    // Derived, it is inlined wherever a list of entries is copied, twelve kilobytes each time.
+    // A derived `clone` would be inlined wherever entries are copied, adding twelve kilobytes of code each time.
     #[inline(never)]
     fn clone(&self) -> Self {
         Self { number: self.number, at: self.at, kind: self.kind.clone() }
@@ -123,7 +123,7 @@ pub enum Outcome {
     Answered(Response),
     /// No answer came in time. A write may or may not have been done.
     Silence,
-    /// No node took the request.
+    /// No node accepted the request.
     Refused,
 }
 
@@ -134,7 +134,7 @@ impl Outcome {
     }
 }
 
-/// The reason of a lost message.
+/// The reason why a message was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Loss {
@@ -175,8 +175,8 @@ impl EntryKind {
 
 /// The digest of a journal: 128 bits that identify a run.
 ///
-/// It is the xxh3 hash of the journal's binary form, chained block by block. It guards against
-/// accidents, not against forgers.
+/// It is the xxh3 hash of the journal's binary form, chained block by block. It detects accidental differences, but
+/// is not cryptographic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Digest(u128);
 
@@ -202,18 +202,18 @@ const BLOCK: usize = 4_096;
 
 /// The journal of a run, of which the latest entries are kept for observers.
 ///
-/// The journal grows until [`Journal::forget_before`] is called: the caller decides how much of the
-/// past is worth its memory, and by [`Journal::keep_only`] which entries are. The digest covers all
-/// entries, kept or not.
+/// The journal grows until the caller drops old entries with [`Journal::forget_before`]. [`Journal::keep_only`]
+/// limits which entries are stored at all. The digest covers all entries, stored or not.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
     entries: VecDeque<Entry>,
-    /// Whether an entry is kept, or `None` if all are.
+    /// The filter that selects the entries to store, or `None` to store all.
     is_kept: Option<fn(&EntryKind) -> bool>,
     written: u64,
     messages: MessageCounts,
     /// The binary form of the entries that are not hashed into `chain` yet.
     pending: binary::Buffer,
+    /// The hash of all complete blocks so far.
     chain: u128,
 }
 
@@ -245,7 +245,7 @@ impl Journal {
         self.is_kept = Some(is_kept);
     }
 
-    /// The numbers of messages in all entries ever written.
+    /// The message counts of the whole run, including entries that were dropped.
     pub const fn messages(&self) -> &MessageCounts {
         &self.messages
     }
@@ -292,7 +292,7 @@ impl Journal {
     }
 }
 
-/// Returns the hash of a block, chained to that of the previous ones.
+/// Returns the hash of a block, seeded with the hash of the previous blocks.
 fn chain(previous: u128, block: &[u8]) -> u128 {
     // The hash's seed takes 64 bits; both halves of the previous hash go in.
     let seed = (previous >> 64) as u64 ^ (previous as u64).rotate_left(32);

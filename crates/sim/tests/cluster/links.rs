@@ -243,7 +243,7 @@ fn a_held_message_stays_held_by_whichever_of_hold_and_clog_ends_last() {
     assert!(held(&cluster).held.is_none());
 }
 
-/// Returns the delays of all copies of each message, by the message's identity.
+/// Returns the delays of each message and its duplicates, by the message's identity.
 fn copies(cluster: &Cluster) -> BTreeMap<(u64, MessageKind, Endpoint, Endpoint), Vec<Duration>> {
     let mut copies: BTreeMap<_, Vec<Duration>> = BTreeMap::new();
     for entry in cluster.journal().since(0) {
