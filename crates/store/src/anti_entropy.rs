@@ -28,25 +28,24 @@ use crate::throttle::Throttle;
 use crate::version::Siblings;
 use crate::{Duration, Event, Instant, Key, Message, NodeId, Range, RequestId};
 
-/// The number of request timeouts for which an exchange may make no progress before it is given up.
+/// An exchange is abandoned after this many request timeouts without progress.
 const TIMEOUT_FACTOR: u64 = 4;
-/// The number of parts that a period is divided into, so that nodes begin their rounds at different
-/// times.
+/// The number of different start offsets within a period, so that nodes begin their rounds at different times.
 const STAGGER: u64 = 8;
 
 /// Tree nodes with their hashes, by range.
 type Trees = Vec<(Range, Vec<(u32, u64)>)>;
-/// Buckets with their keys and the digests of these keys' versions.
+/// Buckets, each with its keys and the digest of each key's versions.
 type Buckets = Vec<(Range, Vec<(Key, u64)>)>;
 
-/// An exchange that the node began.
+/// An exchange that this node initiated.
 #[derive(Clone, Copy, Debug)]
 struct Exchange {
     peer: NodeId,
     deadline: Instant,
 }
 
-/// The exchanges of a node.
+/// A node's anti-entropy state.
 #[derive(Clone, Debug)]
 pub(crate) struct Exchanges {
     active: SortedMap<RequestId, Exchange>,
@@ -55,6 +54,7 @@ pub(crate) struct Exchanges {
     /// The ranges that the node shares with each peer, or `None` if they must be computed again.
     shared: Option<SortedMap<NodeId, Vec<Range>>>,
     throttle: Throttle,
+    /// The start of the next round, or `None` if anti-entropy is off.
     next: Option<Instant>,
 }
 
@@ -79,7 +79,7 @@ impl Exchanges {
         shared.map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the time at which something is due next.
+    /// Returns the time of the next round or of the earliest deadline of an exchange.
     pub(crate) fn next(&self) -> Option<Instant> {
         if self.active.is_empty() {
             return self.next;
@@ -153,13 +153,13 @@ impl Node {
         self.exchanges.next = Some(now + self.config.settings.anti_entropy.period);
         let own = self.replica.id;
         let peers = self.exchanges.shared.iter().flat_map(SortedMap::keys).copied();
-        // Of two peers one begins: the lower id in half of the pairs, the higher in the other half.
+        // Only one node of each pair initiates: the lower id in half of the pairs, the higher id in the other half.
         self.exchanges.queue =
             peers.filter(|peer| (own < *peer) == ((own.0 ^ peer.0) & 1 == 1)).collect();
         self.begin_exchanges(now);
     }
 
-    /// Begins as many exchanges as may run at once.
+    /// Begins exchanges with queued peers, up to the concurrency limit.
     fn begin_exchanges(&mut self, now: Instant) {
         let most = usize::from(self.config.settings.anti_entropy.concurrency);
         while self.exchanges.active.len() < most {
@@ -206,16 +206,16 @@ impl Node {
         }
     }
 
-    /// Extends the deadline of an exchange that the node began. Returns whether it did, so `false`
-    /// if the node did not begin it.
+    /// Extends the deadline of an exchange. Returns `false` if this node did not initiate the exchange, or has ended
+    /// it.
     fn refresh_exchange(&mut self, now: Instant, exchange: RequestId) -> bool {
         let deadline = now + silence_timeout(self.config.request_timeout);
         let active = self.exchanges.active.get_mut(&exchange);
         active.map(|it| it.deadline = deadline).is_some()
     }
 
-    /// Compares a peer's hashes with the node's own. Answers with what lies below the hashes that
-    /// differ.
+    /// Compares a peer's hashes with the node's own. For hashes that differ, answers with their children, or with the
+    /// keys of their buckets.
     pub(crate) fn handle_tree_hashes(
         &mut self,
         now: Instant,
@@ -228,7 +228,7 @@ impl Node {
         if theirs.is_empty() {
             return self.end_exchange(now, exchange, true);
         }
-        // The peer may still answer an exchange that was given up here.
+        // The peer may still answer an exchange that this node has abandoned.
         if exchange.own_work() == Some(self.replica.id) && !began {
             return;
         }
@@ -247,8 +247,8 @@ impl Node {
             for &(node, theirs) in nodes {
                 let mine = tree.hash(node);
                 compared.push(HashPair { range: *range, node, mine, theirs });
-                // A peer whose trees are deeper asks for nodes below the leaves here, where there
-                // is nothing to compare.
+                // If the peer's trees are deeper, it sends nodes below our leaves. We have no hashes for those nodes,
+                // so we send the keys of the leaf above them.
                 let leaf = tree.leaf_above(node);
                 match leaf.and_then(|leaf| tree.leaf_range(leaf)) {
                     _ if mine == theirs && leaf.is_none_or(|leaf| leaf == node) => {}
@@ -274,20 +274,22 @@ impl Node {
         }
     }
 
-    /// Builds the tree of a range for which the node keeps none: the peer's ring differs, or anti-entropy is off.
+    /// Builds a temporary tree for a range that has no stored tree, because the peer's ring differs or anti-entropy
+    /// is off.
     fn build_ad_hoc_tree(&self, range: Range) -> Tree {
         let depth = self.config.settings.anti_entropy.depth;
         merkle_forest::build_tree(range, depth, &self.replica.disk.storage, self.replica.order)
     }
 
+    /// Lists the keys in a bucket, each with the digest of its versions.
     fn keys_in(&self, bucket: Range) -> Vec<(Key, u64)> {
         let order = self.replica.order;
         let keys = self.replica.disk.storage.range_after(bucket, None);
         keys.map(|(key, siblings)| (key.clone(), siblings.digest(order))).collect()
     }
 
-    /// Compares a peer's keys with the node's own, sends the versions that the peer lacks and asks
-    /// for those that the node lacks.
+    /// Compares a peer's keys with the node's own. For the keys that differ, sends the node's versions and asks for
+    /// the peer's versions.
     pub(crate) fn handle_tree_keys(
         &mut self,
         now: Instant,
@@ -326,7 +328,7 @@ impl Node {
         }
     }
 
-    /// Merges the versions that a peer sent, and sends those that it asks for.
+    /// Merges the versions that a peer sent, and sends the versions that the peer asks for.
     pub(crate) fn handle_tree_versions(
         &mut self,
         now: Instant,
@@ -367,6 +369,7 @@ impl Node {
     }
 }
 
+/// Returns how long an exchange may go without progress.
 fn silence_timeout(request_timeout: Duration) -> Duration {
     Duration::from_us(request_timeout.as_us().saturating_mul(TIMEOUT_FACTOR).max(1_000))
 }

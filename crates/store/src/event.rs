@@ -8,7 +8,7 @@ use crate::ring::PreferenceList;
 use crate::version::{Actor, Dot, Siblings, Version};
 use crate::{Duration, Instant, Key, Level, NodeId, Operation, Range, RequestId};
 
-/// A step of a node, for observers. Observing changes nothing: a node never reads its own events.
+/// An event that a node reports to observers. Observing changes nothing, because a node never reads its own events.
 ///
 /// All events of one `handle_*` call come in causal order, between the messages and replies that
 /// they explain.
@@ -41,7 +41,7 @@ pub enum Event {
         key: Key,
         /// The write.
         dot: Dot,
-        /// Whether the versions changed. They do not if the write was held or replaced already.
+        /// Whether the stored versions changed. They do not if the replica already had this write or a newer one.
         changed: bool,
         /// The number of siblings of the key here now.
         siblings: u16,
@@ -55,10 +55,10 @@ pub enum Event {
         /// The number of distinct replicas that have acknowledged, this one included. Those that do not
         /// count are left out.
         have: u16,
-        /// The number that must.
+        /// The number of acknowledgements that the write needs.
         needed: u16,
-        /// Whether the answer counts. One beyond what a consistency level needs from its data centre
-        /// does not.
+        /// Whether the answer counts. It does not if its data centre has already given all the answers that the
+        /// consistency level needs.
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
@@ -74,10 +74,10 @@ pub enum Event {
         /// The number of distinct replicas that have answered, this one included. Those that do not
         /// count are left out.
         have: u16,
-        /// The number that must.
+        /// The number of answers that the read needs.
         needed: u16,
-        /// Whether the answer counts. One beyond what a consistency level needs from its data centre
-        /// does not.
+        /// Whether the answer counts. It does not if its data centre has already given all the answers that the
+        /// consistency level needs.
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
@@ -94,7 +94,7 @@ pub enum Event {
         request: RequestId,
         /// The number of distinct replicas that have answered.
         have: u16,
-        /// The number that must.
+        /// The number of answers that the operation needs.
         needed: u16,
         /// The number of versions that a get returns; zero for a put.
         siblings: u16,
@@ -107,9 +107,9 @@ pub enum Event {
         cause: UnavailableReason,
         /// The number of distinct replicas that have answered.
         have: u16,
-        /// The number that must.
+        /// The number of answers that the operation needs.
         needed: u16,
-        /// The number that were asked.
+        /// The number of replicas that were asked.
         asked: u16,
     },
     /// The node, as a coordinator, refuses a request because too many operations are in progress.
@@ -119,7 +119,7 @@ pub enum Event {
         /// The number of operations in progress.
         in_progress: u32,
     },
-    /// A write's clock named too many actors; the ones that had been quiet longest were dropped.
+    /// A write's clock had too many actors, so the actors with the oldest writes were dropped.
     Truncated {
         /// The write.
         request: RequestId,
@@ -137,10 +137,10 @@ pub enum Event {
         /// The number of distinct replicas that have answered, this one included. Those that do not
         /// count are left out.
         have: u16,
-        /// The number that must.
+        /// The number of answers that the read needs.
         needed: u16,
-        /// Whether the answer counts. One beyond what a consistency level needs from its data centre
-        /// does not.
+        /// Whether the answer counts. It does not if its data centre has already given all the answers that the
+        /// consistency level needs.
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
@@ -152,7 +152,7 @@ pub enum Event {
         /// The replicas that are asked.
         asked: PreferenceList,
     },
-    /// A read took longer than most, and one more replica is asked.
+    /// A read is taking unusually long, so the coordinator asks one more replica.
     Speculating {
         /// The request.
         request: RequestId,
@@ -168,18 +168,18 @@ pub enum Event {
         /// The replica.
         replica: NodeId,
     },
-    /// A register's writer has read a quorum, and writes above the versions that it found.
+    /// In register mode, a put has read a quorum and ranks its write above the versions that it found.
     Ranked {
         /// The request.
         request: RequestId,
         /// The rank of the write.
         rank: u64,
     },
-    /// Enough replicas answered a read, but it replies only once enough of them hold its result.
+    /// Enough replicas answered a read, but the reply waits until enough replicas hold the result.
     WritingBack {
         /// The request.
         request: RequestId,
-        /// The replicas that are sent what they lack.
+        /// The replicas that are sent their missing versions.
         asked: PreferenceList,
         /// The number of replicas that must hold the result.
         needed: u16,
@@ -190,9 +190,9 @@ pub enum Event {
         request: RequestId,
         /// The replica.
         from: NodeId,
-        /// The number of replicas that hold it.
+        /// The number of replicas that hold the result.
         have: u16,
-        /// The number that must.
+        /// The number of replicas that must hold the result.
         needed: u16,
     },
     /// A read found that a replica lacks versions, and sends them to it.
@@ -207,7 +207,7 @@ pub enum Event {
         #[serde(serialize_with = "dots")]
         siblings: Siblings,
     },
-    /// The node, as a replica, received versions from a read.
+    /// The node, as a replica, received a read repair.
     Repaired {
         /// The read.
         request: RequestId,
@@ -218,7 +218,7 @@ pub enum Event {
         /// The number of siblings of the key here now.
         siblings: u16,
     },
-    /// The node, as a coordinator, asks for a hint for a replica that can't take a write.
+    /// The node, as a coordinator, asks a fallback to keep a hint for an unavailable replica.
     Hinting {
         /// The write.
         request: RequestId,
@@ -231,7 +231,7 @@ pub enum Event {
         /// The reason.
         why: HintCause,
     },
-    /// The node keeps a write for a replica.
+    /// The node stored a write as a hint for a replica.
     HintKept {
         /// The write.
         request: RequestId,
@@ -244,7 +244,7 @@ pub enum Event {
         /// Their size in bytes.
         bytes: u64,
     },
-    /// The node does not keep a write for a replica.
+    /// The node refused to keep a hint for a replica.
     HintRefused {
         /// The write.
         request: RequestId,
@@ -272,7 +272,7 @@ pub enum Event {
         key: Key,
         /// The node that it is sent to.
         target: NodeId,
-        /// Whether it was kept as a hint; otherwise the target owns the key now.
+        /// Whether the key is a hint. Otherwise it is handed over because the target now owns it.
         hint: bool,
     },
     /// The node accepted a key that another node handed over.
@@ -295,7 +295,7 @@ pub enum Event {
         key: Key,
         /// The node that it was sent to.
         target: NodeId,
-        /// Whether it was kept as a hint.
+        /// Whether the key was a hint.
         hint: bool,
         /// The number of hints that the node keeps now, for all replicas.
         held: u32,
@@ -306,7 +306,7 @@ pub enum Event {
         exchange: RequestId,
         /// The peer.
         peer: NodeId,
-        /// The number of ranges that both hold.
+        /// The number of ranges that both nodes hold.
         ranges: u32,
     },
     /// The node compared hashes of a peer's trees with its own.
@@ -318,7 +318,7 @@ pub enum Event {
         /// The compared hashes.
         hashes: Vec<HashPair>,
     },
-    /// The node compared a peer's keys in a bucket that differed with its own.
+    /// The node compared a peer's keys with its own, in a bucket whose hashes differed.
     KeysCompared {
         /// The exchange.
         exchange: RequestId,
@@ -328,7 +328,7 @@ pub enum Event {
         bucket: Range,
         /// The number of keys that are the same on both sides.
         same: u32,
-        /// Keys that differ, or that one of the two lacks.
+        /// The keys whose versions differ, or that only one of the two nodes has.
         differing: Vec<Key>,
     },
     /// The node received versions of a key in an exchange.
@@ -358,7 +358,7 @@ pub enum Event {
         exchange: RequestId,
         /// The peer.
         peer: NodeId,
-        /// Whether the exchange was completed; otherwise the peer fell silent.
+        /// Whether the exchange was completed. Otherwise the peer stopped answering.
         complete: bool,
     },
     /// The node begins to suspect that a peer is down.
@@ -427,11 +427,11 @@ pub enum Event {
         /// The key.
         key: Key,
     },
-    /// The node dropped a key's tombstones, because their grace has passed.
+    /// The node dropped a key's tombstones, because their grace period has passed.
     TombstoneCollected {
         /// The key.
         key: Key,
-        /// The time since which the key was dead, by a wall clock.
+        /// The wall-clock time of the newest tombstone.
         since: Instant,
     },
 }
@@ -450,28 +450,28 @@ pub enum HintCause {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum HintRefusal {
-    /// The node keeps as many hints for the replica as it may.
+    /// The node already keeps the maximum number of hints for the replica.
     Full,
     /// The replica has been away for longer than the window.
     Window,
 }
 
-/// Two hashes of one node of a Merkle tree.
+/// The hashes that two replicas have for the same node of a Merkle tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct HashPair {
     /// The tree's range.
     pub range: Range,
     /// The node in the tree: 1 is the root, and 2i and 2i + 1 are the children of i.
     pub node: u32,
-    /// The node's own hash.
+    /// The hash of the replica that emits the event.
     pub mine: u64,
     /// The peer's hash.
     pub theirs: u64,
 }
 
 impl Event {
-    /// Returns the cause of the step: a client's request, or a background task. `None` if it was
-    /// caused by time or by a message of gossip.
+    /// Returns the cause of the event: a client's request or a background task. Returns `None` if a timer or gossip
+    /// caused it.
     pub const fn request(&self) -> Option<RequestId> {
         match self {
             Self::Coordinating { request, .. }
@@ -518,18 +518,18 @@ impl Event {
     }
 }
 
-/// Whether a field has the value that runs without consistency levels have: their journals lack it.
+/// Tells serde to skip a `counts` field that is `true`, so that runs without consistency levels keep their digests.
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a field by reference")]
 const fn is_true(value: &bool) -> bool {
     *value
 }
 
-/// Serializes a sibling set as the names of its versions, which are unique.
+/// Serializes a sibling set as the dots of its versions, which identify them.
 pub(crate) fn dots<S: Serializer>(siblings: &Siblings, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_seq(siblings.iter().map(|version| version.dot))
 }
 
-/// Serializes a version as its name.
+/// Serializes a version as its dot.
 pub(crate) fn dot<S: Serializer>(version: &Version, serializer: S) -> Result<S::Ok, S::Error> {
     version.dot.serialize(serializer)
 }

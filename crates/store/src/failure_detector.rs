@@ -11,13 +11,13 @@ pub enum Detection {
     /// By how unlikely the peer's silence is, given its previous heartbeats (Hayashibara et al.,
     /// "The phi accrual failure detector", SRDS 2004).
     PhiAccrual {
-        /// The phi from which a peer is suspected: at 1, one suspicion in ten is wrong, at 2, one
-        /// in a hundred, and so on.
+        /// A peer is suspected once phi reaches this value. At 1, one suspicion in ten is wrong; at 2, one in a
+        /// hundred; and so on.
         threshold: f64,
     },
     /// By the length of the peer's silence.
     Timeout {
-        /// The silence from which a peer is suspected.
+        /// A peer is suspected after a silence of this length.
         after: Duration,
     },
 }
@@ -25,29 +25,30 @@ pub enum Detection {
 /// The number of intervals that are remembered.
 const WINDOW: u8 = 64;
 
-/// The shortest interval that counts, in microseconds. Several heartbeats can arrive in one burst;
-/// without this bound the least silence after it would look like a failure.
+/// The lower bound of a recorded interval, in microseconds. Several heartbeats can arrive in one burst. Without this
+/// bound, even a short silence after a burst would look like a failure.
 const INTERVAL_MIN_US: u64 = 1_000;
 
-/// The longest interval that counts, as a multiple of the expected one. A peer that was away for an
-/// hour does not on average send a heartbeat once in a minute. (Cassandra leaves such intervals
-/// out, and then never learns that a peer's heartbeats come more slowly than expected.)
+/// The upper bound of a recorded interval, as a multiple of the expected interval. It keeps one long outage from
+/// inflating the mean. (Cassandra discards long intervals instead, and so never learns that a peer's heartbeats are
+/// slower than expected.)
 const INTERVAL_MAX_EXPECTED: u64 = 10;
 
 /// The times at which a node received a peer's heartbeats.
 #[derive(Clone, Debug)]
 pub(crate) struct Heartbeats {
     last: Instant,
-    /// The last intervals in microseconds, the oldest overwritten first.
+    /// A ring buffer of the latest intervals, in microseconds.
     intervals: [u32; WINDOW as usize],
     count: u8,
     oldest: u8,
     /// The sum of the intervals in the window, in microseconds.
     sum: u64,
+    /// The upper bound of a recorded interval, in microseconds.
     longest: u32,
 }
 
-/// The statistics by which a node judges a peer: its last heartbeat, and how often heartbeats come.
+/// The statistics that a failure detector keeps about a peer: its last heartbeat, and how often heartbeats come.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct HeartbeatStats {
     /// The time of the peer's last heartbeat, directly or by way of other nodes.
@@ -67,8 +68,8 @@ impl HeartbeatStats {
 }
 
 impl Heartbeats {
-    /// Starts to track a peer. It counts as heard at `now`, and one heartbeat is expected in each
-    /// `expected`, which stands as the first interval until the window has moved on.
+    /// Starts to track a peer, as if a heartbeat had arrived at `now`. `expected` is recorded as the first interval,
+    /// and stays until newer intervals push it out of the window.
     pub(crate) fn new(now: Instant, expected: Duration) -> Self {
         // Intervals are kept in 32 bits, up to 71 minutes, because a node remembers many for each
         // peer.
@@ -108,7 +109,7 @@ impl Heartbeats {
         self.last
     }
 
-    /// Returns the statistics by which the peer is judged.
+    /// Returns the statistics of the peer's heartbeats.
     pub(crate) fn stats(&self) -> HeartbeatStats {
         let mean_us = self.sum as f64 / f64::from(self.count);
         HeartbeatStats { last: self.last, mean_us, intervals: self.count }
@@ -118,12 +119,12 @@ impl Heartbeats {
     /// that long.
     ///
     /// Intervals are assumed to be exponentially distributed, as in Cassandra, so phi is the
-    /// silence in mean intervals over ln 10.
+    /// silence divided by the mean interval and by ln 10.
     pub(crate) fn phi(&self, now: Instant) -> f64 {
         now.since(self.last).as_us() as f64 / self.us_per_phi()
     }
 
-    /// Whether the peer is to be suspected.
+    /// Whether the peer is suspected at `now`.
     pub(crate) fn suspects(&self, detection: Detection, now: Instant) -> bool {
         now >= self.suspects_at(detection)
     }
@@ -133,8 +134,7 @@ impl Heartbeats {
     pub(crate) fn suspects_at(&self, detection: Detection) -> Instant {
         let silence = match detection {
             Detection::Timeout { after } => after,
-            // No silence reaches a threshold that is not a number. The cast saturates for all
-            // others.
+            // A NaN threshold is never reached. For all other thresholds, the cast below saturates.
             Detection::PhiAccrual { threshold } if threshold.is_nan() => {
                 Duration::from_us(u64::MAX)
             }

@@ -11,13 +11,13 @@ use crate::membership::{Member, Status};
 use crate::node::Node;
 use crate::{Duration, Event, Instant, Message, NodeId, RequestId};
 
-/// The interval at which a peer's heartbeats are expected at first, in rounds. In each round a peer
-/// gossips to one node only, so most of its heartbeats arrive by way of others.
+/// The initial estimate of the interval between a peer's heartbeats, in rounds. A peer gossips to only one node per
+/// round, so most of its heartbeats arrive through other nodes.
 const EXPECTED_ROUNDS: u64 = 2;
 
 impl Node {
-    /// Prepares the node's own entry in the membership: a restarted node begins a new incarnation,
-    /// to be distinguished from the one before the crash.
+    /// Prepares the node's own membership entry. A restarted node begins a new incarnation, so that peers can tell
+    /// its heartbeats from those before the crash.
     pub(crate) fn init_membership(&mut self) {
         let id = self.replica.id;
         let has_lived = self.replica.disk.tasks > 0 || self.replica.disk.owned.is_some();
@@ -42,8 +42,7 @@ impl Node {
         }
     }
 
-    /// Starts to track the heartbeats of members that are not tracked yet, and stops for those that
-    /// are gone.
+    /// Starts to track the heartbeats of new members, and stops tracking members that are gone.
     fn track_peers(&mut self, now: Instant) {
         let expected = self.config.settings.gossip.period.as_us().saturating_mul(EXPECTED_ROUNDS);
         for member in self.replica.disk.membership.iter() {
@@ -95,7 +94,8 @@ impl Node {
         }
     }
 
-    /// Merges a peer's view, refutes its suspicion, and answers with what is known better here.
+    /// Merges a peer's view, refutes the peer's suspicion if it has one, and answers with the entries that are newer
+    /// here.
     pub(crate) fn handle_gossip(
         &mut self,
         now: Instant,
@@ -124,7 +124,7 @@ impl Node {
         self.replica.send(from, Message::GossipAnswer { cause, members: answer });
     }
 
-    /// Merges what a peer knows better. The peer has heard all that the gossip included.
+    /// Merges the newer entries in a peer's answer. The answer also shows that the peer has received our gossip.
     pub(crate) fn handle_gossip_answer(
         &mut self,
         now: Instant,
@@ -140,6 +140,7 @@ impl Node {
         }
     }
 
+    /// Records that a peer has heard of all status changes that this node knows of.
     fn note_agreement(&mut self, now: Instant, peer: NodeId) {
         self.cluster_view.agreed.insert(peer);
         self.check_agreement(now);
@@ -164,8 +165,8 @@ impl Node {
             let mut heard = *heard;
             if heard.node == self.replica.id {
                 if let Some(own) = self.replica.disk.membership.entry(heard.node) {
-                    // The entry is from before the disk was lost: this incarnation must come after
-                    // it.
+                    // A newer entry about this node dates from before its disk was wiped. The current incarnation
+                    // must be later than that entry.
                     own.incarnation = own.incarnation.max(heard.incarnation);
                     if own.incarnation == heard.incarnation && heard.heartbeat > own.heartbeat {
                         own.begin_incarnation();
@@ -196,9 +197,8 @@ impl Node {
         }
     }
 
-    /// Begins to join the cluster, by an administrator's command. The node asks the members that
-    /// its disk was created with for the others. Does nothing if the node is in the cluster
-    /// already.
+    /// Begins to join the cluster, on an administrator's command. The node learns of the other members from the
+    /// members that its disk was created with. Does nothing if the node is already in the cluster.
     pub fn join(&mut self, now: Instant) {
         if self.own_status().is_none_or(Status::is_gone) {
             self.set_status(now, self.replica.id, Status::Joining);
@@ -246,8 +246,8 @@ impl Node {
         self.change_rings(now, self.config.quorum.n());
     }
 
-    /// Updates the rings after a change of membership: ranges move, and trees with them. `n` is the
-    /// number of replicas that the node's present ranges were computed with.
+    /// Updates the rings, streams and Merkle trees after a change of membership or of N. `n` is the replication
+    /// factor that the node's current ranges were computed with.
     pub(crate) fn change_rings(&mut self, now: Instant, n: u16) {
         self.record_initial_ranges(n);
         self.cluster_view.unsettle();

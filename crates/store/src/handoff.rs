@@ -16,16 +16,17 @@ struct PendingHandoff {
     target: NodeId,
     key: Key,
     siblings: Siblings,
-    /// Whether the key was kept as a hint; otherwise the target has become its owner.
+    /// Whether the key is a hint. Otherwise it is handed over because the target now owns it.
     hint: bool,
     /// The time at which the message counts as lost, and the key may be sent again.
     deadline: Instant,
 }
 
-/// The handoffs of a node, in memory: those in flight, and the limits of their rate.
+/// A node's handoff state, which is lost in a crash: the handoffs in flight and their rate limits.
 #[derive(Clone, Debug)]
 pub(crate) struct Handoffs {
     pending: SortedMap<RequestId, PendingHandoff>,
+    /// The targets and keys of the pending handoffs, to avoid sending a key twice.
     in_flight: SortedSet<(NodeId, Key)>,
     hint_throttle: Throttle,
     key_throttle: Throttle,
@@ -48,7 +49,7 @@ impl Handoffs {
         self.key_throttle.set_rate(settings.streaming.keys_per_second, now);
     }
 
-    /// Returns the time at which the node checks next for something to hand over.
+    /// Returns the time of the next check for hints and keys to hand over.
     pub(crate) const fn next(&self) -> Option<Instant> {
         self.next
     }
@@ -63,7 +64,7 @@ impl Node {
         self.handoffs.next = wanted.then_some(next);
     }
 
-    /// Keeps versions for a replica. Returns whether it did.
+    /// Stores versions as a hint for a replica. Returns `false` if there is no room for the hint.
     pub(crate) fn keep_hint(
         &mut self,
         now: Instant,
@@ -84,7 +85,7 @@ impl Node {
         kept
     }
 
-    /// Checks for something to hand over, when that is due.
+    /// Hands over hints and misplaced keys, if the periodic check is due.
     pub(crate) fn run_handoffs(&mut self, now: Instant) {
         if self.handoffs.next.is_none_or(|next| now < next) {
             return;
@@ -101,8 +102,8 @@ impl Node {
         if self.config.settings.hints.on && !self.config.holds_hints {
             self.deliver_hints(now);
         }
-        // Nodes that have not heard of the last change may still read here. A node that is not a
-        // member hears of no changes.
+        // Keys stay until all nodes have heard of the last change, because those nodes may still read here. A node
+        // that is not a member hears of no changes, so it does not wait.
         let is_member = self.replica.disk.membership.get(self.replica.id).is_some();
         let settled = !is_member || self.cluster_view.is_settled(now);
         let Settings { gossip, streaming, .. } = &*self.config.settings;
@@ -128,8 +129,8 @@ impl Node {
             let held = self.replica.disk.hints.len();
             self.replica.emit(Event::HintsExpired { target, dropped, held });
         }
-        // A coordinator that keeps hints itself may become a replica of the key before its own hint
-        // is kept. A hint for itself is then simply its own key.
+        // A coordinator that keeps hints can become a replica of the key while the write is in progress. It then has
+        // a hint for itself, which it simply stores as its own key.
         if target == self.replica.id || self.is_gone(target) {
             return self.adopt_hints(now, target);
         }
@@ -166,18 +167,18 @@ impl Node {
         }
     }
 
-    /// Hands over keys that other nodes own now, as fast as the throttle permits. A key is
-    /// forgotten only once one of its owners has it.
+    /// Hands over keys that other nodes own now, as fast as the throttle permits. A key is dropped here only after
+    /// one of its owners has acknowledged it.
     fn hand_over_misplaced_keys(&mut self, now: Instant) {
         let (n, own) = (self.config.quorum.n(), self.replica.id);
         if self.streams.own_positions.is_none() {
-            // The rings have never changed, but a sloppy read may have repaired a stand-in.
+            // The rings have never changed, but the read repair of a sloppy quorum may have left keys on a fallback.
             let arcs = self.cluster_view.ring().arcs_of(own, n);
             self.streams.own_positions = Some(RangeSet::of(arcs));
         }
         let Some(own_positions) = self.own_positions() else { return };
         let mut misplaced: Vec<(NodeId, Key, Siblings)> = Vec::new();
-        // No more than the throttle can ever permit at once: the others wait for the next check.
+        // Collect no more keys than the throttle can grant at once. The other keys wait for the next check.
         let most = self.config.settings.streaming.keys_per_second as usize;
         'gaps: for gap in own_positions.gaps() {
             for (key, siblings) in self.replica.disk.storage.within(gap) {
@@ -218,7 +219,7 @@ impl Node {
         self.replica.send(target, Message::HandOff { cause, key, siblings });
     }
 
-    /// Merges the versions that another node hands to this one.
+    /// Merges the versions that another node hands over, and acknowledges them.
     pub(crate) fn accept_handoff(
         &mut self,
         now: Instant,

@@ -6,7 +6,7 @@ use crate::settings::Order;
 use crate::version::Siblings;
 use crate::{Duration, Instant, Key, NodeId};
 
-/// A write that is kept for a replica which could not take it.
+/// A write that is kept for an unavailable replica.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Hint {
     /// The versions for the replica.
@@ -20,7 +20,7 @@ pub(crate) struct Hint {
 #[derive(Clone, Debug, Default)]
 pub struct HintStore {
     targets: BTreeMap<NodeId, BTreeMap<Key, Hint>>,
-    /// The same hints by age, to find the oldest.
+    /// An index of the hints by age, to find the oldest hint.
     ages: BTreeSet<(Instant, NodeId, Key)>,
     bytes: u64,
     /// The number of changes so far.
@@ -29,13 +29,14 @@ pub struct HintStore {
     kept: u64,
     /// The number of hints that became the node's own keys.
     adopted: u64,
-    /// The keys whose hints have changed since they were last taken, or `None` if they are not recorded.
+    /// The keys whose hints have changed since an observer last took this list, or `None` if changes are not
+    /// recorded.
     pub(crate) recorded_changes: Option<Vec<Key>>,
 }
 
 impl HintStore {
-    /// Keeps versions for a replica. Returns whether it did: it does not if there are already
-    /// `most` hints for the replica. Versions of a key that has a hint join that hint.
+    /// Stores versions as a hint for a replica. If the key already has a hint, the versions are merged into it.
+    /// Returns `false` if a new hint is needed and the replica already has `most` hints.
     pub(crate) fn keep(
         &mut self,
         target: NodeId,
@@ -65,8 +66,8 @@ impl HintStore {
         true
     }
 
-    /// Drops a hint, unless versions have joined it since `delivered` was sent. Returns whether it
-    /// did.
+    /// Drops a delivered hint, unless newer versions were merged into it after `delivered` was sent. Returns whether
+    /// the hint was dropped.
     pub(crate) fn drop_delivered(
         &mut self,
         target: NodeId,
@@ -115,7 +116,7 @@ impl HintStore {
         old.len() as u32
     }
 
-    /// Merges all hints of a key into a set.
+    /// Merges all hints for a key into `found`.
     pub(crate) fn merge_into(&self, key: &Key, found: &mut Siblings, order: Order) {
         for hint in self.targets.values().filter_map(|hints| hints.get(key)) {
             found.merge(&hint.siblings, order);
@@ -155,23 +156,22 @@ impl HintStore {
         self.bytes
     }
 
-    /// Returns the time since which the oldest hint is kept.
+    /// Returns the time at which the oldest hint was stored.
     pub fn oldest(&self) -> Option<Instant> {
         self.ages.first().map(|(since, ..)| *since)
     }
 
-    /// The number of hints that were ever kept. Writes to a key that has a hint join it.
+    /// The number of hints that were ever stored. Merging a write into an existing hint does not count.
     pub const fn kept(&self) -> u64 {
         self.kept
     }
 
-    /// The number of hints that became the node's own keys, because their replica is gone.
+    /// The number of hints that became the node's own keys, because their target left the cluster.
     pub const fn adopted(&self) -> u64 {
         self.adopted
     }
 
-    /// The number of changes so far. An observer that has seen the hints at this number has seen
-    /// the current ones.
+    /// The number of changes so far. If it is the same as before, so are the hints.
     pub const fn revision(&self) -> u64 {
         self.revision
     }

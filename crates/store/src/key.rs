@@ -17,7 +17,7 @@ pub type Position = u64;
 /// A key with its position on the ring.
 ///
 /// Keys are ordered by position, then by name, so that a range of the ring is a range of keys.
-/// As in Riak, a key names its type, so each request and message has it.
+/// As in Riak, the data type is part of the key, so every request and message carries it.
 #[derive(Clone, Debug)]
 pub struct Key {
     position: Position,
@@ -31,7 +31,7 @@ impl Key {
         Self::placed(name, XxHash3_64::oneshot(name.as_bytes()))
     }
 
-    /// Creates a key at a position that is chosen by hand, as in worked examples.
+    /// Creates a key at an explicit position, as in worked examples.
     pub fn placed(name: &str, position: Position) -> Self {
         Self { position, name: name.into(), data_type: None }
     }
@@ -47,7 +47,7 @@ impl Key {
         self.data_type
     }
 
-    /// Creates the lower bound of all keys at a position, to begin a range of keys.
+    /// Creates the smallest key at a position, for use as the lower bound of a range of keys.
     pub(crate) fn at(position: Position) -> Self {
         Self::placed("", position)
     }
@@ -90,7 +90,7 @@ impl PartialOrd for Key {
     }
 }
 
-/// Writes the key as a part of a sentence. [`Key::name`] is the name as it is.
+/// Formats the key for use in a sentence. [`Key::name`] returns the raw name.
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write_in_sentence(self.name(), f)
@@ -119,15 +119,15 @@ impl Value {
     }
 }
 
-/// Writes the value as a part of a sentence. [`Value::as_str`] is the text as it is.
+/// Formats the value for use in a sentence. [`Value::as_str`] returns the raw text.
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write_in_sentence(self.as_str(), f)
     }
 }
 
-/// Writes a client's text so that it stays apart from the words around it: an empty one as `""`, and one with
-/// right-to-left letters between the characters that isolate it (Unicode Standard Annex 9, section 2.4).
+/// Writes a client's text so that it cannot garble the surrounding sentence. Empty text becomes `""`. Text with
+/// right-to-left characters is wrapped in directional isolates (Unicode Standard Annex 9, section 2.4).
 fn write_in_sentence(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     const FIRST_STRONG_ISOLATE: char = '\u{2068}';
     const POP_ISOLATE: char = '\u{2069}';
@@ -140,7 +140,7 @@ fn write_in_sentence(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
 }
 
-/// Whether a character is of a right-to-left script or sets the direction of what follows.
+/// Whether a character belongs to a right-to-left script or changes the text direction.
 const fn turns_direction(character: char) -> bool {
     matches!(
         character,

@@ -1,7 +1,7 @@
 //! Membership: a node's view of which nodes are in the cluster (Dynamo, section 4.8.1).
 //!
-//! A view is pure: it merges what it receives, in any order and any number of times, with the same
-//! result. The messages that carry it are in [`crate::gossip`].
+//! Merging is commutative and idempotent: entries can arrive in any order and any number of times, with the same
+//! result. The messages that carry views are in [`crate::gossip`].
 
 use ringside_sorted::{SortedMap, sort_few_by_key};
 
@@ -42,7 +42,7 @@ impl Status {
     }
 }
 
-/// One member as a view knows it.
+/// A member's entry in a node's view of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Member {
     /// The member.
@@ -91,15 +91,15 @@ pub(crate) struct MemberChange {
     pub(crate) new_incarnation: bool,
 }
 
-/// The members of the cluster as one node knows them. Members that are gone stay listed, or old
-/// gossip would bring them back.
+/// The members of the cluster as one node knows them. Members that are gone stay listed, because old gossip would
+/// otherwise bring them back.
 #[derive(Clone, Debug)]
 pub(crate) struct Membership {
     members: SortedMap<NodeId, Member>,
 }
 
 impl Membership {
-    /// Creates the view of a node on a new disk. Its incarnations begin above those of all its
+    /// Creates the view of a node on a new disk. The node's incarnation numbers start above those that it used on
     /// earlier disks.
     pub(crate) fn new(
         members: impl IntoIterator<Item = NodeId>,
@@ -113,7 +113,8 @@ impl Membership {
         Self { members: members.collect() }
     }
 
-    /// Merges an entry of another view: the newer status and the newer heartbeat, each by itself.
+    /// Merges an entry from another view. The status and the heartbeat are compared separately, and the newer of each
+    /// wins.
     pub(crate) fn merge(&mut self, heard: &Member) -> MemberChange {
         let Some(known) = self.members.get_mut(&heard.node) else {
             self.members.insert(heard.node, *heard);
@@ -138,12 +139,12 @@ impl Membership {
         self.members.get(&node)
     }
 
-    /// Returns the entry of a member for changes. A node changes only its own entry.
+    /// Returns mutable access to a member's entry. A node changes only its own entry.
     pub(crate) fn entry(&mut self, node: NodeId) -> Option<&mut Member> {
         self.members.get_mut(&node)
     }
 
-    /// Sets a member's status in a new epoch, above all that is known of the member.
+    /// Sets a member's status in a new epoch, so that it overrides every known status of the member.
     pub(crate) fn set_status(&mut self, node: NodeId, status: Status) {
         let member = self.members.entry(node).or_insert(Member::new(node, status));
         (member.status, member.epoch) = (status, member.epoch + 1);
@@ -154,7 +155,7 @@ impl Membership {
         self.members.values()
     }
 
-    /// Lists the members of which this view knows more than the other list.
+    /// Lists the entries that are missing from `heard`, or newer than in `heard`.
     pub(crate) fn newer_than(&self, heard: &[Member]) -> Vec<Member> {
         let is_newer = |known: &&Member| {
             let theirs = find(heard, known.node);
@@ -165,7 +166,7 @@ impl Membership {
         self.members.values().filter(is_newer).copied().collect()
     }
 
-    /// Whether another list has the same status for every member.
+    /// Whether `heard` has the same status for every member of this view.
     pub(crate) fn agrees_with(&self, heard: &[Member]) -> bool {
         self.members.values().all(|known| {
             let theirs = find(heard, known.node);
@@ -188,7 +189,7 @@ impl Membership {
     }
 }
 
-/// Finds a node in a list of members, which messages carry sorted by id.
+/// Finds a node in a list of members that is sorted by id, as the lists in messages are.
 fn find(members: &[Member], node: NodeId) -> Option<&Member> {
     members.binary_search_by_key(&node, |member| member.node).ok().map(|index| &members[index])
 }

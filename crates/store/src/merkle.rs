@@ -48,8 +48,8 @@ impl Tree {
         tree
     }
 
-    /// Adds an entry's hash to the bucket of its position, or removes it again, and rehashes the
-    /// path to the root. Toggling old hash XOR new hash replaces an entry.
+    /// Adds an entry's hash to the bucket of its position, or removes the hash if it is already there, and rehashes
+    /// the path to the root. To replace an entry, pass the XOR of its old and new hashes.
     ///
     /// # Panics
     ///
@@ -83,7 +83,7 @@ impl Tree {
         node >> self.depth == 1
     }
 
-    /// Returns the leaf that a node of a deeper tree is or lies under, or `None` if the node is
+    /// Maps a node of a possibly deeper tree to the leaf of this tree that contains it. Returns `None` for a node
     /// above the leaves.
     pub const fn leaf_above(&self, node: u32) -> Option<u32> {
         let mut leaf = node;
@@ -130,9 +130,9 @@ impl Tree {
 
 /// Hashes two children, in order.
 ///
-/// Each step can be inverted while one child stays fixed, so a difference in one child alone is
-/// never lost; a difference in both is lost once in 2^64 times. Two zeros hash to zero, so empty
-/// subtrees do too.
+/// Each step is invertible while one child stays fixed, so a change in only one child always changes the result. A
+/// change in both children goes unnoticed once in 2^64 times. Two zeros hash to zero, so an empty subtree has hash
+/// zero.
 const fn mix(left: u64, right: u64) -> u64 {
     let left = (left ^ (left >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     let right = (right ^ (right >> 29)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

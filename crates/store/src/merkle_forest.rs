@@ -27,8 +27,7 @@ impl MerkleForest {
         Self { trees: trees.collect(), depth }
     }
 
-    /// Switches to other ranges. Keeps the trees of ranges that stay, and builds those of new
-    /// ranges.
+    /// Changes the set of ranges. Keeps the trees of unchanged ranges, and builds trees for the new ranges.
     pub(crate) fn change_ranges(&mut self, ranges: &[Range], storage: &Storage, order: Order) {
         let mut old = std::mem::take(&mut self.trees);
         self.trees = ranges

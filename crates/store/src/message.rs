@@ -15,11 +15,11 @@ pub enum Message {
         key: Key,
         /// The write.
         dot: Dot,
-        /// The versions to merge: the write alone, or with plain vectors the coordinator's whole
-        /// set.
+        /// The versions to merge: only the write, or with plain vectors all of the coordinator's siblings.
         siblings: Siblings,
     },
-    /// A node acknowledges that it stored a write, or holds a later one, or keeps it as a hint.
+    /// A node acknowledges a write: it has stored the write, already has a newer version, or keeps the write as a
+    /// hint.
     WriteAck {
         /// The request.
         request: RequestId,
@@ -63,7 +63,7 @@ pub enum Message {
         /// The read.
         request: RequestId,
     },
-    /// A coordinator asks a stand-in to keep a write for a replica.
+    /// A coordinator asks a fallback to keep a write as a hint for a replica.
     Hint {
         /// The request.
         request: RequestId,
@@ -76,8 +76,7 @@ pub enum Message {
         /// Whether the coordinator counts an acknowledgement.
         ack: bool,
     },
-    /// A node sends another the versions of a key that it kept for it: a hint, or a key that the
-    /// other owns now.
+    /// A node hands over the versions of a key: either a hint, or a key that the receiver now owns.
     HandOff {
         /// The background task.
         cause: RequestId,
@@ -95,21 +94,20 @@ pub enum Message {
     Gossip {
         /// The background task.
         cause: RequestId,
-        /// All members that it knows.
+        /// All members that the sender knows.
         members: Vec<Member>,
-        /// Whether it suspects the receiver to be down.
+        /// Whether the sender suspects that the receiver is down.
         suspected: bool,
     },
-    /// The peer answers with what it knows better.
+    /// The peer answers gossip with its newer entries.
     GossipAnswer {
         /// The background task.
         cause: RequestId,
-        /// The members of which it knows more.
+        /// The entries that are newer than those in the gossip, or missing from it.
         members: Vec<Member>,
     },
-    /// A replica sends hashes of its Merkle trees. The peer answers with the children of those that
-    /// differ from its own, or with keys where there are no children, or with no hashes at all if
-    /// nothing differs.
+    /// A replica sends hashes of its Merkle trees. For hashes that differ, the peer answers with their children, or
+    /// with keys at the leaves. If nothing differs, the peer answers with no hashes.
     TreeHashes {
         /// The exchange.
         exchange: RequestId,
@@ -127,7 +125,7 @@ pub enum Message {
         /// The buckets, each a part of the ring, with their keys.
         buckets: Vec<(Range, Vec<(Key, u64)>)>,
     },
-    /// A replica sends versions that the peer lacks, and asks for those that it lacks itself.
+    /// A replica sends its versions of the keys that differ, and asks for the peer's versions.
     TreeVersions {
         /// The exchange.
         exchange: RequestId,
@@ -135,14 +133,14 @@ pub enum Message {
         step: u32,
         /// The versions that the peer lacks.
         items: Vec<(Key, Siblings)>,
-        /// The keys whose versions it asks for.
+        /// The keys whose versions the sender asks for.
         wanted: Vec<Key>,
     },
     /// A node asks for the keys of a range that it is about to own.
     StreamRequest {
         /// The stream.
         stream: RequestId,
-        /// The number of earlier messages that it sent in the stream.
+        /// The number of earlier requests in the stream.
         step: u32,
         /// The range.
         range: Range,
@@ -232,8 +230,8 @@ impl Message {
         }
     }
 
-    /// Returns the message's number in its conversation, which distinguishes it from others of its
-    /// cause, kind and ends. Zero if there is only one.
+    /// Returns a number that distinguishes this message from others with the same cause, kind, sender and receiver.
+    /// It is zero if there can be no such others.
     pub const fn step(&self) -> u32 {
         match self {
             Self::TreeHashes { step, .. }

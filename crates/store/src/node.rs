@@ -26,7 +26,7 @@ use crate::{
 ///
 /// A node is driven by its owner, through methods of three kinds:
 ///
-/// - **Inputs** pass it what happened: [`handle_request`](Self::handle_request) a client's request,
+/// - **Inputs** tell it what happened: [`handle_request`](Self::handle_request) a client's request,
 ///   [`handle_message`](Self::handle_message) a message from another node,
 ///   [`handle_timeout`](Self::handle_timeout) the passing of time. An administrator's commands are
 ///   inputs too: [`join`](Self::join), [`leave`](Self::leave), [`remove`](Self::remove),
@@ -36,10 +36,10 @@ use crate::{
 /// - **Inspection** changes nothing that the node does: [`disk`](Self::disk), [`ring`](Self::ring),
 ///   [`members`](Self::members), [`phi`](Self::phi), [`fetches`](Self::fetches) and others.
 ///
-/// After each input that takes the time, and after [`Node::new`]:
+/// After [`Node::new`], and after each input that has a `now` parameter:
 ///
 /// 1. Call `poll_output` until it returns `None`, and carry out the outputs in that order.
-/// 2. Call `poll_timeout`, and replace the timer that was set before: an earlier result is void.
+/// 2. Call `poll_timeout`, and replace the previous timer with the result.
 ///
 /// Inputs may interleave in any order: messages may be late, lost, repeated or reordered, and a
 /// timeout may come late. Several inputs may be passed before the outputs are polled; outputs wait
@@ -94,7 +94,8 @@ impl Node {
         self.replica.disk
     }
 
-    /// Returns the node as it is after a crash and a restart, on its disk or on an empty one of the next generation.
+    /// Returns this node after a crash and a restart. If `is_wiped`, it restarts on an empty disk of the next
+    /// generation.
     #[must_use]
     pub fn restarted(&self, now: Instant, is_wiped: bool) -> Self {
         let disk = if is_wiped {
@@ -241,7 +242,7 @@ impl Node {
         self.run_handoffs(now);
         self.run_exchanges(now);
         self.advance_streams(now);
-        // Last, because what was just handed over may have expired.
+        // This comes last, because the steps above may have stored versions that have already expired.
         self.collect_expired(now);
     }
 
@@ -275,8 +276,8 @@ impl Node {
         self.replica.outputs.pop_front()
     }
 
-    /// Returns the time at which [`Node::handle_timeout`] is to be called, or `None` if nothing is
-    /// due ever. Call it again after each input: the result holds until then.
+    /// Returns the time at which to call [`Node::handle_timeout`], or `None` if no timer is set. The result is valid
+    /// until the next input.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
         // This is called after each message, so it is written without an iterator.
@@ -308,8 +309,8 @@ impl Node {
         self.replica.recorded_changes.iter_mut().flat_map(|changes| changes.drain(..))
     }
 
-    /// Removes and returns the keys whose hints have changed, each with the versions that all its hints have now. Empty
-    /// if changes are not recorded.
+    /// Removes and returns the keys whose hints have changed, each with the merged versions of its current hints.
+    /// Empty if changes are not recorded.
     pub fn take_hint_changes(&mut self) -> Vec<(Key, Siblings)> {
         let hints = &mut self.replica.disk.hints;
         let keys = hints.recorded_changes.as_mut().map(std::mem::take).unwrap_or_default();
@@ -355,8 +356,8 @@ impl Node {
             || self.config.settings.versions.truncation.is_some()
     }
 
-    /// Returns the time at which the node gives up a request that it coordinates, or `None` if it does not
-    /// coordinate it or has answered it.
+    /// Returns the time at which a request times out here, or `None` if the node is not coordinating the request or
+    /// has already replied.
     pub fn deadline(&self, request: RequestId) -> Option<Instant> {
         let coordination = self.coordinations.get(&request)?;
         if coordination.has_replied() { None } else { self.deadlines.of(request) }
@@ -373,7 +374,7 @@ impl Node {
         own.map_or(self.ring(), |(_, ring)| ring)
     }
 
-    /// Iterates over the members that the node's view includes, itself among them.
+    /// Iterates over the members in the node's view, including the node itself.
     pub fn members(&self) -> impl Iterator<Item = &Member> {
         self.replica.disk.membership.iter()
     }
@@ -389,8 +390,8 @@ impl Node {
         self.cluster_view.phi(peer, now)
     }
 
-    /// Returns the statistics by which the node judges a peer, or `None` if it does not track the
-    /// peer's heartbeats.
+    /// Returns the failure detector's statistics about a peer, or `None` if the node does not track the peer's
+    /// heartbeats.
     pub fn heartbeat_stats(&self, peer: NodeId) -> Option<HeartbeatStats> {
         self.cluster_view.peers.get(&peer).map(Heartbeats::stats)
     }

@@ -10,8 +10,7 @@ use crate::{NodeId, Position, Ring, Token};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Partitioning {
-    /// Strategy 1: each node takes tokens at random positions, which divide the arcs that are
-    /// there.
+    /// Strategy 1: each node takes tokens at random positions, which split the existing arcs.
     RandomTokens {
         /// The number of tokens of each node.
         tokens: u16,
@@ -22,16 +21,16 @@ pub enum Partitioning {
         /// Q, the number of partitions, from 1 to [`PARTITIONS_MAX`](Partitioning::PARTITIONS_MAX).
         partitions: u32,
     },
-    /// One token for each node, at a position that is chosen by hand, as in worked examples.
+    /// One token for each node, at an explicit position, as in worked examples.
     PlacedTokens {
         /// The positions of the tokens, by node number. A node beyond them takes a random position.
         positions: Vec<Position>,
     },
-    /// Another strategy with further tokens, which give single keys the replicas that an example names.
+    /// Another strategy plus extra tokens, which give particular keys the replicas that an example names.
     WithExtraTokens {
         /// The strategy of the other tokens.
         base: Box<Partitioning>,
-        /// The further tokens. Each counts only while its node is on the ring.
+        /// The extra tokens. Each token applies only while its node is on the ring.
         extra: Vec<(NodeId, Position)>,
     },
 }
@@ -74,9 +73,9 @@ impl Partitioning {
     }
 }
 
-/// The number of neighbours on each side of a partition that should have other owners, if there are
-/// enough nodes. With two, a preference list of the usual three is three steps long, and no node
-/// holds fewer replicas because its own partitions are too close to each other.
+/// The number of partitions on each side of a partition that should have a different owner, if there are enough
+/// nodes. With two, any three consecutive partitions have three owners. So with N = 3, no node holds fewer replicas
+/// because its partitions are too close together.
 const SPACING: usize = 2;
 
 /// Assigns each partition to a node, by rank. Returns a token for each partition, clockwise.
@@ -98,20 +97,19 @@ const fn last_position(partition: u32, partitions: u32) -> Position {
 
 /// Returns each partition's owner, as an index into `nodes`.
 ///
-/// Of all pairs of a node and a partition, the best-ranked is assigned first, then the best-ranked
-/// that is still possible, and so on. A pair's rank depends on its node and partition alone. So a
-/// join or a leave moves only the partitions that the new node takes or the leaving node gives, and
-/// those that they displace in turn. Measured, about twice as many partitions move as must, and
-/// never three times as many, among up to 30 nodes with 8 partitions each or more; among 100 nodes
-/// with 10 each, up to five times as many.
+/// The assignment is greedy: pairs of a node and a partition are tried in the order of a random rank, which depends
+/// only on that node and partition. So a join or a leave moves only the partitions that the node takes or gives up,
+/// and the partitions that these displace. In measurements with up to 30 nodes and at least 8 partitions each, about
+/// twice the minimum number of partitions moved, and never three times. With 100 nodes and 10 partitions each, up to
+/// five times the minimum moved.
 fn owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
     if nodes.is_empty() {
         return Vec::new();
     }
     let mut assignment = Assignment::new(nodes.len(), partitions);
     let pairs = ranked_pairs(nodes, partitions);
-    // Strict spacing with few nodes would leave only one order of them, and a new node would change
-    // all of it.
+    // With few nodes, full spacing would allow only one cyclic order of owners, and a new node would change all of
+    // it.
     let spacing = SPACING.min((nodes.len() - 1) / 2).min(partitions - 1);
     for spacing in [spacing, 0] {
         for &(node, partition) in &pairs {
@@ -132,8 +130,8 @@ fn ranked_pairs(nodes: &[NodeId], partitions: usize) -> Vec<(usize, usize)> {
         let mut name = *b"ringside partitions ..";
         name[20..].copy_from_slice(&node.0.to_le_bytes());
         let mut ranks = Ranks(XxHash3_64::oneshot(&name));
-        // One number sorts several times faster than a tuple. There are no more than 2^16 nodes and
-        // 2^12 partitions, and a tie of the upper 32 bits goes to the node that is listed first.
+        // Pack rank, node and partition into one number, which sorts several times faster than a tuple. There are at
+        // most 2^16 nodes and 2^12 partitions. If ranks tie, the node that is listed first wins.
         keys.extend((0..partitions).map(|partition| {
             (ranks.next() & (u64::MAX << 32)) | (index as u64) << 16 | partition as u64
         }));
@@ -142,8 +140,7 @@ fn ranked_pairs(nodes: &[NodeId], partitions: usize) -> Vec<(usize, usize)> {
     keys.into_iter().map(|key| (usize::from((key >> 16) as u16), usize::from(key as u16))).collect()
 }
 
-/// A node's ranks at one partition after the other: the generator `SplitMix64` (Steele et al.,
-/// OOPSLA 2014).
+/// Generates a node's random rank for each partition in turn, using `SplitMix64` (Steele et al., OOPSLA 2014).
 struct Ranks(u64);
 
 impl Ranks {
@@ -157,11 +154,13 @@ impl Ranks {
 
 /// The state of an assignment of partitions to nodes.
 struct Assignment {
+    /// The index of each partition's owner, or [`UNOWNED`].
     owners: Vec<usize>,
+    /// The number of partitions that each node owns so far.
     counts: Vec<usize>,
-    /// The number of partitions that every node gets, and the number of nodes that may still get
-    /// one more.
+    /// The number of partitions that every node gets.
     share: usize,
+    /// The number of nodes that may still get one partition more than `share`.
     extra: usize,
     left: usize,
 }
@@ -180,8 +179,8 @@ impl Assignment {
         }
     }
 
-    /// Assigns the partition to the node if it is free, the node has room, and none of the next
-    /// `spacing` partitions on either side is the node's.
+    /// Assigns the partition to the node if the partition is free, the node has room, and the node owns no partition
+    /// within `spacing` steps.
     fn try_assign(&mut self, node: usize, partition: usize, spacing: usize) {
         let count = self.counts[node];
         let has_room = count < self.share || (count == self.share && self.extra > 0);
@@ -195,8 +194,8 @@ impl Assignment {
         self.left -= 1;
     }
 
-    /// Swaps each of the few partitions that lie near another of their owner with the next
-    /// partition with which a swap helps.
+    /// Fixes the few partitions that are too close to another partition of the same owner. Each one swaps owners with
+    /// the next partition for which the swap leaves both well spaced.
     fn separate(&mut self, spacing: usize) {
         let all = self.owners.len();
         for partition in 0..all {
@@ -215,6 +214,7 @@ impl Assignment {
         }
     }
 
+    /// Whether the node owns another partition within `spacing` steps of this partition.
     fn is_near(&self, node: usize, partition: usize, spacing: usize) -> bool {
         let all = self.owners.len();
         (1..=spacing).any(|step| {

@@ -33,7 +33,7 @@ pub enum QuorumError {
 }
 
 impl QuorumError {
-    /// Returns the field at fault: `n`, `r` or `w`.
+    /// Returns the name of the invalid field: `n`, `r` or `w`.
     pub const fn field(self) -> char {
         match self {
             Self::Zero(field) | Self::Above { field, .. } => field,
@@ -73,8 +73,8 @@ impl Quorum {
         self.w
     }
 
-    /// Returns R + W - N: the least number of replicas that a read set and a write set share. At
-    /// zero or below, a read can miss the last write.
+    /// Returns R + W - N, the minimum number of replicas that a read quorum and a write quorum share. At zero or
+    /// below, a read can miss the last write.
     pub const fn overlap(self) -> i32 {
         self.r as i32 + self.w as i32 - self.n as i32
     }
@@ -83,16 +83,16 @@ impl Quorum {
 /// The answers that an operation needs.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Needed {
-    /// This many, of any replicas.
+    /// This many answers from any replicas.
     Any(u16),
-    /// A number of answers from each data centre. The data centre of a node is the node's number modulo
-    /// their count. Where none is needed, answers do not count.
+    /// A number of answers from each data centre. A node's data centre is its number modulo the number of data
+    /// centres. Answers from a data centre that needs zero do not count.
     OfCentres(Box<[u16]>),
 }
 
 impl Needed {
-    /// Creates the need of this many answers from each data centre. If there is one data centre at
-    /// most, these are any.
+    /// Creates a requirement for this many answers from each data centre. With one data centre or none, the result is
+    /// [`Needed::Any`].
     pub fn of_centres(needed: Vec<u16>) -> Self {
         match needed[..] {
             [] => Self::Any(1),
@@ -101,7 +101,7 @@ impl Needed {
         }
     }
 
-    /// Returns the number of answers.
+    /// Returns the total number of answers needed.
     pub fn total(&self) -> u16 {
         self.groups().iter().sum()
     }
@@ -111,14 +111,13 @@ impl Needed {
         matches!(self, Self::Any(_)) || self.groups()[self.group(replica)] > 0
     }
 
-    /// Whether these distinct replicas suffice.
+    /// Whether answers from these distinct replicas are enough.
     pub fn is_met_by(&self, replicas: &[NodeId]) -> bool {
         self.given_by([replicas, &[]]) == self.total()
     }
 
-    /// Returns the least number of replicas that two sets share, of which one gives these answers and
-    /// the other gives `other`. `replicas` are those of each data centre. At zero or below, the sets
-    /// may share none.
+    /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. `replicas` is
+    /// the number of replicas in each data centre. At zero or below, the quorums may be disjoint.
     pub fn overlap(&self, other: &Self, replicas: &[u16]) -> i32 {
         let shared =
             |(one, other, all): (u16, u16, u16)| i32::from(one) + i32::from(other) - i32::from(all);
@@ -133,14 +132,14 @@ impl Needed {
         shared((self.total(), other.total(), replicas.iter().sum()))
     }
 
-    /// Adds the need of one more answer, from the data centre of a replica whose answer counts.
+    /// Requires one more answer from a replica's data centre, unless answers from that data centre do not count.
     pub(crate) fn add(&mut self, replica: NodeId) {
         let group = self.group(replica);
         let needed = &mut self.groups_mut()[group];
         *needed += u16::from(*needed > 0);
     }
 
-    /// Removes the answer of a replica from those that are needed. Returns whether it was.
+    /// Requires one answer fewer from a replica's data centre. Returns `false` if no answer was needed from there.
     pub(crate) fn take(&mut self, replica: NodeId) -> bool {
         let group = self.group(replica);
         let needed = &mut self.groups_mut()[group];
@@ -149,7 +148,7 @@ impl Needed {
         was_needed
     }
 
-    /// Returns how many of the answers replicas give that are in one of two lists.
+    /// Returns how many of the needed answers the replicas in the two lists would provide.
     fn given_by(&self, lists: [&[NodeId]; 2]) -> u16 {
         let given = |(group, needed): (usize, &u16)| {
             let of_group = |list: &[NodeId]| match self {
@@ -161,6 +160,8 @@ impl Needed {
         self.groups().iter().enumerate().map(given).sum()
     }
 
+    /// Returns the number of answers needed from each group. A group is a data centre, or all replicas for
+    /// [`Needed::Any`].
     fn groups(&self) -> &[u16] {
         match self {
             Self::Any(needed) => std::slice::from_ref(needed),
@@ -187,7 +188,7 @@ impl Needed {
 /// The state of a tally.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuorumState {
-    /// There are not enough answers yet, and enough can still come.
+    /// There are not enough answers yet, but enough can still arrive.
     Pending,
     /// Enough distinct replicas have answered.
     Met,
@@ -205,7 +206,7 @@ pub struct Tally {
     answered: SmallVec<[NodeId; 5]>,
 }
 
-/// The order of the answers does not count.
+/// The hash ignores the order of the answers.
 impl Hash for Tally {
     fn hash<H: Hasher>(&self, into: &mut H) {
         let mut answered = self.answered.clone();
@@ -229,7 +230,8 @@ impl Tally {
         }
     }
 
-    /// Takes an answer. Returns whether it is the first one of a replica that was asked.
+    /// Records an answer. Returns `false`, and ignores the answer, if the replica was not asked or has already
+    /// answered.
     pub fn answer(&mut self, from: NodeId) -> bool {
         let Some(index) = self.waiting.iter().position(|&node| node == from) else {
             return false;
@@ -239,7 +241,7 @@ impl Tally {
         true
     }
 
-    /// Takes back an answer that turned out to be insufficient: the replica is asked again.
+    /// Takes back an answer that turned out to be insufficient, so that the tally waits for the replica again.
     pub fn recall(&mut self, node: NodeId) {
         if let Some(index) = self.answered.iter().position(|&answered| answered == node) {
             self.answered.remove(index);
@@ -269,8 +271,8 @@ impl Tally {
         }
     }
 
-    /// The number of distinct replicas that answered. If data centres count apart, those beyond what
-    /// their data centre needs are left out.
+    /// The number of distinct replicas that answered. With a quorum per data centre, surplus answers from a data
+    /// centre are left out.
     pub fn have(&self) -> u16 {
         match &self.needed {
             Needed::Any(_) => self.answered.len() as u16,
@@ -289,8 +291,8 @@ impl Tally {
         all.filter(|node| self.needed.counts(**node)).count() as u16
     }
 
-    /// Whether the answer of a replica that has not answered would count: its data centre still owes
-    /// one. Among any replicas each one does, also after the quorum is met.
+    /// Whether a new answer from this replica would count, because its data centre has not given enough answers yet.
+    /// With [`Needed::Any`] every answer counts, even after the quorum is met.
     pub fn would_count(&self, replica: NodeId) -> bool {
         let Needed::OfCentres(needed) = &self.needed else { return true };
         let centre = self.needed.group(replica);
@@ -298,7 +300,7 @@ impl Tally {
         given < usize::from(needed[centre])
     }
 
-    /// Whether there are as many answers as are needed, and each of them is.
+    /// Whether the quorum is met with no surplus answers.
     pub fn is_exact(&self) -> bool {
         self.state() == QuorumState::Met && self.answered.len() == usize::from(self.needed())
     }

@@ -35,7 +35,7 @@ impl Range {
 
     /// Returns the number of positions in the range, from 1 to 2^64.
     pub const fn width(self) -> u128 {
-        // One less than the width always fits, and for the whole ring it is all ones.
+        // The width minus one always fits in 64 bits. For the whole ring it is `u64::MAX`.
         self.offset(self.end) as u128 + 1
     }
 
@@ -44,8 +44,8 @@ impl Range {
         position.wrapping_sub(self.start).wrapping_sub(1)
     }
 
-    /// Divides the range into 2^`depth` slices. Returns the width of a narrow slice, and the number
-    /// of slices, from the first on, that are wider by one position.
+    /// Divides the range into 2^`depth` slices. Returns the width of a narrow slice, and the number of wide slices.
+    /// The wide slices come first and have one more position each.
     const fn division(self, depth: u8) -> (u128, u64) {
         assert!(depth <= DEPTH_MAX, "a range is sliced to depth 16 at most");
         (self.width() >> depth, self.width() as u64 & ((1 << depth) - 1))
@@ -63,8 +63,7 @@ impl Range {
         if depth == 0 {
             return 0;
         }
-        // From one division on everything fits in 64 bits, and dividing those is fast on every
-        // target.
+        // With at least two slices, all widths fit in 64 bits, and 64-bit division is fast on every target.
         let (narrow, wider) = self.division(depth);
         let (offset, narrow) = (self.offset(position), narrow as u64);
         let boundary = wider * (narrow + 1);
@@ -96,8 +95,8 @@ impl Range {
         self.start.wrapping_add(offset as u64)
     }
 
-    /// Returns the positions of the range as intervals that do not wrap over zero, in ring order,
-    /// as an ordered map needs them.
+    /// Returns the range as one or two intervals that do not wrap around zero, in ring order, for lookups in an
+    /// ordered map.
     pub(crate) fn intervals(self) -> SmallVec<[RangeInclusive<Position>; 2]> {
         let first = self.start.wrapping_add(1);
         if first <= self.end {

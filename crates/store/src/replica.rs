@@ -34,7 +34,7 @@ impl Replica {
     }
 
     /// Returns all versions of a key that are known here: the node's own, and if a sloppy quorum
-    /// reads from stand-ins, those of its hints. Expired values are returned as tombstones.
+    /// reads from fallbacks, those of its hints. Expired values are returned as tombstones.
     pub(crate) fn read(&self, now: Instant, key: &Key) -> Siblings {
         let mut found = self.disk.get(key).cloned().unwrap_or_default();
         if self.settings.quorum.sloppy && !self.disk.hints.is_empty() {

@@ -48,26 +48,26 @@ pub enum Request {
         /// The key.
         key: Key,
     },
-    /// Write a value that replaces what the client has seen.
+    /// Write a value that replaces the versions that the client has seen.
     Put {
         /// The key.
         key: Key,
         /// The value.
         value: Value,
-        /// The context of what the client has seen; empty for a blind put.
+        /// The writes that the client has seen; empty for a blind put.
         context: Context,
         /// The lifetime of the value, or `None` for the default of the settings.
         ttl: Option<Duration>,
     },
-    /// Write a tombstone that replaces what the client has seen.
+    /// Write a tombstone that replaces the versions that the client has seen.
     Delete {
         /// The key.
         key: Key,
-        /// The context of what the client has seen.
+        /// The writes that the client has seen.
         context: Context,
     },
-    /// Change a counter or a set. A coordinator that is not a replica forwards it to one, and passes the response on. If
-    /// either message is lost, the client gets no response.
+    /// Change a counter or a set. A coordinator that is not a replica forwards the request to a replica, and passes
+    /// the response on. If either message is lost, the client gets no response.
     Update {
         /// The key.
         key: Key,
@@ -97,7 +97,7 @@ impl Request {
         }
     }
 
-    /// Whether the type of its key has this kind of request.
+    /// Whether the key's data type supports this kind of request.
     pub(crate) fn fits_key(&self) -> bool {
         match self {
             Self::Get { .. } => true,
@@ -107,14 +107,14 @@ impl Request {
     }
 }
 
-/// The ways in which one request differs from the configuration.
+/// Options that override the configuration for one request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RequestOptions {
-    /// The number of answers that it needs, in place of R, W or a consistency level.
+    /// The number of answers that the request needs, instead of R, W or a consistency level.
     pub quorum: Option<u16>,
     /// Whether its timeout begins only with [`Node::start_timeout`](crate::Node::start_timeout).
     pub postpones_timeout: bool,
-    /// The node that has forwarded it and gets its response, or `None` if it comes from a client.
+    /// The node that forwarded the request and gets its response, or `None` if the request comes from a client.
     pub forwarder: Option<NodeId>,
 }
 
@@ -128,15 +128,14 @@ pub enum UnavailableReason {
     TooFewNodes,
     /// The coordinator has too many operations in progress; no replica was asked.
     Overloaded,
-    /// The type of the key does not have the operation; no replica was asked.
+    /// The key's data type does not support the operation; no replica was asked.
     WrongType,
 }
 
 /// A coordinator's response to a client.
 ///
-/// Being unavailable is a response, not an error. A write with that response is not undone:
-/// replicas that have it keep it, and a later read may find it (Dynamo, section 4.5, promises no
-/// more).
+/// Unavailability is a response, not an error. A write that gets this response is not undone: replicas that have
+/// stored the write keep it, and a later read may return it (Dynamo, section 4.5).
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Response {
@@ -160,9 +159,9 @@ pub enum Response {
         cause: UnavailableReason,
         /// The number of distinct replicas that answered.
         answered: u16,
-        /// The number that must answer.
+        /// The number of answers that the operation needs.
         needed: u16,
-        /// The number that were asked.
+        /// The number of replicas that were asked.
         asked: u16,
     },
 }

@@ -39,7 +39,7 @@ pub type PreferenceList = SmallVec<[NodeId; 5]>;
 ///
 /// ```text
 ///          A1
-///      C0      B0      a key walks clockwise from its place and
+///      C0      B0      a key walks clockwise from its position and
 ///     key *            takes the first N distinct nodes: here B, A, C
 ///      B1      A0
 ///          C1
@@ -53,11 +53,11 @@ pub struct Ring {
     placed: Option<Placed>,
 }
 
-/// The placement on a ring.
+/// A placement policy, with data that is precomputed for one ring.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Placed {
     placement: Arc<Placement>,
-    /// The vacancies of a walk over all nodes.
+    /// The numbers of replicas to place in each data centre when all nodes are eligible.
     vacancies: Vacancies,
 }
 
@@ -112,7 +112,7 @@ impl Ring {
     /// Returns the first `n` distinct nodes on the walk clockwise from a position, or all nodes if
     /// there are fewer.
     ///
-    /// With a placement, these are the first `n` of the replicas that it places. If `n` is above its
+    /// With a placement, these are the first `n` replicas that the placement chooses. If `n` is above the placement's
     /// N, the other nodes follow.
     pub fn preference_list(&self, position: Position, n: u16) -> PreferenceList {
         self.list_from(self.token_after(position), n)
@@ -121,7 +121,7 @@ impl Ring {
     /// Returns the first `wanted` distinct nodes that satisfy `fits` on the walk clockwise from a
     /// position, or all such nodes if there are fewer. `fits` is called at most once for each node.
     ///
-    /// With a placement, these are the replicas that it would place if there were no other nodes.
+    /// With a placement, these are the replicas that the placement would choose if only those nodes existed.
     pub fn walk(
         &self,
         position: Position,
@@ -170,13 +170,13 @@ impl Ring {
         owning.filter_map(|index| Some((self.arc(index)?, self.list_from(index, n)))).collect()
     }
 
-    /// Lists the arcs of which a node holds a replica, clockwise from position zero.
+    /// Lists the arcs that a node replicates, clockwise from position zero.
     pub(crate) fn arcs_of(&self, node: NodeId, n: u16) -> impl Iterator<Item = Range> {
         let held = self.arcs(n).into_iter().filter(move |(_, list)| list.contains(&node));
         held.map(|(range, _)| range)
     }
 
-    /// Returns the fraction of the ring, from 0 to 1, of which each node holds a replica, by node.
+    /// Returns the fraction of the ring, from 0 to 1, that each node replicates.
     pub fn shares(&self, n: u16) -> Vec<(NodeId, f64)> {
         let mut widths = vec![0_u128; self.nodes.len()];
         for (range, list) in self.arcs(n) {
@@ -190,8 +190,8 @@ impl Ring {
         self.nodes.iter().zip(widths).map(|(&node, width)| (node, width as f64 / whole)).collect()
     }
 
-    /// Returns the mean over the maximum of the nodes' shares (Dynamo, section 6.2). 1 is perfect;
-    /// a ring on which no node holds anything also counts as 1.
+    /// Returns the mean of the nodes' shares divided by the largest share (Dynamo, section 6.2). A perfectly balanced
+    /// ring gives 1, and so does an empty ring.
     pub fn load_balance_efficiency(&self, n: u16) -> f64 {
         let shares = self.shares(n);
         let most = shares.iter().map(|&(_, share)| share).fold(0.0, f64::max);
@@ -199,8 +199,8 @@ impl Ring {
         if most > 0.0 { sum / shares.len() as f64 / most } else { 1.0 }
     }
 
-    /// Returns the index of the first token at or after a position, which is the number of tokens
-    /// if the walk continues at zero.
+    /// Returns the index of the first token at or after a position, or the number of tokens if there is no such
+    /// token.
     fn token_after(&self, position: Position) -> usize {
         self.tokens.partition_point(|token| token.position < position)
     }
@@ -210,6 +210,7 @@ impl Ring {
         self.tokens[start..].iter().chain(&self.tokens[..start])
     }
 
+    /// Returns the preference list for a walk that starts at a token's index.
     fn list_from(&self, start: usize, n: u16) -> PreferenceList {
         if let Some(Placed { placement, vacancies }) = &self.placed {
             let (nodes, vacancies) = (&self.nodes, vacancies.clone());
@@ -228,8 +229,8 @@ impl Ring {
         list
     }
 
-    /// Returns the first `wanted` replicas that a placement takes on the walk from a token's index,
-    /// of the sorted nodes `among`, which have these vacancies.
+    /// Walks the ring from a token's index, and returns the first `wanted` replicas that a placement chooses. Only
+    /// the nodes in the sorted list `among` are eligible, and `vacancies` must have been computed for that list.
     fn place(
         &self,
         start: usize,
@@ -426,7 +427,7 @@ mod tests {
             prop_assert_eq!(arc.map(|(_, list)| list), Some(list));
         }
 
-        /// The promise of consistent hashing: a new node takes keys, and no other key moves.
+        /// Consistent hashing guarantees that a new node takes keys and that no other key moves.
         #[test]
         fn a_join_moves_keys_to_the_new_node_only(nodes in 1..10_u16, position: u64) {
             let (before, after) = (ring(nodes, 8), ring(nodes + 1, 8));

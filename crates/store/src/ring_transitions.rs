@@ -27,8 +27,8 @@ impl Node {
         self.streams.own_positions.as_ref()
     }
 
-    /// Records the positions that the node holds, before the rings change for the first time: all
-    /// that the ring assigns to it.
+    /// Before the ring changes for the first time, records that the node holds all positions that the ring assigns to
+    /// it.
     pub(crate) fn record_initial_ranges(&mut self, n: u16) {
         if self.replica.disk.owned.is_none() {
             let arcs = self.cluster_view.ring().arcs_of(self.replica.id, n);
@@ -43,14 +43,14 @@ impl Node {
         }
     }
 
-    /// Lists the ownership changes of the current transition, which is the first one.
+    /// Lists the ownership changes of the transition whose turn it is.
     fn current_changes(&self) -> Vec<OwnershipChange> {
         let ring = self.cluster_view.ring();
         let after = self.cluster_view.transitions().first().map_or(ring, |(_, after)| after);
         OwnershipChange::between(ring, after, self.config.quorum.n())
     }
 
-    /// Plans the ranges to fetch, after the transitions have changed, and perhaps the ring.
+    /// Plans which ranges to fetch. Call it when the transitions or the ring have changed.
     pub(crate) fn plan_streams(&mut self, now: Instant, ring_changed: bool) {
         let (id, n) = (self.replica.id, self.config.quorum.n());
         let current = RangeSet::of(self.cluster_view.ring().arcs_of(id, n));
@@ -58,8 +58,8 @@ impl Node {
         let own_positions = transitions.fold(current.clone(), |own_positions, (_, after)| {
             own_positions.union(&RangeSet::of(after.arcs_of(id, n)))
         });
-        // A range that was fetched for a transition counts once that transition is done. If another
-        // was done instead, the range may have to be fetched again, from another node.
+        // A range that was fetched for a transition stays valid only if that transition completes. If another
+        // transition completes first, the range may have to be fetched again from another node.
         let keeps = if ring_changed { &current } else { &own_positions };
         let mut held = self.replica.disk.owned.take().unwrap_or_default().intersection(keeps);
         let mut running = std::mem::take(&mut self.streams.jobs);
@@ -97,7 +97,7 @@ impl Node {
         !(self.streams.jobs.is_empty() && self.cluster_view.transitions().is_empty())
     }
 
-    /// Continues to fetch and to send ranges, when that is due.
+    /// Continues to fetch and send ranges, if any such work is due.
     pub(crate) fn advance_streams(&mut self, now: Instant) {
         self.streams.now = now;
         self.send_ready_parts(now);
@@ -137,9 +137,9 @@ impl Node {
         }
     }
 
-    /// Advances the node's own status from joining to normal, or from leaving to left, if it is its
-    /// turn and all ranges have been fetched. Without streaming nothing is fetched or waited for: a
-    /// node that joins owns ranges without their keys, which it fetches once streaming is on.
+    /// Completes the node's own join or leave, if it is the node's turn and all ranges have been fetched. With
+    /// streaming off, the node does not wait: a joining node then owns ranges without their keys, and fetches the
+    /// keys once streaming is on.
     pub(crate) fn finish_transition(&mut self, now: Instant) {
         let waits = self.config.settings.streaming.on;
         let turn = self.cluster_view.transitions().first().map(|(mover, _)| *mover);
@@ -157,14 +157,14 @@ impl Node {
         }
     }
 
-    /// Whether every node that will hold a range of this one has reported that it fetched the
-    /// range. That includes nodes that held the range on the old ring: such a node may still be
-    /// fetching it, because it gained the range from a node that was removed.
+    /// Whether every future replica of this node's ranges has reported that it fetched them. This includes nodes that
+    /// already held a range on the old ring, because such a node may still be fetching the range after another node
+    /// was removed.
     fn is_fully_fetched(&self) -> bool {
         self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
             let has_it =
                 |node: &NodeId| self.streams.fetched.get(node).is_some_and(|it| it.covers(range));
-            // If no node would hold the range, this one stays.
+            // This node cannot leave if no other node would hold the range.
             !before.contains(&self.replica.id) || !after.is_empty() && after.iter().all(has_it)
         })
     }

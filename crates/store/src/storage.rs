@@ -13,18 +13,16 @@ use crate::{HashTable, Instant, Key, Position, Range};
 #[derive(Clone, Debug, Default, Hash)]
 struct Record {
     siblings: Siblings,
-    /// The number of writes to this key that the node has named. It is kept apart from the
-    /// siblings, because a node may name a write that it does not hold (it coordinates for others),
-    /// and must never give two writes the same name.
+    /// The counter of the last dot that this node assigned to a write of this key. It cannot be derived from the
+    /// siblings, because a node may coordinate a write that it does not store, and it must never reuse a dot.
     minted: u64,
-    /// The state of a counter or a set after the node's own last update. It outlasts the siblings: a node that gives a key
-    /// away and gets it back must go on from its old entry, or other replicas would ignore its next updates.
+    /// The state of a counter or a set after the node's own last update. It is kept even if the siblings are dropped:
+    /// a node that hands a key over and later gets it back must continue from its old entry, or other replicas would
+    /// ignore its next updates.
     updated: Option<Arc<Version>>,
-    /// The last known write time of each actor, by which clocks are truncated. Empty if they are
-    /// not.
+    /// The last known write time of each actor, for clock truncation. Empty if truncation is off.
     write_times: Vec<(Actor, Instant)>,
-    /// Whether versions are listed in the indices by time. Most never are, and need no lookup
-    /// there.
+    /// Whether the key is listed in `expiring` or `tombstones`. Most keys never are, which saves lookups there.
     indexed: bool,
 }
 
@@ -43,22 +41,23 @@ pub(crate) struct Storage {
     records: HashTable<Key, Record>,
     /// The same keys in ring order.
     keys: BTreeSet<Key>,
+    /// The number of keys that have a value to read.
     live: u32,
     /// The number of keys that have only tombstones left.
     dead: u32,
     /// Values that expire, by expiry time.
     expiring: BTreeSet<(Instant, Key)>,
-    /// Keys with tombstones, by the time since which they have them.
+    /// Keys with tombstones, by the time of each tombstone.
     tombstones: BTreeSet<(Instant, Key)>,
 }
 
 impl Storage {
-    /// Feeds a hasher with all that is known of a key.
+    /// Feeds the whole record of a key to a hasher.
     pub(crate) fn fingerprint(&self, key: &Key, into: &mut impl Hasher) {
         self.records.get(key).hash(into);
     }
 
-    /// Returns the record of a key, which may be new.
+    /// Returns the record of a key, and creates it if it is missing.
     fn record(&mut self, key: &Key) -> &mut Record {
         self.records.entry(key.clone()).or_insert_with(|| {
             self.keys.insert(key.clone());
@@ -66,15 +65,15 @@ impl Storage {
         })
     }
 
-    /// Names a new write to the key. No name is given twice.
+    /// Assigns a dot to a new write of the key. A dot is never reused.
     pub(crate) fn mint(&mut self, actor: Actor, key: &Key) -> Dot {
         let record = self.record(key);
         record.minted += 1;
         Dot { actor, counter: record.minted }
     }
 
-    /// Names a new write, above the number that a clock has for the actor: a clock may be ahead of
-    /// this record.
+    /// Like [`Storage::mint`], but the dot's counter is also above `known`. That is the actor's entry in a clock,
+    /// which may be ahead of this node's own counter.
     pub(crate) fn mint_above(&mut self, actor: Actor, key: &Key, known: u64) -> Dot {
         let record = self.record(key);
         record.minted = record.minted.max(known) + 1;
@@ -89,7 +88,7 @@ impl Storage {
         state
     }
 
-    /// Records the state that an update by this node has left.
+    /// Records the state of a counter or a set after an update by this node.
     pub(crate) fn note_update(&mut self, key: &Key, version: &Arc<Version>) {
         self.record(key).updated = Some(Arc::clone(version));
     }
@@ -104,11 +103,13 @@ impl Storage {
         self.change(key, |siblings| siblings.expire(wall))
     }
 
-    /// Drops all versions of a key, but not the number of writes that were named.
+    /// Drops all versions of a key, but keeps its dot counter.
     pub(crate) fn forget(&mut self, key: &Key) -> Change {
         self.change(key, |siblings| !std::mem::take(siblings).is_empty())
     }
 
+    /// Applies a change to the versions of a key, and updates the key counts and the indices by time. `change`
+    /// returns whether it changed anything.
     fn change(&mut self, key: &Key, change: impl FnOnce(&mut Siblings) -> bool) -> Change {
         let record = self.records.entry(key.clone()).or_insert_with(|| {
             self.keys.insert(key.clone());
@@ -160,7 +161,7 @@ impl Storage {
         note_write_times.map_or(Instant::ZERO, |(_, written)| *written)
     }
 
-    /// Removes and returns the key whose value has expired earliest by a wall clock, if one has.
+    /// Removes and returns the key with the earliest expiry time, if that time is `wall` or earlier.
     pub(crate) fn pop_expired(&mut self, wall: Instant) -> Option<Key> {
         let (at, _) = self.expiring.first()?;
         if *at > wall {
@@ -179,7 +180,7 @@ impl Storage {
         self.expiring.first().map(|(at, _)| *at)
     }
 
-    /// Removes and returns the key with the oldest tombstone, if that is from `before` or earlier.
+    /// Removes and returns the key with the oldest tombstone, if that tombstone dates from `before` or earlier.
     pub(crate) fn pop_tombstone(&mut self, before: Instant) -> Option<Key> {
         let (since, _) = self.tombstones.first()?;
         if *since > before {
@@ -241,8 +242,7 @@ impl Storage {
     }
 }
 
-/// Returns the time since which a version is a tombstone, and the time at which it expires if it is
-/// not.
+/// Returns the time at which a version became a tombstone, and the time at which it expires. Either may be `None`.
 fn times(version: &Version) -> (Option<Instant>, Option<Instant>) {
     (version.dead_since(), version.expires)
 }

@@ -15,12 +15,12 @@ use crate::{
     Duration, Event, Instant, Key, Message, NodeId, Position, PreferenceList, Range, RequestId,
 };
 
-/// The number of ranges that a node fetches at once.
+/// The maximum number of ranges that a node fetches at once.
 const CONCURRENT_FETCHES_MAX: usize = 4;
-/// The number of request timeouts that a part may take.
+/// A source counts as silent after this many request timeouts without an answer.
 const TIMEOUT_FACTOR: u64 = 4;
-/// The number of times that a source is asked before another is. The first source is the best: the
-/// quorums on the old ring counted on its copy.
+/// The number of tries before the node switches to another source. The first source is preferred, because the quorums
+/// on the old ring relied on its data.
 const TRIES_PER_SOURCE: u32 = 8;
 
 /// A range that a node fetches because it is about to own it, for observers.
@@ -28,7 +28,7 @@ const TRIES_PER_SOURCE: u32 = 8;
 pub struct Fetch {
     /// The range.
     pub range: Range,
-    /// The node that sends it, or `None` while it waits for its turn.
+    /// The node that sends the range, or `None` if the fetch has not started.
     pub source: Option<NodeId>,
     /// The position of the last key that has arrived, or `None` before the first. Keys arrive in
     /// ring order.
@@ -38,9 +38,9 @@ pub struct Fetch {
 /// A range that the node fetches.
 #[derive(Clone, Debug)]
 pub(crate) struct FetchJob {
-    /// The nodes that hold the range, the best first.
+    /// The nodes that hold the range, in order of preference.
     pub(crate) sources: PreferenceList,
-    /// The number of times that a source has fallen silent.
+    /// The number of timeouts so far. Divided by [`TRIES_PER_SOURCE`], it selects the source.
     failed: u32,
     /// The stream, if it has started.
     running: Option<RunningStream>,
@@ -50,25 +50,26 @@ pub(crate) struct FetchJob {
 struct RunningStream {
     stream: RequestId,
     source: NodeId,
-    /// The steps in which the next part was requested: once, and again after each silence. An
-    /// answer to any of them is accepted.
+    /// The step of the first request for the next part. The request is repeated with a higher step after each
+    /// timeout, and an answer to any of these requests is accepted.
     first: u32,
+    /// The step of the latest request.
     step: u32,
     deadline: Instant,
 }
 
-/// A request of another node for a part, which the throttle has not permitted yet.
+/// Another node's request for the next part of a range, which has not been answered yet.
 #[derive(Clone, Debug)]
 pub(crate) struct PartRequest {
     pub(crate) from: NodeId,
     pub(crate) stream: RequestId,
     pub(crate) step: u32,
     pub(crate) range: Range,
-    /// The last key that the node has, or `None` if it has none of the range.
+    /// The last key that the requesting node has received, or `None` if it has received none.
     pub(crate) after: Option<Key>,
 }
 
-/// The ranges that a node fetches, and those that it sends.
+/// A node's streaming state: the ranges that it fetches and the ranges that it sends.
 #[derive(Clone, Debug)]
 pub(crate) struct Streams {
     pub(crate) jobs: SortedMap<Range, FetchJob>,
@@ -82,8 +83,9 @@ pub(crate) struct Streams {
     pub(crate) own_positions: Option<RangeSet>,
     /// The time of the next check of the transition, or `None` if there is no transition.
     pub(crate) next_check: Option<Instant>,
-    /// The time from which a leaving node may be notified again of what has been fetched from it.
+    /// The earliest time at which this node tells a leaving node again which ranges it has fetched.
     pub(crate) next_notice: Instant,
+    /// The time of the latest streaming work, from which the throttle's next token is computed.
     pub(crate) now: Instant,
 }
 
@@ -92,7 +94,7 @@ impl FetchJob {
         Self { sources, failed: 0, running: None }
     }
 
-    /// Notes an answer of the source, which may then fall silent as often as before.
+    /// Records an answer from the current source, which resets that source's count of tries.
     const fn note_answer(&mut self) {
         self.failed -= self.failed % TRIES_PER_SOURCE;
     }
@@ -122,7 +124,7 @@ impl Streams {
         self.jobs.len()
     }
 
-    /// Returns the time at which something is due next.
+    /// Returns the time of the next timeout, throttled send or check of the transition.
     pub(crate) fn next(&self) -> Option<Instant> {
         if self.jobs.is_empty() && !self.throttled {
             return self.next_check;
@@ -134,7 +136,7 @@ impl Streams {
     }
 }
 
-/// Returns the time for which a source may be silent.
+/// Returns how long the node waits for a source's answer.
 pub(crate) fn silence_timeout(request_timeout: Duration) -> Duration {
     Duration::from_us(request_timeout.as_us().saturating_mul(TIMEOUT_FACTOR).max(1_000))
 }
@@ -149,9 +151,9 @@ impl Node {
         })
     }
 
-    /// Repeats requests to sources that have fallen silent, and gives up sources that did so too
-    /// often or are believed to be down: their ranges are fetched from others. If streaming was
-    /// switched off, all streams end here, and begin again where they were once it is on.
+    /// Repeats requests that have timed out. If a source has timed out too often or is believed to be down, its range
+    /// is fetched from another source. If streaming is off, all streams stop here, and they resume from their saved
+    /// progress once it is on again.
     pub(crate) fn retry_streams(&mut self, now: Instant) {
         if !self.config.settings.streaming.on {
             return self.streams.jobs.values_mut().for_each(|job| job.running = None);
@@ -279,7 +281,7 @@ impl Node {
         }
         self.send_ready_parts(now);
         if self.streams.requests.iter().any(matches) {
-            // The empty part shows the node that this source is not silent.
+            // An empty part tells the requesting node that this source is still up.
             let wait = Message::StreamPart { stream, step, items: Vec::new(), last: false };
             self.replica.send(from, wait);
         }
@@ -316,10 +318,9 @@ impl Node {
         }
     }
 
-    /// Whether a part may be sent. A node that gains a range by a transition must get all of it, so
-    /// its request waits while this node is still fetching the range. A request of a node that
-    /// should hold the range already never waits, or two nodes that both lack it would wait for
-    /// each other.
+    /// Whether a requested part may be sent now. A node that gains a range in a transition must get all of it, so its
+    /// request waits while this node is still fetching that range. A request from a node that is already a replica of
+    /// the range never waits, because two replicas that both lack the range would wait for each other.
     fn is_ready(&self, request: &PartRequest) -> bool {
         let (range, n) = (request.range, self.config.quorum.n());
         let owned = self.replica.disk.owned.as_ref();

@@ -2,18 +2,18 @@
 
 use crate::{Duration, Instant};
 
-/// One token, in the millionths in which tokens are counted: at one token per second, one millionth
-/// comes each microsecond, and nothing is lost to rounding.
+/// The number of units in one token. Tokens are counted in millionths, so a rate of one token per second adds one
+/// unit per microsecond, and nothing is lost to rounding.
 const TOKEN: u64 = 1_000_000;
 
-/// A second, after which any bucket is full.
+/// The time in which an empty bucket fills completely.
 const SECOND: Duration = Duration::from_secs(1);
 
 /// A token bucket: it fills at a steady rate, holds the tokens of one second, and starts full.
 #[derive(Clone, Debug)]
 pub(crate) struct Throttle {
     per_second: u32,
-    /// Millionths of a token in the bucket at `at`.
+    /// The contents of the bucket at the time `at`, in millionths of a token.
     level: u64,
     at: Instant,
 }
@@ -40,7 +40,7 @@ impl Throttle {
         taken as u32
     }
 
-    /// Returns the earliest time at which a token is available: `now` if one is.
+    /// Returns the earliest time at which a token is available, which is `now` if the bucket has a token.
     pub(crate) fn next(&self, now: Instant) -> Instant {
         let missing = TOKEN.saturating_sub(self.level_at(now));
         now.max(self.at) + Duration::from_us(missing.div_ceil(u64::from(self.per_second)))

@@ -61,7 +61,7 @@ impl fmt::Display for Instant {
 
 /// A length of virtual time, in whole microseconds.
 ///
-/// Text formats have its unit, as `250ms`; binary encodings hold microseconds.
+/// Text formats write it with a unit, such as `250ms`. Binary formats write the microseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Duration(u64);
 
@@ -105,16 +105,16 @@ impl Duration {
     }
 }
 
-/// A node's wall clock: its deviation from virtual time.
+/// A node's wall clock, described by its deviation from virtual time.
 ///
-/// Write times and expiry are read from it; timeouts are not.
+/// Write timestamps and expiry use this clock. Timeouts use virtual time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Clock {
     /// The time by which the clock is ahead, in microseconds; negative if it is behind.
     pub skew_us: i64,
     /// The time that the clock gains, in microseconds per second; negative if it loses.
     pub drift_ppm: i32,
-    /// The time since which it drifts.
+    /// The time at which the drift began.
     pub since: Instant,
 }
 
@@ -209,11 +209,11 @@ impl FromStr for Duration {
     }
 }
 
-/// A duration that has no number of microseconds in 64 bits.
+/// The error for a duration whose microseconds do not fit in 64 bits.
 #[derive(Clone, Copy, Debug)]
 struct TooLong;
 
-/// Parses a number and its unit, or returns `None` if the text is no duration.
+/// Parses a number and its unit, or returns `None` if the text is not a duration.
 fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     let text = text.trim();
     let split = text.find(|c: char| !c.is_ascii_digit() && c != '.')?;
@@ -225,7 +225,7 @@ fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     }
     // Six decimals at most, so that the fraction is exact in integers before the unit scales it.
     let millionths: u64 = format!("{fraction:0<6}").parse().ok()?;
-    // Only digits are left, so that a number that can't be parsed is too long.
+    // Only digits are left, so parsing can fail only if the number is too large.
     let us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*length));
     let us = us.zip(millionths.checked_mul(*length));
     let us = us.and_then(|(us, rest)| us.checked_add(rest / 1_000_000));
@@ -252,7 +252,7 @@ impl<'de> Deserialize<'de> for Duration {
     }
 }
 
-/// Reads a duration with its unit.
+/// A serde visitor that reads a duration with its unit.
 struct Written;
 
 impl de::Visitor<'_> for Written {

@@ -1,10 +1,9 @@
-//! Wire sizes: the store's own count of the bytes that reads, writes and anti-entropy send, and of what it holds.
+//! Wire sizes: estimates of the bytes that reads, writes and anti-entropy send, and of the bytes that a node stores.
 //!
-//! Nothing is encoded here: messages are passed from node to node as they are. A size is that of a
-//! plain encoding, in which a hash, a position on the ring, a request, an instant and a counter
-//! take eight bytes, the number of a tree node and that of a message four, a node and its disk two
-//! each, and a text its own length. The envelope of a message is thirteen bytes: its kind, its
-//! cause and its step.
+//! Messages pass between nodes without being encoded, so the sizes assume a simple encoding. Hashes, ring positions,
+//! request ids, instants and counters take eight bytes. Tree node numbers and steps take four. Node ids and disk
+//! generations take two. Text takes its length. Every message has an envelope of thirteen bytes for its kind, cause
+//! and step.
 
 use crate::crdt::State;
 use crate::merkle::Tree;
@@ -13,15 +12,15 @@ use crate::{Disk, Key, Message, Range};
 
 /// The kind, cause and step of a message.
 const ENVELOPE: u64 = 1 + 8 + 4;
-/// Both ends of a part of the ring.
+/// The start and end of a range.
 const RANGE: u64 = 16;
 /// A tree node with its hash.
 const HASH: u64 = 4 + 8;
 /// The digest of a key's versions.
 const DIGEST: u64 = 8;
-/// The name of a write: node, disk and counter.
+/// A dot: node, disk generation and counter.
 const DOT: u64 = 2 + 2 + 8;
-/// An entry of a counter: node, disk and two totals.
+/// An entry of a counter: node, disk generation and two totals.
 const COUNT: u64 = 2 + 2 + 8 + 8;
 /// A version's write time and expiry time.
 const TIMES: u64 = 8 + 8;
@@ -125,10 +124,12 @@ fn key_size(key: &Key) -> u64 {
     text_size(key.name())
 }
 
+/// Returns the size of a key with the digest of its versions.
 fn listed_size(key: &Key) -> u64 {
     key_size(key) + DIGEST
 }
 
+/// Returns the size of a key with all its versions.
 fn item_size(key: &Key, siblings: &Siblings) -> u64 {
     key_size(key) + versions_size(siblings)
 }
@@ -137,8 +138,8 @@ fn versions_size(siblings: &Siblings) -> u64 {
     siblings.iter().map(|version| version_size(version)).sum()
 }
 
-/// Returns the size of a version: its name, what its writer had seen, its rank, its times, its
-/// value, and the entries of a counter or the dots of a set.
+/// Returns the size of a version: its dot, causal past, rank, timestamps and value, and the entries of a counter or
+/// the dots of a set.
 fn version_size(version: &Version) -> u64 {
     let seen = version.past.vector().iter().count() + version.past.beyond().len();
     let value = version.value.as_ref().map_or(0, |value| text_size(value.as_str()));

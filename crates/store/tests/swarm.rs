@@ -68,8 +68,8 @@ fn settings(rng: &mut Rng) -> Settings {
     settings
 }
 
-/// Returns settings that give up promises: expiry, short graces and windows, truncated clocks, low
-/// limits.
+/// Returns settings that weaken the store's guarantees: expiry, short grace periods and hint windows, truncated
+/// clocks and low limits.
 fn harsh_settings(rng: &mut Rng) -> Settings {
     let mut settings = settings(rng);
     settings.deletes.grace = rng.once_in(2).then_some(Duration::from_secs(3));
@@ -323,13 +323,13 @@ impl Swarm {
 
 /// Whether a set holds a version or one that has replaced it.
 fn keeps(held: &Siblings, version: &Version, order: Order) -> bool {
-    // At equal time stamps a delete wins.
+    // At equal timestamps a delete wins.
     let is_delete = |it: &Version| it.is_tombstone() && it.expires.is_none();
     let place = |it: &Version| (it.rank, it.written, is_delete(it), it.dot);
     match order {
         Order::Dotted => held.context().contains(version.dot),
         Order::LastWriteWins => held.iter().any(|it| place(it) >= place(version)),
-        // Plain vectors promise only that their clock contains the write.
+        // Plain vectors guarantee only that their clock contains the write.
         Order::Plain => held.clock().contains(version.dot),
     }
 }

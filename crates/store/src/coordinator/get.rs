@@ -22,8 +22,7 @@ pub(crate) enum ReadAnswer {
 }
 
 impl Node {
-    /// Begins a get: asks the key's replicas. If the node is a replica itself, it reads its own
-    /// copy without a message.
+    /// Begins a get by asking the key's replicas. If this node is a replica, it reads its own disk without a message.
     pub(crate) fn begin_get(
         &mut self,
         now: Instant,
@@ -55,8 +54,8 @@ impl Node {
         self.keep(Box::new(operation));
     }
 
-    /// Returns the replicas that a get asks first, and those that it may ask later. Replicas whose
-    /// answers do not count are not asked.
+    /// Returns the replicas that a get asks first, and the spare replicas that it may ask later. Replicas whose
+    /// answers would not count are left out.
     fn read_targets(&self, key: &Key, needed: &Needed) -> (PreferenceList, PreferenceList) {
         let n = self.config.quorum.n();
         let ring = self.cluster_view.ring();
@@ -71,8 +70,8 @@ impl Node {
         if rules.ask == Ask::All || candidates.len() <= usize::from(needed.total()) {
             return (candidates, PreferenceList::new());
         }
-        // The sort is stable and keeps ring order within each class: the node itself, nodes that
-        // are believed to be up, the others.
+        // Prefer this node, then the nodes that are believed to be up. The sort is stable, so each group stays in
+        // ring order.
         ringside_sorted::sort_few_by_key(&mut candidates, |&node| {
             (node != self.replica.id, !self.cluster_view.believes_up(node))
         });
@@ -80,7 +79,7 @@ impl Node {
         candidates.into_iter().partition(|node| open.take(*node))
     }
 
-    /// Asks one replica for its versions or for their digest. The node reads its own copy at once.
+    /// Asks one replica for its versions or for their digest. If the replica is this node, it answers at once.
     pub(super) fn read_replica(
         &mut self,
         now: Instant,
@@ -97,13 +96,13 @@ impl Node {
         }
     }
 
-    /// Asks one more replica, for a read that has waited longer than most.
+    /// Asks one more replica if a read is taking unusually long (a speculative retry).
     pub(super) fn speculate(&mut self, now: Instant, operation: &mut Coordination) {
         let Coordination { request, tally, spare, speculative, began, .. } = operation;
         if tally.state() != QuorumState::Pending || spare.is_empty() {
             return;
         }
-        // In the data centres that have answered, one more answer would change nothing.
+        // Skip data centres that have already given enough answers.
         let counts = |node: &NodeId| tally.would_count(*node);
         let up = |node: &NodeId| counts(node) && self.cluster_view.believes_up(*node);
         let index = spare.iter().position(up).or_else(|| spare.iter().position(counts));
@@ -129,6 +128,7 @@ impl Node {
         });
     }
 
+    /// Counts an answer to a read, and advances the operation.
     fn count_reader(
         &mut self,
         now: Instant,
@@ -142,7 +142,8 @@ impl Node {
         if operation.is_over || !operation.is_reading() || !operation.tally.answer(from) {
             return replica.emit(Event::Ignored { request, from });
         }
-        // The context of the next put may name these writers, and this node may be no replica of the key.
+        // Record the write times for clock truncation. The next put's context may name these writers, and this node
+        // may not be a replica of the key.
         if let ReadAnswer::Versions(siblings) = &answer
             && replica.settings.versions.truncation.is_some()
         {
@@ -176,7 +177,7 @@ impl Node {
         self.settle(now, operation);
     }
 
-    /// Counts a replica that holds the result of a get which waits for that.
+    /// Counts a replica's acknowledgement of a get's write-back.
     pub(crate) fn count_write_back(&mut self, now: Instant, request: RequestId, from: NodeId) {
         self.carry_on(request, from, |node, operation| node.count_holder(now, operation, from));
     }
@@ -193,8 +194,8 @@ impl Node {
         self.settle(now, operation);
     }
 
-    /// Advances a get that enough replicas have answered: it replies, or first asks for the
-    /// versions behind digests that differ, or first writes its result back.
+    /// Advances a get that enough replicas have answered. If digests differ, it asks those replicas for their
+    /// versions. Otherwise it replies, after a write-back if the settings require one.
     pub(super) fn settle_get(&mut self, now: Instant, operation: &mut Coordination) {
         let (request, order) = (operation.request, self.replica.order);
         let Core::Get(get) = &mut operation.core else { return };
@@ -212,14 +213,14 @@ impl Node {
             return;
         }
         let held = get.holders().map(|holders| holders.state() == QuorumState::Met);
-        // The write-back begins once, when the read has its answers.
+        // Start the write-back only if it has not started yet.
         if held.unwrap_or_else(|| self.write_back(now, operation)) {
             self.reply_to_get(operation);
         }
     }
 
-    /// Writes the result of a get back, if the get must not reply before enough replicas hold it.
-    /// Returns whether enough replicas hold it already.
+    /// Starts to write a get's result back, if the settings require enough replicas to hold it before the reply.
+    /// Returns whether the get may reply now.
     fn write_back(&mut self, now: Instant, operation: &mut Coordination) -> bool {
         let (order, own, config) = (self.replica.order, self.replica.id, &self.config);
         let settings = &config.settings;
@@ -277,7 +278,7 @@ impl Node {
     }
 }
 
-/// The versions that a replica lacks.
+/// A read repair: the versions of a key that the replica `to` lacks.
 struct Repair {
     request: RequestId,
     key: Key,
@@ -285,7 +286,7 @@ struct Repair {
     siblings: Siblings,
 }
 
-/// Sends replicas the versions that a get, which has replied, found them to lack.
+/// Sends read repairs to the stale replicas of a get that has replied.
 pub(super) fn send_repairs(replica: &mut Replica, now: Instant, operation: &mut Coordination) {
     let Coordination { request, key, core: Core::Get(get), .. } = operation else { return };
     for (to, siblings) in get.take_repairs(replica.order) {

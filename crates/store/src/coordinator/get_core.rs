@@ -17,22 +17,22 @@ pub(super) struct GetCore {
     known: SmallVec<[(NodeId, Siblings); 3]>,
     /// Digests that have not been compared with the versions yet.
     digests: SmallVec<[(NodeId, u64); 2]>,
-    /// The first replica that answered.
+    /// The first other node that answered.
     first: Option<NodeId>,
     /// The write-back, if the reply waits until enough replicas hold the result. Boxed, because most
     /// reads have none.
     write_back: Option<Box<WriteBack>>,
 }
 
-/// The result that a read will return, and the replicas that hold it. Versions that arrive in later
-/// answers are repaired but not returned, because not enough replicas may hold them.
+/// The result that a read will return, and the replicas that hold it. Versions from later answers are repaired but
+/// not returned, because too few replicas may hold them.
 #[derive(Clone, Debug, Hash)]
 struct WriteBack {
     siblings: Siblings,
     holders: Tally,
 }
 
-/// The order of the answers does not count, nor does who was first.
+/// The hash ignores the order of the answers, and which replica answered first.
 impl Hash for GetCore {
     fn hash<H: Hasher>(&self, into: &mut H) {
         let Self { merged, known, digests, first: _, write_back } = self;
@@ -65,7 +65,7 @@ impl GetCore {
         self.digests.push((from, digest));
     }
 
-    /// Records the first replica that answered.
+    /// Records that a replica answered, unless another replica answered earlier.
     pub(super) fn note_first(&mut self, from: NodeId) {
         self.first.get_or_insert(from);
     }
@@ -86,9 +86,8 @@ impl GetCore {
         differing
     }
 
-    /// Begins to wait until the replicas that are `needed` hold the merged versions; those that are
-    /// known to hold them count at once. Returns whether that is enough, which it always is if no
-    /// version was found.
+    /// Starts to count the replicas that hold the merged versions. Replicas that are known to hold them count at
+    /// once. Returns whether `needed` is already met, or `true` if the read found no version.
     pub(super) fn begin_write_back(&mut self, needed: Needed, order: Order) -> bool {
         if self.merged.is_empty() {
             return true;
@@ -106,8 +105,8 @@ impl GetCore {
         enough
     }
 
-    /// Returns the repairs that make replicas hold the result: to each that answered the versions
-    /// it lacks, and to each of `more` all versions. They count as delivered from now on.
+    /// Returns the repairs of the write-back: the missing versions for each replica that answered, and all versions
+    /// for each replica in `more`. The same repairs are not returned again.
     pub(super) fn take_write_backs(
         &mut self,
         more: &[NodeId],
@@ -143,8 +142,7 @@ impl GetCore {
         Response::Found { siblings, first: self.first }
     }
 
-    /// Returns the versions that each replica which answered lacks. They count as delivered from
-    /// now on.
+    /// Returns the missing versions for each replica that answered. The same repairs are not returned again.
     pub(super) fn take_repairs(&mut self, order: Order) -> read_repair::Repairs {
         read_repair::take(&self.merged, &mut self.known, order)
     }

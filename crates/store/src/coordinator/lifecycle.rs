@@ -1,4 +1,4 @@
-//! The life cycle that gets and puts share: refusal, opening, settling and deadlines.
+//! The life cycle that gets and puts share: refusing, starting, advancing and timing out.
 
 use super::get::send_repairs;
 use super::{Coordination, Core};
@@ -26,7 +26,7 @@ impl Node {
         self.replica.respond(id, options.forwarder, response);
     }
 
-    /// Begins the deadline of an operation.
+    /// Starts the timeout of a new operation, unless its options postpone the timeout.
     pub(super) fn open(&mut self, now: Instant, operation: &Coordination) {
         let request = operation.request;
         assert!(
@@ -38,7 +38,7 @@ impl Node {
         }
     }
 
-    /// Begins the timeout of a request, once, if its [options](RequestOptions) have postponed it.
+    /// Starts the timeout of a request whose [options](RequestOptions) postponed it. Call this once per request.
     pub fn start_timeout(&mut self, now: Instant, request: RequestId) {
         self.deadlines.push(now + self.config.request_timeout, request);
     }
@@ -48,8 +48,8 @@ impl Node {
         options.quorum.map_or_else(|| self.config.needed(operation, self.replica.id), Needed::Any)
     }
 
-    /// Begins an operation with a read of the replicas `asked`. If they do not suffice, the operation has failed, and none
-    /// of them is to be asked.
+    /// Starts an operation with a read of the replicas in `asked`. If they are too few for the quorum, the operation
+    /// fails at once, and the caller must not send the reads.
     pub(super) fn open_read(
         &mut self,
         now: Instant,
@@ -64,7 +64,7 @@ impl Node {
         }
     }
 
-    /// Emits which replicas an operation asks, how many of them must answer, and at which level.
+    /// Emits the event that lists the replicas asked, the number of answers needed and the consistency level.
     pub(super) fn announce(
         &mut self,
         operation: &Coordination,
@@ -86,7 +86,7 @@ impl Node {
         });
     }
 
-    /// Carries an operation on with an answer from a replica. An answer to one that has ended is ignored.
+    /// Runs `step` on the operation that a replica has answered. If the operation has ended, the answer is ignored.
     pub(super) fn carry_on(
         &mut self,
         request: RequestId,
@@ -100,7 +100,7 @@ impl Node {
         self.keep(operation);
     }
 
-    /// Keeps an operation in progress, unless it has ended.
+    /// Puts an operation back into the table of operations in progress, unless it has ended.
     pub(super) fn keep(&mut self, operation: Box<Coordination>) {
         if operation.is_over {
             self.drop_idle_deadlines();
@@ -135,7 +135,7 @@ impl Node {
         operation.is_over = operation.tally.is_complete();
     }
 
-    /// Ends an operation. If its client has no response yet, it hears the cause.
+    /// Ends an operation. If it has not replied yet, the client gets a failure with this cause.
     fn fail(&mut self, operation: &mut Coordination, cause: UnavailableReason) {
         if let Some(response) = operation.fail(cause) {
             self.replica.reply(operation, response);
@@ -143,7 +143,7 @@ impl Node {
         operation.is_over = true;
     }
 
-    /// Ends the operations whose time is up, and asks one more replica for reads that take long.
+    /// Sends the speculative retries that are due, and ends the operations that have timed out.
     pub(crate) fn handle_deadlines(&mut self, now: Instant) {
         while let Some(request) = self.speculations.pop_due(now) {
             if let Some(mut operation) = self.coordinations.swap_remove(&request) {
@@ -160,7 +160,7 @@ impl Node {
         self.drop_idle_deadlines();
     }
 
-    /// Drops deadlines at the front whose operations have ended.
+    /// Drops the deadlines of finished operations from the front of the queues.
     fn drop_idle_deadlines(&mut self) {
         let coordinations = &self.coordinations;
         self.deadlines.retain_front(|request| coordinations.contains_key(&request));
@@ -169,7 +169,7 @@ impl Node {
 }
 
 impl Replica {
-    /// Responds to a client, and emits the outcome of the vote.
+    /// Responds to a client, and emits whether the quorum was met.
     pub(super) fn reply(&mut self, operation: &Coordination, response: Response) {
         let request = operation.request;
         let tally = operation.deciding_tally();

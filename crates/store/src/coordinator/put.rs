@@ -19,13 +19,13 @@ use crate::{
 struct Targets {
     /// The nodes that are sent the write.
     asked: PreferenceList,
-    /// Replicas that the write can't be sent to, each with the node that keeps a hint for it.
+    /// The fallbacks for the replicas that are believed to be down.
     hints: SmallVec<[StandIn; 2]>,
     /// The acknowledgements that the write needs.
     needed: Needed,
 }
 
-/// A node that keeps a write for a replica.
+/// A fallback: the node `holder` keeps a write as a hint for the replica `target`.
 #[derive(Clone, Copy, Debug)]
 struct StandIn {
     target: NodeId,
@@ -42,8 +42,8 @@ pub(crate) struct WriteRequest {
 }
 
 impl Node {
-    /// Begins a put or delete: names the write and sends it to the replicas. A register's writer
-    /// reads a quorum of them first.
+    /// Begins a put or delete: assigns a dot to the write and sends it to the replicas. In register mode, it reads a
+    /// quorum first.
     pub(crate) fn begin_put(
         &mut self,
         now: Instant,
@@ -56,8 +56,7 @@ impl Node {
         let actor = self.replica.disk.actor;
         let storage = &mut self.replica.disk.storage;
         let dot = if self.replica.order == Order::Plain {
-            // The clock of a set counts for all its siblings, so it may be ahead of the writes that
-            // this node has named.
+            // With plain vectors, all siblings share one clock. That clock may be ahead of this node's own counter.
             let known = storage.get(&key).map_or(0, |held| held.clock().get(actor));
             storage.mint_above(actor, &key, known.max(context.to_vector().get(actor)))
         } else {
@@ -86,22 +85,21 @@ impl Node {
         self.keep(Box::new(operation));
     }
 
-    /// Begins a write that reads nothing first.
+    /// Begins a write that needs no read first.
     pub(super) fn begin_write(&mut self, now: Instant, mut operation: Coordination) {
         self.open(now, &operation);
         self.write(now, &mut operation);
         self.keep(Box::new(operation));
     }
 
-    /// Creates the version of a put, which has read all that it needs, and sends it to the
-    /// replicas.
+    /// Creates the version of a put and sends it to the replicas. In register mode, the put's read must be complete.
     pub(super) fn write(&mut self, now: Instant, operation: &mut Coordination) {
         let Targets { asked, hints, needed } = self.write_targets(now, operation);
         let write = self.make_version(now, operation);
         let hints_count = self.config.settings.quorum.sloppy && self.config.settings.hints.count;
         operation.tally = Tally::new(needed);
         operation.tally.ask(&asked);
-        // A read asks no stand-in from another data centre.
+        // A fallback in another data centre does not count, because reads do not ask it.
         let counts =
             |hint: &StandIn| hints_count && self.config.share_centre(hint.target, hint.holder);
         for hint in hints.iter().filter(|hint| counts(hint)) {
@@ -147,7 +145,7 @@ impl Node {
         self.carry_on(request, from, |node, operation| node.count_writer(now, operation, from));
     }
 
-    /// Counts the coordinator itself.
+    /// Counts the coordinator's own acknowledgement.
     fn count_own_write(&mut self, now: Instant, operation: &mut Coordination) {
         self.count_writer(now, operation, self.replica.id);
     }
@@ -191,16 +189,15 @@ impl Node {
         put.to_write(request, key)
     }
 
-    /// Returns the nodes that a write goes to, and the holders of hints for replicas that it can't
-    /// be sent to.
+    /// Returns the nodes that a write is sent to, and the fallbacks for replicas that are believed to be down.
     fn write_targets(&mut self, now: Instant, operation: &Coordination) -> Targets {
         let Coordination { request, key, .. } = operation;
         let n = self.config.quorum.n();
         let (sloppy, hints) = (self.config.settings.quorum.sloppy, self.config.settings.hints);
         let primaries = self.cluster_view.ring().preference_list(key.position(), n);
-        // While ranges move, a write also goes to the nodes that will hold the key, and to former
-        // holders until all nodes have heard that these hold it no longer. Each of them needs one
-        // more acknowledgement: whichever N of them a read asks, W of these have the write.
+        // While ranges move, a write also goes to the key's future replicas, and to its former replicas until all
+        // nodes have heard of the change. Each extra node raises the quorum by one, so that W replicas have the write
+        // on whichever ring a read uses.
         let others = self.cluster_view.extra_write_targets(key.position(), &primaries, n);
         let mut needed = self.needed(Operation::Put, operation.options);
         others.iter().for_each(|node| needed.add(*node));
@@ -253,7 +250,7 @@ impl Node {
         ring.walk(key.position(), fits, 1).first().copied()
     }
 
-    /// Asks a stand-in to keep a write. Returns whether the coordinator itself keeps it.
+    /// Asks a fallback to keep a write as a hint. Returns `true` if the fallback is this node and has kept the hint.
     fn hint(
         &mut self,
         now: Instant,
@@ -273,7 +270,7 @@ impl Node {
         false
     }
 
-    /// Asks for hints for the replicas that did not acknowledge a write before its deadline.
+    /// Creates hints for the replicas that did not acknowledge a write before its deadline.
     pub(super) fn hint_for_silent(&mut self, now: Instant, operation: &Coordination) {
         let Coordination { request, key, core: Core::Put(put), tally, .. } = operation else {
             return;

@@ -17,12 +17,13 @@ pub(super) struct PutCore {
     value: Option<Value>,
     past: Context,
     ttl: Option<Duration>,
-    /// The versions that a register's writer has found at a quorum; `None` once it writes, and for
-    /// all other writers.
+    /// In register mode, the versions that the put's read has found so far. `None` once the put writes, and in all
+    /// other modes.
     found: Option<Siblings>,
+    /// The new version, once [`PutCore::write`] has created it.
     version: Option<Arc<Version>>,
-    /// The versions that are sent to replicas: the new one, or with plain vectors the coordinator's
-    /// whole set.
+    /// The versions that are sent to replicas: the new version, or with plain vectors all of the coordinator's
+    /// siblings.
     pub(super) siblings: Siblings,
     /// The replicas for which another node keeps the write as a hint.
     pub(super) hinted: SmallVec<[NodeId; 2]>,
@@ -34,12 +35,12 @@ pub(crate) struct Write {
     pub(crate) request: RequestId,
     pub(crate) key: Key,
     pub(crate) dot: Dot,
-    /// The new version, or with plain vectors the coordinator's whole set.
+    /// The new version, or with plain vectors all of the coordinator's siblings.
     pub(crate) siblings: Siblings,
 }
 
 impl PutCore {
-    /// Creates the write named `dot`.
+    /// Creates a put with this dot, or a delete if `value` is `None`.
     pub(super) fn new(
         dot: Dot,
         value: Option<Value>,
@@ -51,7 +52,8 @@ impl PutCore {
         Self { operation, dot, value, past, ttl, found: None, version: None, siblings, hinted }
     }
 
-    /// Creates the write of the state that an update has left. It needs no call of [`PutCore::write`].
+    /// Creates the write that replicates a counter's or set's state after an update. The version already exists, so
+    /// do not call [`PutCore::write`].
     pub(super) fn of_state(operation: Operation, version: Version) -> Self {
         let put = Self::new(version.dot, None, Context::new(), None);
         let version = Arc::new(version);
@@ -63,36 +65,35 @@ impl PutCore {
         }
     }
 
-    /// Makes the writer read a quorum first.
+    /// Makes the put read a quorum before it writes.
     pub(super) fn read_first(&mut self) {
         self.found = Some(Siblings::new());
     }
 
-    /// Whether the writer is still reading.
+    /// Whether the put is still reading.
     pub(super) const fn is_reading(&self) -> bool {
         self.found.is_some()
     }
 
-    /// Adds the versions that a register's writer found at a replica.
+    /// Adds the versions that the put's read found at a replica.
     pub(super) fn add_found(&mut self, siblings: &Siblings, order: Order) {
         if let Some(found) = &mut self.found {
             found.merge(siblings, order);
         }
     }
 
-    /// Removes the actors that have been quiet longest from the clock, until it has no more entries
-    /// than `rule` allows. Returns the removed actors. `written` returns the wall-clock time of an
-    /// actor's last write.
+    /// Truncates the write's clock to the size that `rule` allows, by removing the actors that have not written for
+    /// the longest time. Returns the removed actors. `written` returns the wall-clock time of an actor's last write.
     pub(super) fn truncate(
         &mut self,
         rule: Truncation,
         wall: Instant,
         written: impl Fn(Actor) -> Instant,
     ) -> Vec<Actor> {
-        // The dot always names the writer itself.
+        // The writer itself is never removed, because the dot names it.
         let others = self.past.actors().filter(|&actor| actor != self.dot.actor);
         let mut actors: Vec<Actor> = others.collect();
-        // The sort is stable: actors of one age stay in their order.
+        // The sort is stable, so actors with the same write time stay in order.
         sort_few_by_key(&mut actors, |&actor| written(actor));
         let surplus = (actors.len() + 1).saturating_sub(usize::from(rule.entries));
         actors.truncate(surplus);
@@ -127,7 +128,7 @@ impl PutCore {
         rank
     }
 
-    /// Returns what is sent to the replicas, after [`PutCore::write`].
+    /// Returns the write to send to the replicas. Call it after [`PutCore::write`].
     pub(super) fn to_write(&self, request: RequestId, key: &Key) -> Write {
         Write { request, key: key.clone(), dot: self.dot, siblings: self.siblings.clone() }
     }

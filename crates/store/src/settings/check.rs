@@ -4,7 +4,7 @@ use super::Settings;
 use crate::Duration;
 use crate::failure_detector::Detection;
 
-/// The error of a setting that no node can run with.
+/// The error for a setting that is out of bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SettingsError {
     /// The field, such as `hints.window`.
@@ -13,33 +13,32 @@ pub struct SettingsError {
     pub bound: SettingsBound,
 }
 
-/// The bound of a setting.
+/// The allowed values of a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SettingsBound {
-    /// A millisecond at least, and 1,000 days at most.
+    /// From one millisecond to 1,000 days.
     Period,
-    /// 1,000 days at most.
+    /// At most 1,000 days.
     Time,
-    /// 1 at least.
+    /// At least 1.
     Count,
-    /// 1 at least, or none.
+    /// At least 1, or unset.
     CountOrNone,
-    /// 1 at least, because a clock names its own writer.
+    /// At least 1, because a clock always has an entry for its own writer.
     ClockEntries,
-    /// 0 at least and below 1.
+    /// At least 0 and less than 1.
     Quantile,
-    /// 12 at most.
+    /// At most 12.
     Depth,
-    /// 0.1 at least, and 100 at most.
+    /// From 0.1 to 100.
     Threshold,
 }
 
-/// The deepest Merkle tree: 4,096 buckets per range.
+/// The maximum depth of a Merkle tree, which gives 4,096 buckets per range.
 const DEPTH_MAX: u8 = 12;
-/// The longest time that a setting may hold.
+/// The maximum duration in any setting.
 const DURATION_MAX: Duration = Duration::from_secs(1_000 * 86_400);
-/// The shortest period of a background mechanism. With a shorter one the node would do nothing
-/// else.
+/// The minimum period of a background mechanism. With a shorter period the node would do nothing else.
 const PERIOD_MIN: Duration = Duration::from_ms(1);
 
 impl Settings {

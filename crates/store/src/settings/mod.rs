@@ -22,7 +22,7 @@ pub struct Settings {
     pub versions: Versions,
     /// Quorum rules: whose answers count, and how replicas are asked.
     pub quorum: QuorumRules,
-    /// The reaction of a read to stale replicas.
+    /// How a read repairs stale replicas.
     pub read_repair: ReadRepair,
     /// Hinted handoff.
     pub hints: Hints,
@@ -42,7 +42,7 @@ pub struct Settings {
 pub struct Versions {
     /// Which of two versions replaces the other.
     pub order: Order,
-    /// The rule by which clocks are truncated, or `None` for never.
+    /// The rule for truncating clocks, or `None` to never truncate them.
     pub truncation: Option<Truncation>,
 }
 
@@ -54,12 +54,12 @@ pub enum Order {
     /// seen, and no others.
     #[default]
     Dotted,
-    /// Plain version vectors by coordinating node, one for the whole set of a key's siblings, as in
-    /// early Riak: cheap, and unable to distinguish what a client had seen from what its
-    /// coordinator knew.
+    /// Plain version vectors with an entry per coordinator, as in early Riak. All siblings of a key share one vector.
+    /// This is cheap, but cannot distinguish the writes that a client had seen from the writes that its coordinator
+    /// knew of.
     Plain,
-    /// The version with the latest time of its coordinator's wall clock, as in Cassandra: there is
-    /// always one version, and no trace of the others.
+    /// The version with the latest timestamp from its coordinator's wall clock wins, as in Cassandra. A key always
+    /// has one version, and the other versions leave no trace.
     LastWriteWins,
 }
 
@@ -67,10 +67,9 @@ pub enum Order {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Truncation {
-    /// The number of actors that a clock may name. If there are more, the one that has been quiet
-    /// longest is dropped.
+    /// The maximum number of actors in a clock. Beyond it, the actors with the oldest writes are dropped.
     pub entries: u16,
-    /// The time for which an actor must have been quiet before it is dropped.
+    /// The minimum time since an actor's last write before the actor may be dropped.
     pub age: Duration,
 }
 
@@ -78,12 +77,12 @@ pub struct Truncation {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct QuorumRules {
-    /// Whether the first N nodes that are believed to be up stand in for the key's own N (Dynamo,
-    /// section 4.6). If not, the quorum is strict: only the key's own N count.
+    /// Whether fallbacks replace the key's replicas that are believed to be down (Dynamo, section 4.6). If not, the
+    /// quorum is strict: only the key's own N replicas count.
     pub sloppy: bool,
     /// The replicas that a read asks first.
     pub ask: Ask,
-    /// Whether one replica sends its versions and the others only a digest of theirs.
+    /// Whether only one replica sends its versions, while the other replicas send a digest.
     pub digests: bool,
     /// The quantile of a coordinator's read latencies after which it asks one more replica, or
     /// `None` for never. It has an effect only if a read asks R replicas.
@@ -102,21 +101,22 @@ pub enum Ask {
     /// All N replicas; the first R answers decide.
     #[default]
     All,
-    /// R replicas: the coordinator itself if it is one, and the next in ring order.
+    /// R replicas: the coordinator itself if it is a replica, then the next replicas in ring order.
     Quorum,
 }
 
-/// The reaction of a read to stale replicas.
+/// How a read repairs stale replicas.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReadRepair {
-    /// Nothing.
+    /// Stale replicas are not repaired.
     Off,
-    /// Sends them what they lack after the reply, also from late answers (Dynamo, section 5).
+    /// After the reply, stale replicas are sent their missing versions, including versions from late answers (Dynamo,
+    /// section 5).
     #[default]
     Asynchronous,
-    /// Replies only once the R replicas that decided hold the result (Cassandra): a later read of R
-    /// replicas can't return an older one.
+    /// The read replies only once R replicas hold its result, as in Cassandra. A later read of R replicas then cannot
+    /// return an older result.
     Blocking,
 }
 
@@ -124,14 +124,13 @@ pub enum ReadRepair {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Hints {
-    /// Whether writes are kept for replicas that can't take them, and delivered later.
+    /// Whether writes for unavailable replicas are kept as hints and delivered later.
     pub on: bool,
-    /// The node that keeps them.
+    /// The node that keeps a hint.
     pub holder: Holder,
     /// Whether the acknowledgement of a hint counts towards W.
     pub count: bool,
-    /// The time for which a replica may be away before no more hints are kept for it, and the
-    /// lifetime of a hint.
+    /// The lifetime of a hint. Also, no new hints are kept for a replica that has been down for longer than this.
     pub window: Duration,
     /// The largest number of hints that a node keeps for one replica.
     pub most_per_target: u32,
@@ -162,7 +161,7 @@ pub struct AntiEntropy {
     pub period: Duration,
     /// The number of peers that a node compares with at once.
     pub concurrency: u16,
-    /// The largest number of keys that a node sends for it per second.
+    /// The largest number of keys that a node sends per second for anti-entropy.
     pub keys_per_second: u32,
     /// The depth of the trees: each range has 2^depth buckets, 0 to 12.
     pub depth: u8,
@@ -185,9 +184,9 @@ pub struct Gossip {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Deletes {
-    /// The time for which tombstones are kept (Cassandra's `gc_grace`), or `None` for forever.
+    /// The time for which tombstones are kept (Cassandra's `gc_grace`), or `None` to keep them forever.
     pub grace: Option<Duration>,
-    /// The lifetime of values that are put without one, or `None` for forever.
+    /// The time to live of values whose put specifies none, or `None` if such values never expire.
     pub default_ttl: Option<Duration>,
 }
 
@@ -221,8 +220,7 @@ impl Default for Gossip {
     fn default() -> Self {
         Self {
             on: false,
-            // A fifth of Cassandra's period, because a class has no half minute to wait for a
-            // suspicion.
+            // A fifth of Cassandra's period, so that a class does not have to wait half a minute for a suspicion.
             period: Duration::from_ms(200),
             detection: Detection::PhiAccrual { threshold: 8.0 },
         }

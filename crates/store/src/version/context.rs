@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 
 use super::{Actor, Dot, VersionVector};
 
-/// A causal context: the set of writes that a client has seen, directly or through a later one.
+/// A causal context: the set of writes that a client has seen, directly or through a later write.
 ///
 /// It is a version vector for the part without gaps, and single dots beyond it:
 ///
@@ -18,12 +18,12 @@ use super::{Actor, Dot, VersionVector};
 ///
 /// A vector alone would have to claim C1 and C2 as well, and a put with that context would overwrite
 /// two writes that its client never saw. Almeida, Shoker and Baquero ("Delta state replicated data
-/// types", 2018) compress contexts in this way; [`Context::insert`] folds dots into the vector as
-/// soon as they touch it, so that contexts stay small where replicas keep up.
+/// types", 2018) compress contexts in this way. [`Context::insert`] moves a dot into the vector as soon as there is
+/// no gap before it, so contexts stay small while replicas are up to date.
 #[derive(Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Context {
     vector: VersionVector,
-    /// Dots beyond the vector, sorted; none of them touches it.
+    /// The dots beyond the vector, sorted. There is a gap between the vector and each of them.
     beyond: SmallVec<[Dot; 1]>,
 }
 
@@ -85,8 +85,8 @@ impl Context {
         Self { vector, beyond: SmallVec::new() }
     }
 
-    /// Returns the least vector that contains this context. Where there are gaps it claims more
-    /// than was seen, as a plain vector must.
+    /// Returns the smallest vector that contains this context. If the context has gaps, the vector also covers writes
+    /// that were not seen.
     pub fn to_vector(&self) -> VersionVector {
         let mut vector = self.vector.clone();
         self.beyond.iter().for_each(|dot| vector.raise(dot.actor, dot.counter));
@@ -108,13 +108,13 @@ impl Context {
         self.beyond.retain(|dot| dot.actor != actor);
     }
 
-    /// Moves dots that touch the vector into it.
+    /// Moves the dots that directly follow the vector into the vector.
     fn fold(&mut self) {
         if self.beyond.is_empty() {
             return;
         }
         let vector = &mut self.vector;
-        // Dots are sorted by actor and counter, so one pass folds every run that touches.
+        // Dots are sorted by actor and counter, so one pass moves every consecutive run.
         self.beyond.retain(|dot| {
             if dot.counter == vector.get(dot.actor) + 1 {
                 vector.raise(dot.actor, dot.counter);

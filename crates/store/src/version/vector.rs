@@ -22,7 +22,7 @@ pub struct VersionVector {
     entries: SmallVec<[(Actor, u64); 3]>,
 }
 
-/// The number of entries up to which a scan finds one sooner than a binary search.
+/// The maximum number of entries for which a linear scan is faster than a binary search.
 const SCANNED_MAX: usize = 8;
 
 impl Clone for VersionVector {
@@ -65,10 +65,9 @@ impl VersionVector {
         }
     }
 
-    /// Raises the vector to the least one that descends from both.
+    /// Merges the other vector into this vector, by taking the larger counter for each actor.
     pub fn merge(&mut self, other: &Self) {
-        // Both are sorted, so the entry that is looked for lies ahead, and most often it is the
-        // next one.
+        // Both vectors are sorted, so the search continues from the previous match. Usually the next entry matches.
         let mut place = 0;
         for &(actor, counter) in &other.entries {
             place += self.entries[place..].iter().take_while(|entry| entry.0 < actor).count();

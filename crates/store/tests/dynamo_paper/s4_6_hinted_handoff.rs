@@ -5,7 +5,7 @@ use ringside_store::{Detection, Duration, NodeId};
 use crate::harness::{TestCluster, put, quorum};
 
 /// Creates a cluster on which the key's first primary has crashed and is known to be down. Returns
-/// also the numbers of that primary, of another one that coordinates, and of the stand-in.
+/// also the numbers of that primary, of another primary that coordinates, and of the fallback.
 fn with_one_down() -> (TestCluster, u16, u16, u16) {
     let mut cluster = TestCluster::with(5, quorum(3, 2, 3), |settings| {
         settings.quorum.sloppy = true;
@@ -67,7 +67,7 @@ fn a_hint_is_lost_with_its_holders_disk() {
     );
 }
 
-/// With N = 1 only the stand-in holds the write, and the read asks it.
+/// With N = 1 only the fallback holds the write, and the read asks it.
 #[test]
 fn a_read_finds_what_a_stand_in_keeps() {
     let (mut cluster, down, ..) = with_one_down();

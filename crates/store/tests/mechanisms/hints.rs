@@ -5,7 +5,7 @@ use ringside_store::{Detection, Duration, Event, HintCause, HintRefusal, NodeId}
 
 use crate::harness::{TestCluster, put, quorum};
 
-/// Three replicas and a stand-in. Node 3 has crashed, and is known to be down.
+/// Three replicas and a fallback. Node 3 has crashed, and is known to be down.
 fn with_three_down(set: impl FnOnce(&mut Settings)) -> TestCluster {
     let mut cluster = TestCluster::with(4, quorum(3, 1, 3), |settings| {
         settings.hints.on = true;
@@ -180,7 +180,7 @@ fn hints_are_delivered_no_faster_than_the_limit() {
     assert!(all.iter().all(|key| cluster.held(3, key) == ["v"]));
 }
 
-/// With three nodes and N = 3 there is no stand-in.
+/// With three nodes and N = 3 there is no fallback.
 #[test]
 fn a_sloppy_quorum_without_stand_ins_uses_the_nodes_that_are_up() {
     for (w, works) in [(2, true), (3, false)] {

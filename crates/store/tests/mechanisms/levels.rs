@@ -188,7 +188,7 @@ fn with_one_down(levels: Levels, set: impl FnOnce(&mut Settings)) -> (TestCluste
     (cluster, down)
 }
 
-/// All three of a data centre must acknowledge, so the write needs a stand-in from there.
+/// All three replicas in a data centre must acknowledge, so the write needs a fallback from that data centre.
 #[test]
 fn a_stand_in_is_of_the_same_data_centre() {
     let (mut cluster, down) = with_one_down(levels(Level::LocalOne, Level::All), |_| {});

@@ -11,7 +11,7 @@ use crate::crdt::State;
 use crate::settings::Order;
 use crate::{Instant, Value};
 
-/// The number of versions up to which it is quicker to compare each of them with a whole set.
+/// Up to this many versions, comparing each version with the whole other set is faster than a bulk merge.
 const FEW: usize = 4;
 
 /// The versions of a key that no other known version replaces.
@@ -27,7 +27,7 @@ pub struct Siblings {
 
 impl Clone for Siblings {
     fn clone(&self) -> Self {
-        // Nearly all sets have one version, which takes no loop.
+        // Nearly all sets have one version, which can be cloned without a loop.
         match &self.versions[..] {
             [] => Self::new(),
             [version] => Self::of(Arc::clone(version)),
@@ -47,8 +47,8 @@ impl Siblings {
         Self { versions: SmallVec::from_buf([version]) }
     }
 
-    /// Adds all versions of the other set that are neither held nor replaced already, and drops
-    /// those that they replace. Returns whether anything changed.
+    /// Adds the other set's versions, except those that this set already has or replaces. Drops the versions that the
+    /// added versions replace. Returns whether anything changed.
     ///
     /// The time grows with the size of the two sets and of their clocks, not with the number of pairs.
     pub fn merge(&mut self, other: &Self, order: Order) -> bool {
@@ -85,8 +85,8 @@ impl Siblings {
         }
     }
 
-    /// Returns the versions of this set that a replica which holds `held` lacks. Empty if `held`
-    /// covers this set.
+    /// Returns the versions of this set that are missing from `held` and not replaced there. The result is empty if
+    /// `held` covers this set.
     #[must_use]
     pub fn lacking(&self, held: &Self, order: Order) -> Self {
         if order != Order::Dotted || self.with_state().is_some() {
@@ -113,8 +113,7 @@ impl Siblings {
         context
     }
 
-    /// Returns the set's clock as a plain vector: the writes that any of its versions has seen, and
-    /// their own.
+    /// Returns the set's clock as a plain vector, which covers the set's versions and all writes that they have seen.
     pub fn clock(&self) -> VersionVector {
         let mut clock = VersionVector::new();
         for version in &self.versions {
@@ -124,10 +123,9 @@ impl Siblings {
         clock
     }
 
-    /// Adds a write in the way of plain vectors, where the set as a whole has one clock. The write
-    /// replaces the set if its writer had seen all of it, and joins it otherwise; in both cases the
-    /// clock of the set is raised by the write. So the versions that the writer had seen of a set
-    /// that has changed since stay beside the write that should have replaced them.
+    /// Adds a write under plain vectors, where all siblings share one clock. If the writer had seen the whole set,
+    /// the write replaces the set. Otherwise it becomes one more sibling, even beside versions that the writer had
+    /// seen. In both cases the set's clock advances to include the write.
     pub fn put_plain(&mut self, version: &Arc<Version>) {
         let mut clock = version.past.to_vector();
         let held = self.clock();
@@ -165,7 +163,7 @@ impl Siblings {
         self.versions.len()
     }
 
-    /// Whether a write is one of the versions.
+    /// Whether the set has the version with this dot.
     pub fn contains(&self, dot: Dot) -> bool {
         self.find(dot).is_ok()
     }
@@ -175,13 +173,13 @@ impl Siblings {
         self.versions.is_empty()
     }
 
-    /// Whether there is a value to read, so some version is not a tombstone.
+    /// Whether there is a value to read, that is, whether any version is not a tombstone.
     pub fn is_live(&self) -> bool {
         self.versions.iter().any(|version| !version.is_tombstone())
     }
 
-    /// Returns 64 bits that distinguish this set from others of its key: a hash of the names of its
-    /// versions, and with plain vectors, counters and sets of the clock too. An empty set has digest zero.
+    /// Returns a 64-bit hash that distinguishes this set from other sets of the same key. It covers the dots of the
+    /// versions, and also the clock for plain vectors, counters and sets. An empty set has digest zero.
     pub fn digest(&self, order: Order) -> u64 {
         let mut digest = 0;
         for version in &self.versions {
@@ -195,7 +193,7 @@ impl Siblings {
         digest
     }
 
-    /// Whether a value has expired by a wall clock.
+    /// Whether any value has expired at this wall-clock time.
     pub(crate) fn expires_by(&self, wall: Instant) -> bool {
         self.versions.iter().any(|version| version.expires_by(wall))
     }
@@ -212,13 +210,14 @@ impl Siblings {
         changed
     }
 
-    /// Whether both sets hold the same versions at the same place in memory. Most sets that are
-    /// compared do: replicas that agree hold clones of one version.
+    /// Whether both sets point to the same versions in memory. This is the common case, because replicas that agree
+    /// share one `Arc` for each version.
     fn is_shared_with(&self, other: &Self) -> bool {
         let mut pairs = self.versions.iter().zip(&other.versions);
         self.len() == other.len() && pairs.all(|(one, other)| Arc::ptr_eq(one, other))
     }
 
+    /// Merges the state of a counter or a set. Returns whether anything changed.
     fn merge_state(&mut self, theirs: &Arc<Version>) -> bool {
         *self = Self::of(match self.with_state() {
             Some(ours) if ours.includes(theirs) => return false,
@@ -228,8 +227,8 @@ impl Siblings {
         true
     }
 
-    /// Merges a large set. The versions of one set do not replace each other, so only those that are in just one of the
-    /// two sets are compared.
+    /// Merges a large set under dotted version vectors. The versions within one set are concurrent, so only the
+    /// versions that are in just one of the two sets need to be compared.
     fn merge_dotted(&mut self, other: &Self) -> bool {
         let ours = self.without(other);
         let theirs = other.without(self);
@@ -249,7 +248,7 @@ impl Siblings {
             while let Some(earlier) = new.next_if(|version| version.dot < held.dot) {
                 self.versions.push(earlier);
             }
-            // The same write in two forms: at the sender it has expired.
+            // Both sets have this write, but it may already have expired in the other set.
             let sent = other.find(held.dot).ok().map(|index| &other.versions[index]);
             let expired = sent.filter(|sent| sent.is_tombstone() && !held.is_tombstone());
             changed |= expired.is_some();
@@ -259,7 +258,7 @@ impl Siblings {
         changed
     }
 
-    /// Returns for each version whether one of `others` replaces it. Each of their clocks is read once.
+    /// Returns for each version whether a version in `others` replaces it. Each clock in `others` is read only once.
     fn replaced_by(&self, others: &Self) -> Vec<bool> {
         let mut is_replaced = vec![false; self.len()];
         let mut vector = VersionVector::new();
@@ -280,7 +279,7 @@ impl Siblings {
         self.filtered(|_, version| !other.contains(version.dot))
     }
 
-    /// Returns the versions that `keeps` accepts, which also gets their indices.
+    /// Returns the versions for which `keeps` returns `true`, given the index and the version.
     fn filtered(&self, keeps: impl Fn(usize, &Version) -> bool) -> Self {
         let kept =
             self.versions.iter().enumerate().filter(|(index, version)| keeps(*index, version));
@@ -306,7 +305,7 @@ impl Siblings {
             return true;
         }
         if let Ok(index) = self.find(version.dot) {
-            // The same write in two forms: at the sender it has expired.
+            // Both sets have this write, but it may already have expired in the other set.
             let expired = version.is_tombstone() && !self.versions[index].is_tombstone();
             if expired {
                 self.versions[index] = Arc::clone(version);
@@ -325,7 +324,7 @@ impl Siblings {
         self.has_form(version) || self.versions.iter().any(|held| held.supersedes(version))
     }
 
-    /// Whether the set has the write of a version, and has it expired if the version is.
+    /// Whether the set has this write. If `version` is a tombstone, the set's version must be a tombstone too.
     fn has_form(&self, version: &Version) -> bool {
         let held = self.find(version.dot).ok().map(|index| &self.versions[index]);
         held.is_some_and(|held| held.is_tombstone() || !version.is_tombstone())
@@ -360,13 +359,14 @@ impl Siblings {
         self.versions.iter().max_by_key(|version| last_write_rank(version))
     }
 
+    /// Inserts a version in the order of dots, unless the set already has its dot.
     fn add(&mut self, version: &Arc<Version>) {
         if let Err(index) = self.find(version.dot) {
             self.versions.insert(index, Arc::clone(version));
         }
     }
 
-    /// Sets the clock of the set in all versions.
+    /// Stores the set's shared clock in every version.
     fn stamp(&mut self, clock: &VersionVector) {
         let past = Context::from_vector(clock.clone());
         for version in &mut self.versions {
@@ -381,8 +381,7 @@ impl Siblings {
     }
 }
 
-/// Returns a version's place in the order of last writes, with the expired form of a write after the
-/// write.
+/// Returns the sort key for last-write-wins. The expired form of a write sorts after its live form.
 const fn last_write_rank(version: &Version) -> (LastWriteRank, bool) {
     (version.last_write_rank(), version.is_tombstone())
 }
