@@ -237,6 +237,10 @@ impl Tally {
             return false;
         };
         self.waiting.remove(index);
+        debug_assert!(
+            !self.answered.contains(&from),
+            "a vote must count once, but {from} is counted again: {self:?}"
+        );
         self.answered.push(from);
         true
     }
@@ -245,6 +249,10 @@ impl Tally {
     pub fn recall(&mut self, node: NodeId) {
         if let Some(index) = self.answered.iter().position(|&answered| answered == node) {
             self.answered.remove(index);
+            debug_assert!(
+                !self.waiting.contains(&node),
+                "a vote must count once, but {node} would be awaited twice: {self:?}"
+            );
             self.waiting.push(node);
         }
     }

@@ -266,6 +266,11 @@ impl Node {
     }
 
     fn reply_to_get(&mut self, operation: &mut Coordination) {
+        debug_assert!(
+            !operation.replied,
+            "a get must reply once, but {:?} replies again",
+            operation.request
+        );
         let (request, Some(response)) = (operation.request, operation.reply()) else { return };
         let tally = &operation.tally;
         if let Some(replica) = operation.speculative

@@ -62,6 +62,11 @@ impl GetCore {
 
     /// Adds the digest of a replica's versions.
     pub(super) fn add_digest(&mut self, from: NodeId, digest: u64) {
+        debug_assert!(
+            self.digests.iter().all(|(node, _)| *node != from),
+            "a vote must count once, but {from} has a second digest among {:?}",
+            self.digests
+        );
         self.digests.push((from, digest));
     }
 

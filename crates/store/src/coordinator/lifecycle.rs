@@ -103,6 +103,11 @@ impl Node {
     /// Puts an operation back into the table of operations in progress, unless it has ended.
     pub(super) fn keep(&mut self, operation: Box<Coordination>) {
         if operation.is_over {
+            debug_assert!(
+                operation.has_replied(),
+                "every request must get a response, but {:?} ends without one",
+                operation.request
+            );
             self.drop_idle_deadlines();
         } else {
             self.coordinations.insert(operation.request, operation);
@@ -173,6 +178,10 @@ impl Replica {
     pub(super) fn reply(&mut self, operation: &Coordination, response: Response) {
         let request = operation.request;
         let tally = operation.deciding_tally();
+        debug_assert!(
+            !response.is_ok() || tally.state() == QuorumState::Met,
+            "a success needs a quorum, but {request:?} succeeds with {tally:?}"
+        );
         let have = tally.have();
         let needed = tally.needed();
         let siblings = match &response {

@@ -225,6 +225,11 @@ impl Node {
             }
         }
         targets.asked.extend_from_slice(&others);
+        debug_assert!(
+            are_distinct(&targets.asked),
+            "a write must go to each node once, but {request:?} goes to {:?}",
+            targets.asked
+        );
         targets
     }
 
@@ -294,4 +299,9 @@ impl Node {
             }
         }
     }
+}
+
+/// Whether no node is listed twice.
+fn are_distinct(nodes: &[NodeId]) -> bool {
+    nodes.iter().enumerate().all(|(index, node)| !nodes[..index].contains(node))
 }
