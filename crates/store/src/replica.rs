@@ -47,6 +47,12 @@ impl Replica {
     /// Merges versions into a key and updates the trees. Tombstones whose grace has passed are not
     /// merged: a peer that has not collected them yet would bring them back forever.
     pub(crate) fn merge(&mut self, now: Instant, key: &Key, versions: &Siblings) -> Change {
+        debug_assert_eq!(
+            self.disk.get(key).and_then(|stored| stored.find_reused_dot(versions)),
+            None,
+            "a dot must never be reused, but {} received a different write of {key} with a stored dot",
+            self.id
+        );
         let wall = self.wall(now);
         let expired = versions.expires_by(wall).then(|| {
             let mut expired = versions.clone();

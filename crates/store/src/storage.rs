@@ -26,6 +26,21 @@ struct Record {
     indexed: bool,
 }
 
+impl Record {
+    /// Returns the dot for the counter that was just raised.
+    #[inline]
+    fn newest_dot(&self, actor: Actor, key: &Key) -> Dot {
+        let dot = Dot { actor, counter: self.minted };
+        debug_assert!(
+            actor.may_reuse_dots()
+                || self.siblings.iter().all(|stored| stored.dot.actor != actor || stored.dot < dot),
+            "a dot must never be reused, but the new dot {dot} of {key} is not above the stored clock {}",
+            self.siblings.clock()
+        );
+        dot
+    }
+}
+
 /// The outcome of a change to a key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Change {
@@ -69,7 +84,7 @@ impl Storage {
     pub(crate) fn mint(&mut self, actor: Actor, key: &Key) -> Dot {
         let record = self.record(key);
         record.minted += 1;
-        Dot { actor, counter: record.minted }
+        record.newest_dot(actor, key)
     }
 
     /// Like [`Storage::mint`], but the dot's counter is also above `known`. That is the actor's entry in a clock,
@@ -77,7 +92,7 @@ impl Storage {
     pub(crate) fn mint_above(&mut self, actor: Actor, key: &Key, known: u64) -> Dot {
         let record = self.record(key);
         record.minted = record.minted.max(known) + 1;
-        Dot { actor, counter: record.minted }
+        record.newest_dot(actor, key)
     }
 
     /// Returns the state to which the node applies its next update of a counter or a set.
@@ -90,6 +105,14 @@ impl Storage {
 
     /// Records the state of a counter or a set after an update by this node.
     pub(crate) fn note_update(&mut self, key: &Key, version: &Arc<Version>) {
+        debug_assert!(
+            self.records
+                .get(key)
+                .and_then(|record| record.updated.as_ref())
+                .is_none_or(|previous| previous.dot < version.dot),
+            "a dot must never be reused, but the update {} of {key} is not above this node's previous update",
+            version.dot
+        );
         self.record(key).updated = Some(Arc::clone(version));
     }
 

@@ -105,6 +105,11 @@ impl PutCore {
     /// Creates the version and the set that is sent to replicas, and returns the version's rank.
     /// `held` are the coordinator's own versions of the key.
     pub(super) fn write(&mut self, order: Order, wall: Instant, held: &Siblings) -> u64 {
+        debug_assert!(
+            self.version.is_none(),
+            "a dot must never be reused, but {} is written a second time",
+            self.dot
+        );
         let found = self.found.take();
         let highest = found.iter().flat_map(Siblings::iter).map(|version| version.rank).max();
         let rank = found.as_ref().map_or(0, |_| highest.unwrap_or(0) + 1);
@@ -130,6 +135,12 @@ impl PutCore {
 
     /// Returns the write to send to the replicas. Call it after [`PutCore::write`].
     pub(super) fn to_write(&self, request: RequestId, key: &Key) -> Write {
+        debug_assert!(
+            self.siblings.contains(self.dot),
+            "a write must carry its own version, but {} is missing from {:?}",
+            self.dot,
+            self.siblings
+        );
         Write { request, key: key.clone(), dot: self.dot, siblings: self.siblings.clone() }
     }
 

@@ -26,6 +26,11 @@ impl Actor {
     pub const fn identity(self) -> u64 {
         (self.node.0 as u64) << 16 | self.generation as u64
     }
+
+    /// Whether earlier disks may have had this identity too, because generations stop rising at `u16::MAX`.
+    pub(crate) const fn may_reuse_dots(self) -> bool {
+        self.generation == u16::MAX
+    }
 }
 
 impl Ord for Actor {

@@ -193,6 +193,22 @@ impl Siblings {
         digest
     }
 
+    /// Returns a dot that the two sets use for different writes. There is none unless a dot was reused.
+    ///
+    /// Clocks are not compared, because plain vectors rewrite them. Counters and sets are skipped, because states that
+    /// differ can share their latest dot.
+    pub(crate) fn find_reused_dot(&self, other: &Self) -> Option<Dot> {
+        let is_reused = |theirs: &&Arc<Version>| {
+            let Ok(index) = self.find(theirs.dot) else { return false };
+            let ours = &self.versions[index];
+            let values_agree =
+                ours.is_tombstone() || theirs.is_tombstone() || ours.value == theirs.value;
+            let is_same_write = values_agree && ours.last_write_rank() == theirs.last_write_rank();
+            !is_same_write && ours.state.is_none() && !ours.dot.actor.may_reuse_dots()
+        };
+        other.iter().find(is_reused).map(|version| version.dot)
+    }
+
     /// Whether any value has expired at this wall-clock time.
     pub(crate) fn expires_by(&self, wall: Instant) -> bool {
         self.versions.iter().any(|version| version.expires_by(wall))
