@@ -271,6 +271,15 @@ impl Siblings {
             self.versions.push(expired.cloned().unwrap_or(held));
         }
         self.versions.extend(new);
+        debug_assert!(
+            self.versions.is_sorted_by(|first, second| first.dot < second.dot),
+            "siblings must be sorted by dot, each dot once, but a merge left {self:?}"
+        );
+        debug_assert_eq!(
+            self.find_replaced(&ours, &theirs).or_else(|| self.find_replaced(&theirs, &ours)),
+            None,
+            "siblings must be pairwise concurrent, but a merge kept a version that a sibling replaces"
+        );
         changed
     }
 
@@ -288,6 +297,22 @@ impl Siblings {
             *is_replaced |= vector.contains(version.dot);
         }
         is_replaced
+    }
+
+    /// Returns the dot of a sibling that replaces `version`, or that `version` replaces.
+    fn find_ordered_with(&self, version: &Version) -> Option<Dot> {
+        let is_ordered =
+            |sibling: &&Arc<Version>| sibling.supersedes(version) || version.supersedes(sibling);
+        self.iter().find(is_ordered).map(|sibling| sibling.dot)
+    }
+
+    /// Among the versions that are in this set, returns the dot of a version from `older` that a version from `newer`
+    /// replaces.
+    fn find_replaced(&self, older: &Self, newer: &Self) -> Option<Dot> {
+        let older = older.filtered(|_, version| self.contains(version.dot));
+        let newer = newer.filtered(|_, version| self.contains(version.dot));
+        let index = older.replaced_by(&newer).iter().position(|is_replaced| *is_replaced)?;
+        Some(older.versions[index].dot)
     }
 
     /// Returns the versions whose writes are not in the other set.
@@ -333,6 +358,12 @@ impl Siblings {
         }
         self.versions.retain(|held| !version.supersedes(held));
         self.add(version);
+        debug_assert_eq!(
+            self.find_ordered_with(version),
+            None,
+            "siblings must be pairwise concurrent, but the new version {} replaces or is replaced by a sibling",
+            version.dot
+        );
         true
     }
 
