@@ -190,12 +190,30 @@ impl Node {
         if trees.is_empty() {
             return;
         }
+        debug_assert_eq!(
+            self.find_stale_tree(&trees),
+            None,
+            "a Merkle root must match its keys, but {} sends {peer} a stale root for this range",
+            self.replica.id
+        );
         let ranges = trees.len() as u32;
         let exchange = self.replica.begin_task();
         let deadline = now + silence_timeout(self.config.request_timeout);
         self.exchanges.active.insert(exchange, Exchange { peer, deadline });
         self.replica.emit(Event::ExchangeBegan { exchange, peer, ranges });
         self.replica.send(peer, Message::TreeHashes { exchange, step: 0, trees });
+    }
+
+    /// Checks the stored tree of one of these ranges against its keys, and returns the range if the tree is stale.
+    /// Rebuilding every tree would be slow, so the task counter picks a different range from exchange to exchange.
+    fn find_stale_tree(&self, trees: &Trees) -> Option<Range> {
+        let replica = &self.replica;
+        let forest = replica.forest.as_ref()?;
+        let (range, _) = trees[replica.disk.tasks as usize % trees.len()];
+        let tree = forest.tree(range)?;
+        let is_current =
+            merkle_forest::matches_keys(tree, forest.depth(), &replica.disk.storage, replica.order);
+        (!is_current).then_some(range)
     }
 
     /// Ends an exchange that the node began, if it is still in progress.

@@ -10,6 +10,9 @@ use crate::storage::Storage;
 use crate::version::Siblings;
 use crate::{Disk, Key, Position, Range};
 
+/// The maximum number of keys that [`matches_keys`] reads, so that debug builds stay fast with large stores.
+const MAX_CHECKED_KEYS: usize = 1_000;
+
 /// The Merkle trees of a node, each over the keys of one range, updated on every write.
 #[derive(Clone, Debug)]
 pub(crate) struct MerkleForest {
@@ -81,6 +84,12 @@ pub(crate) fn build_tree(range: Range, depth: u8, storage: &Storage, order: Orde
     let hash =
         |(key, siblings): (&Key, &Siblings)| (key.position(), entry(key, siblings.digest(order)));
     Tree::build(range, depth, keys.map(hash))
+}
+
+/// Whether a tree has the root that its range's stored keys give. A range with many keys passes unchecked.
+pub(crate) fn matches_keys(tree: &Tree, depth: u8, storage: &Storage, order: Order) -> bool {
+    let is_large = storage.range_after(tree.range(), None).nth(MAX_CHECKED_KEYS).is_some();
+    is_large || tree.root() == build_tree(tree.range(), depth, storage, order).root()
 }
 
 /// Returns the hash of a key's entry in its bucket, or zero for a key that is not held.

@@ -79,6 +79,10 @@ impl Replica {
                 let before = digest(&self.disk);
                 let changed = change(&mut self.disk);
                 let after = digest(&self.disk);
+                debug_assert!(
+                    changed.changed || before == after,
+                    "a change must be reported, but the digest of {key} silently went from {before:x} to {after:x}"
+                );
                 if before != after {
                     forest.change(key, before, after);
                 }
