@@ -53,6 +53,17 @@ impl Handoffs {
     pub(crate) const fn next(&self) -> Option<Instant> {
         self.next
     }
+
+    /// Asserts, in debug builds, that each key in flight has exactly one pending handoff. A key that stayed in flight
+    /// without one would never be sent again.
+    #[inline]
+    fn debug_assert_consistent(&self) {
+        debug_assert_eq!(
+            self.pending.len(),
+            self.in_flight.len(),
+            "handoffs must be accounted for, but the numbers of pending handoffs and keys in flight differ"
+        );
+    }
 }
 
 impl Node {
@@ -99,6 +110,7 @@ impl Node {
             }
             waits
         });
+        self.handoffs.debug_assert_consistent();
         if self.config.settings.hints.on && !self.config.holds_hints {
             self.deliver_hints(now);
         }
@@ -165,6 +177,11 @@ impl Node {
                 self.replica.merge(now, &key, &hint.siblings);
             }
         }
+        debug_assert_eq!(
+            self.replica.disk.hints.of(target).count(),
+            0,
+            "hints must be accounted for, but some for {target} remain after all were adopted"
+        );
     }
 
     /// Hands over keys that other nodes own now, as fast as the throttle permits. A key is dropped here only after
@@ -216,6 +233,7 @@ impl Node {
         let pending =
             PendingHandoff { target, key: key.clone(), siblings: siblings.clone(), hint, deadline };
         self.handoffs.pending.insert(cause, pending);
+        self.handoffs.debug_assert_consistent();
         self.replica.send(target, Message::HandOff { cause, key, siblings });
     }
 
@@ -238,6 +256,7 @@ impl Node {
         let Some(pending) = self.handoffs.pending.remove(&cause) else { return };
         let PendingHandoff { target, key, siblings, hint, .. } = pending;
         self.handoffs.in_flight.remove(&(target, key.clone()));
+        self.handoffs.debug_assert_consistent();
         assert_eq!(from, target, "only the target acknowledges a handoff");
         let order = self.replica.order;
         if hint {

@@ -6,6 +6,9 @@ use crate::settings::Order;
 use crate::version::Siblings;
 use crate::{Duration, Instant, Key, NodeId};
 
+/// The maximum number of hints whose sizes a debug build adds up again after each change.
+const MAX_RECOUNTED_HINTS: usize = 16;
+
 /// A write that is kept for an unavailable replica.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Hint {
@@ -95,9 +98,32 @@ impl HintStore {
 
     fn note_change(&mut self, key: &Key) {
         self.revision += 1;
+        debug_assert_eq!(
+            self.targets.values().map(BTreeMap::len).sum::<usize>(),
+            self.ages.len(),
+            "hints must be accounted for, but their counts by target and by age differ after a change to {key}"
+        );
+        debug_assert!(
+            self.ages.len() > MAX_RECOUNTED_HINTS || self.recount_bytes() == self.bytes,
+            "hints must be accounted for, but they have {} bytes and {} are recorded after a change to {key}",
+            self.recount_bytes(),
+            self.bytes
+        );
+        debug_assert!(
+            u64::from(self.len()) + self.adopted <= self.kept,
+            "hints must be accounted for, but {} are held and {} adopted of only {} ever stored",
+            self.len(),
+            self.adopted,
+            self.kept
+        );
         if let Some(changes) = &mut self.recorded_changes {
             changes.push(key.clone());
         }
+    }
+
+    /// Adds up the sizes of all hints, to check the running total.
+    fn recount_bytes(&self) -> u64 {
+        self.targets.values().flatten().map(|(key, hint)| size_bytes(key, &hint.siblings)).sum()
     }
 
     /// Removes and returns a hint that becomes the node's own key.
