@@ -240,7 +240,18 @@ impl Node {
     /// Advances the node's own status within the same epoch.
     pub(crate) fn advance_status(&mut self, now: Instant, status: Status) {
         let member = self.replica.id;
-        let Some(own) = self.replica.disk.membership.entry(member) else { return };
+        let Some(own) = self.replica.disk.membership.entry(member) else {
+            debug_assert!(
+                false,
+                "only a member completes a join or leave, but {member} is not one"
+            );
+            return;
+        };
+        debug_assert!(
+            own.status < status,
+            "a status must only advance within an epoch, but {member} goes from {:?} to {status:?}",
+            own.status
+        );
         own.status = status;
         self.replica.emit(Event::MemberChanged { member, status });
         self.change_rings(now, self.config.quorum.n());

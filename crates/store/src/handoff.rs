@@ -193,7 +193,10 @@ impl Node {
             let arcs = self.cluster_view.ring().arcs_of(own, n);
             self.streams.own_positions = Some(RangeSet::of(arcs));
         }
-        let Some(own_positions) = self.own_positions() else { return };
+        let Some(own_positions) = self.own_positions() else {
+            debug_assert!(false, "the positions of {own} were just computed, but are missing");
+            return;
+        };
         let mut misplaced: Vec<(NodeId, Key, Siblings)> = Vec::new();
         // Collect no more keys than the throttle can grant at once. The other keys wait for the next check.
         let most = self.config.settings.streaming.keys_per_second as usize;

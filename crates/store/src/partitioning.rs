@@ -119,6 +119,12 @@ fn owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
             assignment.try_assign(node, partition, spacing);
         }
     }
+    debug_assert_eq!(
+        assignment.left,
+        0,
+        "every partition must have an owner, but some of {partitions} have none among {} nodes",
+        nodes.len()
+    );
     assignment.separate(spacing);
     assignment.owners
 }

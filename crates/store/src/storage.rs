@@ -161,6 +161,13 @@ impl Storage {
                 };
             }
         }
+        debug_assert!(
+            (self.live + self.dead) as usize <= self.keys.len(),
+            "each key must be counted once, but {} are live and {} dead of {} keys",
+            self.live,
+            self.dead,
+            self.keys.len()
+        );
         Change { changed, siblings: record.siblings.len() as u16 }
     }
 

@@ -229,7 +229,13 @@ impl Node {
         let found = self.streams.jobs.iter_mut().find(|(_, job)| matches(job));
         let Some((&range, job)) = found else { return };
         job.note_answer();
-        let Some(running) = &mut job.running else { return };
+        let Some(running) = &mut job.running else {
+            debug_assert!(
+                false,
+                "only a running stream matches a part, but {stream:?} is not running"
+            );
+            return;
+        };
         running.deadline = now + silence_timeout(self.config.request_timeout);
         if items.is_empty() && !last {
             // The source is up, but throttled or not ready.

@@ -198,7 +198,10 @@ impl Node {
     /// versions. Otherwise it replies, after a write-back if the settings require one.
     pub(super) fn settle_get(&mut self, now: Instant, operation: &mut Coordination) {
         let (request, order) = (operation.request, self.replica.order);
-        let Core::Get(get) = &mut operation.core else { return };
+        let Core::Get(get) = &mut operation.core else {
+            debug_assert!(false, "only a get is settled as a get, but {request:?} is a put");
+            return;
+        };
         let differing = get.check_digests(order);
         if !differing.is_empty() {
             differing.iter().for_each(|&node| operation.tally.recall(node));
@@ -226,6 +229,7 @@ impl Node {
         let settings = &config.settings;
         let Coordination { request, key, tally, spare, core: Core::Get(get), .. } = operation
         else {
+            debug_assert!(false, "only a get writes back, but {:?} is a put", operation.request);
             return false;
         };
         let (needed, more) = if settings.quorum.register {
