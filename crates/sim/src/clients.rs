@@ -137,6 +137,11 @@ impl Clients {
 
     /// Sets the deadline of a pending operation. The deadline must not be earlier than any other.
     pub(crate) fn set_deadline(&mut self, id: RequestId, deadline: Instant) {
+        debug_assert!(
+            self.deadlines.back().is_none_or(|(last, _)| *last <= deadline),
+            "deadlines must be added in order, but {deadline} for {id:?} follows {:?}",
+            self.deadlines.back()
+        );
         self.deadlines.push_back((deadline, id));
     }
 

@@ -217,8 +217,7 @@ impl Cluster {
                 self.now = self.now.max(until);
                 return true;
             };
-            self.now = at;
-            self.handle(due);
+            self.handle(at, due);
         }
         false
     }
@@ -235,8 +234,7 @@ impl Cluster {
         let before = self.journal.written();
         for _ in 0..most_events {
             let Some((at, due)) = self.queue.pop_until(until) else { return false };
-            self.now = at;
-            self.handle(due);
+            self.handle(at, due);
             if self.journal.written() > before {
                 return true;
             }
@@ -339,7 +337,14 @@ impl Cluster {
         nodes.chain([client]).min_by_key(|(_, at)| *at)
     }
 
-    fn handle(&mut self, due: Due) {
+    /// Moves the virtual time to an event, and handles the event.
+    fn handle(&mut self, at: Instant, due: Due) {
+        debug_assert!(
+            at >= self.now,
+            "time must never go back, but at {} an event is due at {at}: {due:?}",
+            self.now
+        );
+        self.now = at;
         self.handled += 1;
         match due {
             Due::Message(packet) => self.arrive(packet),

@@ -220,6 +220,10 @@ pub struct Journal {
 impl Journal {
     /// Appends an entry.
     pub(crate) fn write(&mut self, at: Instant, kind: EntryKind) {
+        debug_assert!(
+            self.entries.back().is_none_or(|last| last.at <= at),
+            "time must never go back, but an entry at {at} follows a later entry: {kind:?}"
+        );
         let number = self.written;
         self.written += 1;
         match &kind {
