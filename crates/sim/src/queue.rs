@@ -82,6 +82,7 @@ impl<T> Queue<T> {
         let due = self.sorted.pop_if(|due| due.at <= until.as_us())?;
         self.free.push(due.slot);
         let event = self.slots[due.slot as usize].take();
+        debug_assert!(event.is_some(), "every queued key must have an event, but {due:?} has none");
         event.map(|(_, event)| (Instant::from_us(due.at), event))
     }
 

@@ -270,7 +270,13 @@ impl Cluster {
     /// Starts the workload's next operation.
     pub(super) fn start_next_operation(&mut self) {
         let ordinal = self.arrived;
-        let Some(load) = &mut self.load else { return };
+        let Some(load) = &mut self.load else {
+            debug_assert!(
+                false,
+                "no operation may arrive while the workload is off, but number {ordinal} does"
+            );
+            return;
+        };
         let Arrival { client, kind, key, blind } = load.arrival(ordinal, &self.inserted);
         let (key, ttl) = (load.key(key), load.load().ttl);
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };

@@ -67,6 +67,11 @@ impl<T> Mailbox<T> {
 
     /// Begins the service of a message, and returns the number of its turn.
     pub(super) fn begin(&mut self, message: T, ends: Instant) -> u64 {
+        debug_assert!(
+            self.service.is_none(),
+            "a node must serve one message at a time, but turn {} has not ended",
+            self.turn
+        );
         self.service = Some(InService { message, ends });
         self.turn += 1;
         self.turn

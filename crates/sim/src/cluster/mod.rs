@@ -375,6 +375,10 @@ impl Cluster {
 
     /// Carries out a node's outputs, and schedules its next wake-up.
     fn drain(&mut self, id: NodeId) {
+        debug_assert!(
+            self.hosts[id].node().is_some(),
+            "only a running node has outputs, but {id} is stopped"
+        );
         self.observe_node(id);
         while let Some(output) = self.poll_output(id) {
             match output {

@@ -75,7 +75,10 @@ impl Cluster {
         let (step, every) = (swizzle.steps.pop_front(), swizzle.every);
         if swizzle.steps.is_empty() {
             // The last step heals the last node; no further one is scheduled.
-            let Some(mut swizzle) = self.swizzles.running.remove(&id) else { return };
+            let Some(mut swizzle) = self.swizzles.running.remove(&id) else {
+                debug_assert!(false, "swizzle {id} was just found running, but is missing");
+                return;
+            };
             if let Some(Step::Heal(node)) = step {
                 let links = swizzle.heal(node);
                 self.mend_all(&links);

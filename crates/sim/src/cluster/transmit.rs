@@ -193,6 +193,17 @@ impl Cluster {
 
     /// Hands a message to its receiver, or loses it on its way.
     pub(super) fn arrive(&mut self, packet: Packet) {
+        debug_assert_eq!(
+            packet.due(),
+            self.now,
+            "a message must arrive when it is due, but {:?} does not",
+            packet.envelope
+        );
+        debug_assert!(
+            self.is_link_open(&packet.envelope),
+            "no message may cross a cut or clogged link, but {:?} does",
+            packet.envelope
+        );
         if let Some(why) = packet.lost {
             return self.lose(packet.envelope, why);
         }
@@ -200,6 +211,12 @@ impl Cluster {
             Endpoint::Node(node) => self.receive(node, packet),
             Endpoint::Client(_) => self.deliver(packet),
         }
+    }
+
+    /// Whether the link of a message is neither cut nor clogged.
+    fn is_link_open(&self, message: &Envelope) -> bool {
+        !self.network.is_cut(message.from, message.to)
+            && !self.network.is_clogged(message.from, message.to)
     }
 
     /// Drops a message that its receiver refuses. If the message is a client's request, the client tries the next
@@ -220,6 +237,10 @@ impl Cluster {
     /// Delivers a message, which its receiver handles.
     pub(super) fn deliver(&mut self, packet: Packet) {
         let Packet { envelope, payload, .. } = packet;
+        debug_assert!(
+            !matches!(envelope.to, Endpoint::Node(node) if !self.hosts[node].is_live()),
+            "a stopped or paused node must not handle messages, but {envelope:?} is delivered"
+        );
         self.journal.write(self.now, EntryKind::Delivered { message: envelope });
         let request = envelope.request;
         match (payload, envelope.from, envelope.to) {
