@@ -19,7 +19,7 @@ pub(crate) enum Task {
     Build(BuildOptions),
     /// Run the checks; the last line counts those that passed, failed and were skipped.
     Test(TestOptions),
-    /// Run random clusters under random faults and check that the invariants hold.
+    /// Run random clusters under random faults, and then the property tests, with new seeds.
     Swarm(SwarmOptions),
     /// Run the benchmarks and print the size of the bundle.
     Bench(BenchOptions),
@@ -87,9 +87,9 @@ pub(crate) struct SwarmOptions {
     /// The number of seeds to run.
     #[arg(long, default_value_t = 2_000)]
     pub(crate) seeds: u64,
-    /// The first seed.
-    #[arg(long, value_name = "SEED", default_value_t = 0)]
-    pub(crate) from: u64,
+    /// Start at this seed instead of a new one, and skip the property tests.
+    #[arg(long, value_name = "SEED")]
+    pub(crate) from: Option<u64>,
     /// Write the journal of the first seed to a file, one JSON object per line.
     #[arg(long, value_name = "FILE")]
     pub(crate) journal: Option<String>,

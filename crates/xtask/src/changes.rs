@@ -12,7 +12,7 @@ use crate::project::Project;
 const ALL: [&str; 4] = ["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/"];
 
 /// The store, the cluster and what judges them.
-const CORE: [&str; 7] = [
+const CORE: [&str; 8] = [
     "crates/random/",
     "crates/sorted/",
     "crates/store/",
@@ -20,6 +20,7 @@ const CORE: [&str; 7] = [
     "crates/staleness/",
     "crates/checker/",
     "tests/src/",
+    "tests/swarm-regressions.txt",
 ];
 
 /// Packages that only build and check the others.

@@ -23,7 +23,7 @@ use crate::tools;
 use crate::trunk;
 use crate::wars;
 
-/// The variable from which proptest takes its random seed.
+/// The variable from which proptest takes its random seed. `.cargo/config.toml` gives it a fixed value.
 const PROPERTY_SEED: &str = "PROPTEST_RNG_SEED";
 
 /// The variable with which the viewer's random user makes thousands of visits, and not a few.
@@ -208,8 +208,14 @@ fn check_clippy_wasm(context: &Context) -> Result<()> {
     context.times.compile(clippy, SEE_ABOVE)
 }
 
-/// Runs the native tests, in parallel where cargo-nextest is installed.
 fn check_tests(context: &Context) -> Result<()> {
+    native_tests(context, None, SEE_ABOVE)
+}
+
+/// Runs the native tests, in parallel where cargo-nextest is installed.
+///
+/// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
+pub(crate) fn native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
     let page = &context.packages()?.page()?.name;
     let is_page_alone = context.changes().is_some_and(|it| !it.package_tests());
     let targets: &[&str] = if is_page_alone { &["--bin", page] } else { &["--tests"] };
@@ -224,9 +230,11 @@ fn check_tests(context: &Context) -> Result<()> {
         cargo.arg("--workspace").args(targets)
     };
     context.times.compile(cargo().arg("--no-run"), SEE_ABOVE)?;
-    let seed = property_seed(context).filter(|_| env::var_os(PROPERTY_SEED).is_none());
-    let cargo = seed.iter().fold(cargo(), |cargo, seed| cargo.env(PROPERTY_SEED, seed.to_string()));
-    context.times.test(cargo.env(THOROUGH, "1"), SEE_ABOVE)
+    let mut tests = cargo().env(THOROUGH, "1");
+    if let Some(seed) = seed {
+        tests = tests.env(PROPERTY_SEED, seed.to_string());
+    }
+    context.times.test(tests, advice)
 }
 
 /// Returns the path of `ringside` or of a program of `tests/src/bin`, compiled with the tests.
@@ -245,15 +253,6 @@ pub(crate) fn program(context: &Context, name: &str) -> Result<PathBuf> {
     context.times.compile(cargo, SEE_ABOVE)?;
     let program = context.packages()?.target.join(CHECKED).join(name);
     Ok(program.with_extension(env::consts::EXE_EXTENSION))
-}
-
-/// Computes the random seed of the property tests from the files of the last commit: the same commit always has the
-/// same cases, and the next one has new ones. Returns `None` outside a git repository.
-fn property_seed(context: &Context) -> Option<u64> {
-    let tree = Invocation::new(&context.project, "git")
-        .args(["rev-parse", "--verify", "--quiet", "HEAD^{tree}"])
-        .read("The property tests use a random seed.");
-    u64::from_str_radix(tree.ok()?.get(..16)?, 16).ok()
 }
 
 /// Lists what is shown in English. Only a release needs every text in every language.

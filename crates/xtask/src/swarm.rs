@@ -1,6 +1,9 @@
 //! `cargo xtask swarm`: random clusters under random faults, each from one seed.
 //!
-//! The swarm itself is `tests/src/swarm`, and its program `tests/src/bin/swarm.rs`.
+//! The swarm itself is `tests/src/swarm`, and its program `tests/src/bin/swarm.rs`. This is the only task that draws
+//! new seeds, so that `cargo xtask test` gives the same result on every run.
+
+use std::time::SystemTime;
 
 use anyhow::Result;
 
@@ -13,24 +16,43 @@ use crate::invocation::Invocation;
 const SEEDS_IN_TEST: &str = "2000";
 
 /// The advice if a seed fails.
-const ADVICE: &str = "Each seed that failed is named above, with the command that repeats it.";
+const SWARM_ADVICE: &str =
+    "Each seed that failed is named above, with how to repeat it and where to save it.";
 
-/// Runs the seeds of the options.
+/// The advice if a property test fails with a new seed.
+const PROPERTY_ADVICE: &str = "A property test that fails prints a line that starts with `cc`, and \
+    adds it to the file that it names. Commit that line with the fix, so that every later run \
+    replays the case.";
+
+/// Runs the swarm from the given seed. Without one, runs both the swarm and the property tests from a new seed.
 pub(crate) fn swarm(context: &Context, options: &SwarmOptions) -> Result<()> {
-    let (seeds, from) = (options.seeds.to_string(), options.from.to_string());
-    let mut arguments = vec!["--seeds", &seeds, "--from", &from];
+    let first_seed = options.from.unwrap_or_else(new_seed);
+    let mut swarm = program(context)?
+        .args(["--seeds", &options.seeds.to_string()])
+        .args(["--from", &first_seed.to_string()]);
     if let Some(journal) = &options.journal {
-        arguments.extend(["--journal", journal]);
+        swarm = swarm.args(["--journal", journal]);
     }
-    Invocation::cargo(&context.project)
-        .args(["run", "--quiet", "--release", "-p", "ringside-tests", "--bin", "swarm", "--"])
-        .args(arguments)
-        .run(ADVICE)
+    swarm.run(SWARM_ADVICE)?;
+    if options.from.is_none() {
+        checks::native_tests(context, Some(first_seed), PROPERTY_ADVICE)?;
+    }
+    Ok(())
 }
 
-/// Runs the seeds of `cargo xtask test`, with all assertions on.
+/// Runs the seeds of `cargo xtask test`: the saved failures, and a fixed range.
 pub(crate) fn check(context: &Context) -> Result<()> {
-    Invocation::new(&context.project, checks::program(context, "swarm")?)
-        .args(["--seeds", SEEDS_IN_TEST, "--judge-every", "8"])
-        .run(ADVICE)
+    program(context)?
+        .args(["--saved", "--seeds", SEEDS_IN_TEST, "--judge-every", "8"])
+        .run(SWARM_ADVICE)
+}
+
+/// Compiles the swarm's program with debug assertions, which state the invariants of the store and the simulator.
+fn program(context: &Context) -> Result<Invocation> {
+    Ok(Invocation::new(&context.project, checks::program(context, "swarm")?))
+}
+
+/// Returns the wall-clock time in milliseconds. A seed takes longer than that, so later runs start beyond earlier ones.
+fn new_seed() -> u64 {
+    SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64
 }

@@ -28,6 +28,10 @@ mod sweep {
     const SEEDS_FOR_ALL_CASES: u64 = 1_000;
     /// The number of failures after which the sweep stops.
     const FAILURES_MAX: usize = 10;
+    /// The path of the file with the seeds of earlier failures.
+    const SAVED_SEEDS_PATH: &str = "tests/swarm-regressions.txt";
+    /// The content of that file.
+    const SAVED_SEEDS: &str = include_str!("../../swarm-regressions.txt");
 
     /// Runs random clusters under random faults, each from one seed, and checks the invariants and that
     /// each cluster converges in the end.
@@ -42,7 +46,9 @@ mod sweep {
         /// Hold one seed in this many to the laws of the judges.
         #[arg(long, default_value_t = 1)]
         judge_every: u64,
-
+        /// Also replay the seeds in tests/swarm-regressions.txt, with all laws.
+        #[arg(long)]
+        saved: bool,
         /// Write the journal of the first seed to a file, one JSON object per line.
         #[arg(long, value_name = "FILE")]
         journal: Option<PathBuf>,
@@ -76,11 +82,21 @@ mod sweep {
             eprintln!("--journal {}: {error}", path.display());
             return ExitCode::from(2);
         }
+        let saved = if arguments.saved { parse_seeds(SAVED_SEEDS) } else { Vec::new() };
         let start = Instant::now();
         let bar = ProgressBar::new(arguments.seeds).with_style(style());
-        let findings = sweep(&arguments, &bar);
+        let findings = sweep(&arguments, &saved, &bar);
         bar.finish_and_clear();
         print_summary(&arguments, &findings, start.elapsed().as_secs_f64())
+    }
+
+    /// Reads one seed from each line, and skips blank lines and comments.
+    fn parse_seeds(text: &str) -> Vec<u64> {
+        let entries = text.lines().filter_map(|line| line.split('#').next()).map(str::trim);
+        let parse = |entry: &str| {
+            entry.parse().unwrap_or_else(|_| panic!("{SAVED_SEEDS_PATH}: {entry} is not a seed"))
+        };
+        entries.filter(|entry| !entry.is_empty()).map(parse).collect()
     }
 
     /// Writes the journal of one seed to a file. The seed's result is ignored here, because the sweep reports it.
@@ -102,10 +118,14 @@ mod sweep {
         style.unwrap_or_else(|_| ProgressStyle::default_bar())
     }
 
-    /// Runs the seeds, each once, on as many threads as there are cores.
-    fn sweep(arguments: &Arguments, bar: &ProgressBar) -> Findings {
+    /// Replays the saved seeds, and then runs the range of seeds on as many threads as there are cores.
+    fn sweep(arguments: &Arguments, saved: &[u64], bar: &ProgressBar) -> Findings {
         let next = AtomicU64::new(0);
         let findings = Mutex::new(Findings::default());
+        for &seed in saved {
+            SEED.set(seed);
+            add_report(&findings, seed, &swarm::run(seed, true, &mut |_| {}), bar);
+        }
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
         std::thread::scope(|scope| {
             for _ in 0..threads {
@@ -175,8 +195,21 @@ mod sweep {
         ExitCode::FAILURE
     }
 
-    /// Returns the command that runs a seed again.
+    /// Returns the instructions for running a seed again and for saving it.
     fn repeat(seed: u64) -> String {
-        format!("repeat it with: cargo xtask swarm --seeds 1 --from {seed}")
+        format!(
+            "repeat it with: cargo xtask swarm --seeds 1 --from {seed}\n  \
+             save it by adding the line `{seed}` to {SAVED_SEEDS_PATH}"
+        )
+    }
+
+    #[cfg(test)]
+    mod tests {
+        use super::parse_seeds;
+
+        #[test]
+        fn saved_seeds_are_read_without_their_comments() {
+            assert_eq!(parse_seeds("# Seeds\n\n17 # a hint is lost\n4\n"), [17, 4]);
+        }
     }
 }

@@ -141,7 +141,7 @@ fn naive_values(data_type: DataType, updates: &BTreeSet<usize>, log: &[Logged]) 
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, rng_seed: prop::test_runner::RngSeed::Fixed(39), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
     fn merge_is_commutative_associative_and_idempotent(

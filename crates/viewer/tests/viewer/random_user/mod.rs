@@ -29,7 +29,7 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
 /// `cargo xtask test` runs optimised code, and sets `RINGSIDE_THOROUGH` for a thousand visits of each test.
 fn config() -> ProptestConfig {
     let cases = if std::env::var_os("RINGSIDE_THOROUGH").is_some() { 1_000 } else { VISITS };
-    ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() }
+    ProptestConfig::with_cases(cases)
 }
 
 fn actions() -> impl Strategy<Value = Vec<Action>> {
