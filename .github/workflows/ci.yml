@@ -6,7 +6,7 @@ on:
     branches: ['**']
     tags: ['v*']
   pull_request:
-  # Advisories about dependencies appear without a push.
+  # Each week, the swarm tries new seeds, and the dependencies are checked for new advisories.
   schedule:
     - cron: '0 5 * * 1'
 
@@ -23,10 +23,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # rustup reads the version, the components and the target from rust-toolchain.toml.
       - run: rustup toolchain install
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cargo/registry/index
@@ -44,20 +44,38 @@ jobs:
       group: checks-${{ github.ref }}
       cancel-in-progress: true
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install
+      - uses: actions/cache@v5
+        with:
+          path: |
+            ~/.cargo/registry/index
+            ~/.cargo/registry/cache
+            .tools
+            target
+          key: checks-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
+          restore-keys: checks-
       - run: .ci/run
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: browser-results
           path: tests/results
           if-no-files-found: ignore
 
+  swarm:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install
+      - run: cargo xtask swarm --seeds 10000
+
   dependencies:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: EmbarkStudios/cargo-deny-action@v2
 
   site:
@@ -75,20 +93,21 @@ jobs:
     # Only the newest push waits, but a deployment in progress is not cancelled.
     concurrency: pages
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install
-      - run: cargo xtask build
+      # This builds dist/, and opens it in a browser.
+      - run: cargo xtask test --only smoke
       - id: pages
-        uses: actions/configure-pages@v5
-      # Most chats fetch a preview only by its whole address.
+        uses: actions/configure-pages@v6
+      # Most chats fetch a preview only by its full URL.
       - run: sed -i "s|content=\"preview.png\"|content=\"$SITE/preview.png\"|" dist/index.html
         env:
           SITE: ${{ steps.pages.outputs.base_url }}
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: dist
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
 
   programs:
     needs: gate
@@ -96,18 +115,25 @@ jobs:
     strategy:
       matrix:
         include:
-          # Not the latest Ubuntu, because a program needs the C library of its system or a newer one.
-          - { system: ubuntu-22.04, name: linux-x86_64, program: ringside }
+          - { system: ubuntu-latest, name: linux-x86_64, program: ringside }
           - { system: macos-latest, name: macos-aarch64, program: ringside }
           - { system: windows-latest, name: windows-x86_64, program: ringside.exe }
     runs-on: ${{ matrix.system }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install
-      - run: cargo build --release --locked -p ringside-cli
+      - if: runner.os != 'Linux'
+        run: cargo build --release --locked -p ringside-cli
+      # A program needs the C library that it was linked with, or a newer one. AlmaLinux 8 has glibc 2.28.
+      - if: runner.os == 'Linux'
+        run: |
+          docker run --rm -v "$HOME/.cargo:/root/.cargo" -v "$HOME/.rustup:/root/.rustup" -v "$PWD:/src" -w /src almalinux:8 sh -ec '
+            dnf install -y gcc git-core
+            git config --global safe.directory /src
+            /root/.cargo/bin/cargo build --release --locked -p ringside-cli'
       - run: tar -czf ringside-${{ matrix.name }}.tar.gz -C target/release ${{ matrix.program }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.name }}
           path: ringside-*.tar.gz
@@ -119,12 +145,12 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install
       # Only a release needs every text in every language.
       - run: cargo run -p ringside-tests --bin languages -- --complete
       - run: cargo xtask build --single-file
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           path: programs
           merge-multiple: true

@@ -49,7 +49,7 @@ struct Check {
 
 /// All checks, in order. A check needs only earlier ones.
 #[rustfmt::skip]
-const CHECKS: [Check; 19] = [
+const CHECKS: [Check; 20] = [
     Check { name: "tidy", what: "the house rules", needs: &[], programs: &[], broken_by: |_| true, run: check_tidy },
     Check { name: "format", what: "rustfmt", needs: &[], programs: &[], broken_by: Changes::rust, run: check_format },
     Check { name: "clippy", what: "lints, natively", needs: &[], programs: &[], broken_by: Changes::packages, run: check_clippy },
@@ -65,6 +65,7 @@ const CHECKS: [Check; 19] = [
     Check { name: "site", what: "the page in release", needs: &[], programs: &[], broken_by: Changes::site, run: check_site },
     Check { name: "bundle-size", what: "what a visitor downloads", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: bench::check_weight },
     Check { name: "browser", what: "the page in Chromium, and its digests against native ones", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: check_browser },
+    Check { name: "smoke", what: "only the smoke test of the site in Chromium", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_smoke },
     Check { name: "trunk", what: "the smoke test of the page that trunk builds", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: trunk::check },
     Check { name: "single-file", what: "the smoke test of the page in one file", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_single_file },
     Check { name: "firefox", what: "the smoke test of the page in Firefox", needs: &["site"], programs: &[CHROMIUM, FIREFOX], broken_by: Changes::builder, run: check_firefox },
@@ -72,13 +73,14 @@ const CHECKS: [Check; 19] = [
 ];
 
 /// The checks that run only with `--all`, or by name.
-const LONG: [&str; 10] = [
+const LONG: [&str; 11] = [
     "doctests",
     "prediction-accuracy",
     "languages",
     "rules",
     "docs",
     "wasm",
+    "smoke",
     "trunk",
     "single-file",
     "firefox",
@@ -308,6 +310,11 @@ fn check_browser(context: &Context) -> Result<()> {
     browser::playwright(context, "chromium", |playwright| {
         playwright.args(is_below.then_some("browser/smoke.spec.mjs"))
     })
+}
+
+/// Runs the short test that the workflow requires before it publishes the site.
+fn check_smoke(context: &Context) -> Result<()> {
+    browser::playwright(context, "chromium", |playwright| playwright.arg("engines/"))
 }
 
 fn check_firefox(context: &Context) -> Result<()> {
