@@ -1,5 +1,5 @@
-// What a screen reader finds on the page, as text beside it: `?heard=1`. The left list has the roles, names and descriptions
-// of the elements in their order, and the right one what live regions have said. It shows those who change the page what they change.
+// What a screen reader finds in the app, as text beside it: `?heard=1`. The left list has the roles, names and descriptions
+// of the elements in their order, and the right one what live regions have said. It shows developers the effect of their changes.
 const STYLES = `
   #heard { position: fixed; inset: 0 0 0 auto; z-index: 99; display: grid; grid-template-rows: 2fr 1fr; width: 24rem;
     background: #fff; color: #000; border-left: 2px solid #000; font: 13px/1.35 monospace; }

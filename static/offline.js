@@ -3,7 +3,7 @@
 // BUILD names the build, and FILES lists its files; `cargo xtask build` writes both before this text. The program is in a
 // folder whose name changes with its content, so that a page never mixes the files of two builds.
 
-/** How long the network may take to answer for the page itself, in milliseconds. */
+/** How long the network may take to answer for index.html, in milliseconds. */
 const PATIENCE_MS = 3_000;
 
 /** The beginning of the names of this copy's caches. Another path of the same host may have a copy with caches of its own. */
@@ -23,7 +23,7 @@ addEventListener('activate', (event) => {
   event.waitUntil(caches.keys().then((names) => Promise.all(names.map(forgotten))));
 });
 
-/** Deletes this copy's files from a cache of an earlier version, in which all copies with the same build kept theirs. */
+/** Deletes this copy's files from a cache of an earlier version, which all deployments of one build shared. */
 async function forgetShared(name) {
   const shared = await caches.open(name);
   const files = await shared.keys();

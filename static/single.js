@@ -1,4 +1,4 @@
-// Starts the page from a single file. The program and the other files are texts of this document; each gets an address here.
+// Starts the app from a single file. The program and the other files are texts of this document; each gets a URL here.
 const text = (id) => document.getElementById(id).textContent;
 const address = (content, type) => URL.createObjectURL(new Blob([content], { type }));
 

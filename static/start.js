@@ -1,4 +1,4 @@
-// Starts the page's program, which is in the same folder.
+// Starts the app's program, which is in the same folder.
 import start from './main.js';
 
 /** Keeps the site for visits without a network. It fails where browsers keep nothing, as in a private window. */

@@ -1,4 +1,4 @@
-// Benchmark of the page in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
+// Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
 //   node bench/bench.mjs --ringside PATH [--minutes 60] [--beside SITE] [--only first|frames|views|ten|memory]
 //
@@ -190,7 +190,7 @@ async function tenMinutes(browser, base) {
   };
 }
 
-/** Moves the scrubber to a moment, and returns the milliseconds until the page shows it. */
+/** Moves the scrubber to a moment, and returns the milliseconds until the app shows it. */
 function seekTo(page, us) {
   return page.getByRole('slider', { name: 'Time', exact: true }).evaluate(
     (slider, to) =>

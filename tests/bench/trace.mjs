@@ -1,8 +1,8 @@
-// Analysis of a Chromium trace: the work of the page's main thread.
+// Analysis of a Chromium trace: the work of the app's main thread.
 
 /** Returns the milliseconds of work in each frame: the tasks from one animation frame to the next. */
 export function framesOf(events) {
-  // The process of the page is the only one with animation frames.
+  // The process of the app is the only one with animation frames.
   const fired = events.filter(({ name }) => name === 'FireAnimationFrame');
   const { pid, tid } = fired[Math.floor(fired.length / 2)];
   const own = events.filter((event) => event.pid === pid && event.tid === tid);

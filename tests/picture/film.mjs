@@ -1,8 +1,8 @@
-// The film of the page for the README: `cargo xtask picture` runs this with the file to write.
+// The film of the app for the README: `cargo xtask picture` runs this with the file to write.
 //
 //   node picture/film.mjs FILE
 //
-// A tour of the five animations: the ring with its votes, a conflict, a Merkle diff and the live chart. The page is little
+// A tour of the five animations: the ring with its votes, a conflict, a Merkle diff and the live chart. The app is little
 // wider than the 830 pixels in which a repository shows the film, so that its letters can be read there.
 import { writeFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
@@ -47,7 +47,7 @@ await headless(async (browser, baseURL) => {
     }
     await shoot(STILL_MS);
   };
-  /** Clicks a button or a tab as soon as its part of the page has arrived. */
+  /** Clicks a button or a tab as soon as its part of the app has arrived. */
   const click = async (role, name) => {
     const control = page.getByRole(role, { name }).first();
     await expect.poll(() => page.clock.runFor(20).then(() => control.isVisible())).toBe(true);

@@ -2,7 +2,7 @@
 //
 //   node picture/gallery.mjs FOLDER
 //
-// Each card's story is turned to its step, and the page exports what it shows.
+// Each card's story is turned to its step, and the app exports what it shows.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,4 +1,4 @@
-// Loads the parts of the page. The bundler appends one export for each part.
+// Loads the parts of the app. The bundler appends one export for each part.
 import { initSync } from './main.js';
 
 const loads = new Map();

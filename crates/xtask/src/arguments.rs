@@ -13,7 +13,7 @@ pub(crate) struct Arguments {
 /// The tasks of `cargo xtask`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Task {
-    /// Build the page in release mode and serve it on this machine.
+    /// Build the app in release mode and serve it on this machine.
     Serve(ServeOptions),
     /// Build the static site into dist/.
     Build(BuildOptions),
@@ -23,9 +23,9 @@ pub(crate) enum Task {
     Swarm(SwarmOptions),
     /// Run the benchmarks and print the size of the bundle.
     Bench(BenchOptions),
-    /// Take the README's film, the gallery's pictures and the preview of links from the page.
+    /// Take the README's film, the gallery's pictures and the preview of links from the app.
     Picture,
-    /// Write the notices of the libraries that are a part of the page or of `ringside`.
+    /// Write the notices of the libraries that are a part of the app or of `ringside`.
     Licences,
     /// Check the house rules that a program can check.
     Tidy,
@@ -71,10 +71,10 @@ pub(crate) struct TestOptions {
 
 #[derive(Args, Debug)]
 pub(crate) struct BenchOptions {
-    /// Measure the page in Chromium instead, and write the table into docs/performance.md.
+    /// Measure the app in Chromium instead, and write the table into docs/performance.md.
     #[arg(long)]
     pub(crate) browser: bool,
-    /// The virtual minutes after which the memory of the page is measured.
+    /// The virtual minutes after which the memory of the app is measured.
     #[arg(long, default_value_t = 60, requires = "browser", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) minutes: u32,
     /// The folder of another built site, such as that of an earlier commit. Its views are measured in the same run.

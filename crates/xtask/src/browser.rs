@@ -28,7 +28,7 @@ pub(crate) fn playwright(
         .args(["test".to_owned(), format!("--project={name}")])
         .in_folder(project, "tests")
         .env(CHROMIUM.variable, chromium)
-        // Some tests compare the page with the command line.
+        // Some tests compare the app with the command line.
         .env("RINGSIDE_COMMAND", checks::program(context, "ringside")?);
     context
         .times

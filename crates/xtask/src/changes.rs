@@ -8,10 +8,10 @@ use anyhow::Result;
 use crate::invocation::Invocation;
 use crate::project::Project;
 
-/// Files that everything is built with.
+/// The files that affect every build.
 const ALL: [&str; 4] = ["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/"];
 
-/// The store, the cluster and what judges them.
+/// The store, the simulator, and the crates and tests that check them.
 const CORE: [&str; 8] = [
     "crates/random/",
     "crates/sorted/",
@@ -29,7 +29,7 @@ const HOUSE: [&str; 2] = ["crates/xtask/", "crates/bundler/"];
 /// The translations.
 const LANGUAGES: &str = "static/languages/";
 
-/// What the page consists of beside the libraries, and its tests.
+/// The app's own files, without the libraries, and the app's tests.
 const PAGE: [&str; 8] = [
     "web/",
     "crates/viewer/src/",
@@ -41,7 +41,7 @@ const PAGE: [&str; 8] = [
     "tests/playwright",
 ];
 
-/// What puts the page together, and what other browsers and a single file may take differently.
+/// The files that assemble the site. A change here may affect only one browser, or only the single-file build.
 const BUILDER: [&str; 6] = [
     "index.html",
     "crates/xtask/src/trunk.rs",
@@ -58,8 +58,8 @@ pub(crate) struct Changes {
 }
 
 impl Changes {
-    /// Lists the files that differ from a commit, committed or not. Without a name, it is the last one that the upstream
-    /// branch has too.
+    /// Lists the files that differ from a commit, committed or not. An empty `base` means the last commit that is
+    /// also on the upstream branch.
     ///
     /// # Errors
     ///
@@ -94,17 +94,17 @@ impl Changes {
         self.any(|file| has_extension(file, "rs") || file == "rustfmt.toml")
     }
 
-    /// Whether the store, the cluster or what judges them has changed.
+    /// Whether the store, the simulator or one of their checkers has changed.
     pub(crate) fn core(&self) -> bool {
         self.touch(&CORE)
     }
 
-    /// Whether a package other than the page has changed.
+    /// Whether a package other than the app has changed.
     pub(crate) fn packages(&self) -> bool {
         self.touch(&["crates/", "tests/src/", "tests/tests/", "tests/Cargo.toml"])
     }
 
-    /// Whether something has changed that the tests of the packages other than the page read, documents included.
+    /// Whether a change can break the tests of a package other than the app. Some of these tests read the manual.
     pub(crate) fn package_tests(&self) -> bool {
         self.packages() || self.touch(&["docs/", "README.md", "tests/compatibility/", LANGUAGES])
     }
@@ -131,7 +131,7 @@ impl Changes {
         })
     }
 
-    /// Whether the page itself has changed, and not only what it shows.
+    /// Whether the app itself has changed, and not only a library below it.
     pub(crate) fn page(&self) -> bool {
         self.touch(&PAGE) || self.builder()
     }
@@ -142,7 +142,7 @@ impl Changes {
         self.page() || self.any(|file| file.starts_with("crates/") && !is_apart(file))
     }
 
-    /// Whether something has changed that puts the page together.
+    /// Whether a file that assembles the site has changed.
     pub(crate) fn builder(&self) -> bool {
         let is_script = |file: &str| file.starts_with("static/") && has_extension(file, "js");
         self.touch(&BUILDER) || self.any(is_script)

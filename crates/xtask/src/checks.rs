@@ -42,7 +42,7 @@ struct Check {
     needs: &'static [&'static str],
     /// The programs that it needs beside cargo and node.
     programs: &'static [Program],
-    /// What can break it.
+    /// Returns whether the changes can break the check.
     broken_by: fn(&Changes) -> bool,
     run: fn(&Context) -> Result<()>,
 }
@@ -62,14 +62,14 @@ const CHECKS: [Check; 20] = [
     Check { name: "clippy-wasm", what: "lints, for wasm", needs: &[], programs: &[], broken_by: Changes::code, run: check_clippy_wasm },
     Check { name: "docs", what: "rustdoc", needs: &[], programs: &[], broken_by: Changes::code, run: check_docs },
     Check { name: "wasm", what: "the tests in wasm, under node", needs: &[], programs: &[], broken_by: Changes::packages, run: check_wasm },
-    Check { name: "site", what: "the page in release", needs: &[], programs: &[], broken_by: Changes::site, run: check_site },
+    Check { name: "site", what: "the app in release", needs: &[], programs: &[], broken_by: Changes::site, run: check_site },
     Check { name: "bundle-size", what: "what a visitor downloads", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: bench::check_weight },
-    Check { name: "browser", what: "the page in Chromium, and its digests against native ones", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: check_browser },
+    Check { name: "browser", what: "the app in Chromium, and its digests against native ones", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: check_browser },
     Check { name: "smoke", what: "only the smoke test of the site in Chromium", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_smoke },
-    Check { name: "trunk", what: "the smoke test of the page that trunk builds", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: trunk::check },
-    Check { name: "single-file", what: "the smoke test of the page in one file", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_single_file },
-    Check { name: "firefox", what: "the smoke test of the page in Firefox", needs: &["site"], programs: &[CHROMIUM, FIREFOX], broken_by: Changes::builder, run: check_firefox },
-    Check { name: "webkit", what: "the smoke test of the page in WebKit", needs: &["site"], programs: &[CHROMIUM, WEBKIT], broken_by: Changes::builder, run: check_webkit },
+    Check { name: "trunk", what: "the smoke test of the app that trunk builds", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: trunk::check },
+    Check { name: "single-file", what: "the smoke test of the app in one file", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_single_file },
+    Check { name: "firefox", what: "the smoke test of the app in Firefox", needs: &["site"], programs: &[CHROMIUM, FIREFOX], broken_by: Changes::builder, run: check_firefox },
+    Check { name: "webkit", what: "the smoke test of the app in WebKit", needs: &["site"], programs: &[CHROMIUM, WEBKIT], broken_by: Changes::builder, run: check_webkit },
 ];
 
 /// The checks that run only with `--all`, or by name.
@@ -87,7 +87,7 @@ const LONG: [&str; 11] = [
     "webkit",
 ];
 
-/// Former names of checks, each with the checks that it stands for.
+/// Old names of checks, each with the checks that it selects.
 const ALIASES: [(&str, &[&str]); 3] = [
     ("one-piece", &["trunk", "single-file"]),
     ("wars", &["prediction-accuracy"]),
@@ -96,7 +96,7 @@ const ALIASES: [(&str, &[&str]); 3] = [
 
 /// Runs the selected checks, and returns whether all of them passed.
 ///
-/// A failed check is no error of this function, so that the report's last line is the last line printed.
+/// A failed check is not an error of this function, so that the report's last line is the last line printed.
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
@@ -113,7 +113,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     }
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
     let has_agreed = programs::install_missing(&context.project, &programs)?;
-    // A run that stops early would have started it in vain.
+    // With --fail-fast, the run may stop before it needs the site.
     if !options.fail_fast && checks.iter().any(|it| it.name == "site") {
         context.ahead.replace(Some(Ahead::start(context)?));
     }
@@ -137,7 +137,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     Ok(report.close(&context.times))
 }
 
-/// The checks that some changes can break, with those that they need. What is left out is printed.
+/// Returns the checks that the changes can break, with their prerequisites, and prints the skipped checks.
 fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     let broken = checks.iter().filter(|check| (check.broken_by)(changes));
     let needed: Vec<&str> =
@@ -150,7 +150,7 @@ fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     kept
 }
 
-/// The checks with these names and those that they need, in order. Without a name, it is the default checks or all.
+/// Returns the named checks and their prerequisites, in order. Without names, returns the default checks or all checks.
 fn selected(names: &[String], all: bool) -> Result<Vec<Check>> {
     if names.is_empty() {
         return Ok(CHECKS.into_iter().filter(|check| all || !LONG.contains(&check.name)).collect());
@@ -257,7 +257,7 @@ pub(crate) fn program(context: &Context, name: &str) -> Result<PathBuf> {
     Ok(program.with_extension(env::consts::EXE_EXTENSION))
 }
 
-/// Lists what is shown in English. Only a release needs every text in every language.
+/// Lists the texts that lack a translation. Only a release needs every text in every language.
 fn check_languages(context: &Context) -> Result<()> {
     Invocation::new(&context.project, program(context, "languages")?).run(SEE_ABOVE)
 }
@@ -305,7 +305,7 @@ fn check_site(context: &Context) -> Result<()> {
 }
 
 fn check_browser(context: &Context) -> Result<()> {
-    // What the page shows is tested natively; here it is enough that a change below it still reaches the screen.
+    // The content of the app is tested natively, so the smoke test is enough if only a library has changed.
     let is_below = context.changes().is_some_and(|it| !it.page());
     browser::playwright(context, "chromium", |playwright| {
         playwright.args(is_below.then_some("browser/smoke.spec.mjs"))

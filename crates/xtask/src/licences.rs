@@ -25,10 +25,10 @@ const SHIPPED: [&str; 2] = ["ringside-web", "ringside-cli"];
 const TARGETS: [&str; 4] =
     [WASM, "x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"];
 
-/// The beginnings of the names of files with notices.
+/// The prefixes of file names that contain a notice.
 const NAMES: [&str; 4] = ["LICEN", "COPYING", "COPYRIGHT", "NOTICE"];
 
-/// What the file begins with.
+/// The first lines of the file.
 const HEADER: &str = "\
 Ringside is licensed under MIT or Apache-2.0, at your option. Its page and its program `ringside` contain the
 libraries below, each under the terms after its name. Where a library offers Apache-2.0 beside another
@@ -47,7 +47,7 @@ const HOLDERS: [(&str, &str); 1] = [("yew", "Copyright (c) 2017 Denis Kolodin")]
 /// The words with which the terms of the MIT licence begin, after the copyright lines.
 const GRANT: &str = "Permission is hereby granted";
 
-/// Terms, with the packages that they are for.
+/// The terms of one licence, with the packages that use them.
 struct Section {
     /// The terms without their line breaks.
     words: String,
@@ -173,8 +173,8 @@ fn without_file(package: &Value, packages: &[&Value], mit: &str) -> Result<Strin
     Ok(format!("Copyright (c) {}\n\n{mit}", authors.join(", ")))
 }
 
-/// Joins notices, each with the name of its package, to one text. Equal terms stand once, after the packages and the
-/// copyright lines that they belong to.
+/// Joins notices, each with the name of its package, to one text. Equal terms appear once, after their packages and
+/// copyright lines.
 fn joined(texts: Vec<(String, String)>) -> String {
     let mut sections: Vec<Section> = Vec::new();
     for (name, text) in texts {

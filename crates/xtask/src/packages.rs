@@ -63,7 +63,7 @@ impl Packages {
         Some(Self { all, target: PathBuf::from(metadata["target_directory"].as_str()?) })
     }
 
-    /// The page: the one package that is compiled for the browser only.
+    /// The app: the one package that is compiled for the browser only.
     pub(crate) fn page(&self) -> Result<&Package> {
         self.all
             .iter()
@@ -71,12 +71,12 @@ impl Packages {
             .context("The workspace has no web/ package, so there is no page.")
     }
 
-    /// The arguments that select the packages for native lints: all but the page, which has its own in wasm.
+    /// The arguments that select the packages for native lints: all but the app, which has its own in wasm.
     pub(crate) fn native(&self) -> Result<[&str; 3]> {
         Ok(["--workspace", "--exclude", &self.page()?.name])
     }
 
-    /// The arguments that select the packages for wasm checks: the page and the packages with wasm tests.
+    /// The arguments that select the packages for wasm checks: the app and the packages with wasm tests.
     ///
     /// Always both, because cargo compiles a dependency again for each selection of packages that enables
     /// other features of it.

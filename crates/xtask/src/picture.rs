@@ -12,7 +12,7 @@ use crate::site;
 const SCRIPTS: [(&str, &str); 2] =
     [("picture/film.mjs", "docs/ringside.gif"), ("picture/gallery.mjs", "static")];
 
-/// Builds the page, and takes all pictures of it.
+/// Builds the app, and takes all pictures of it.
 pub(crate) fn picture(context: &Context) -> Result<()> {
     let project = &context.project;
     node::ensure()?;

@@ -15,7 +15,7 @@ use crate::project::Project;
 /// A program, and how it is found.
 #[derive(Debug)]
 pub(crate) struct Program {
-    /// Its name for people.
+    /// The name in messages.
     pub(crate) title: &'static str,
     /// The environment variable with its path.
     pub(crate) variable: &'static str,
@@ -25,14 +25,14 @@ pub(crate) struct Program {
     paths: &'static [&'static str],
     /// The programs without which it does not run.
     companions: &'static [&'static str],
-    /// Debian's packages of all these.
+    /// The Debian packages that provide the program and its companions.
     packages: &'static [&'static str],
     /// Its path in its one package, if that is unpacked below `.tools/` and not installed.
     unpacked: Option<&'static str>,
 }
 
-/// Chrome or Chromium; the one without windows, where there is one, starts and draws sooner. Debian's needs a font, because a
-/// page without one shows no text.
+/// Chrome or Chromium; the headless shell is preferred, because it is faster. On Debian, it shows no text unless
+/// a font is installed.
 pub(crate) const CHROMIUM: Program = Program {
     title: "Chromium",
     variable: "RINGSIDE_CHROMIUM",
@@ -56,7 +56,7 @@ pub(crate) const CHROMIUM: Program = Program {
     unpacked: None,
 };
 
-/// Firefox, which is driven by the `WebDriver` `BiDi` protocol without a program between.
+/// Firefox, which is driven by the `WebDriver` `BiDi` protocol without a separate driver.
 pub(crate) const FIREFOX: Program = Program {
     title: "Firefox",
     variable: "RINGSIDE_FIREFOX",
@@ -78,7 +78,7 @@ pub(crate) const WEBKIT: Program = Program {
     unpacked: None,
 };
 
-/// The test tool of Prometheus. Installed, its package would start a server.
+/// The test tool of Prometheus. It is only unpacked, because installing its package would start a server.
 pub(crate) const PROMTOOL: Program = Program {
     title: "promtool",
     variable: "RINGSIDE_PROMTOOL",
@@ -94,7 +94,7 @@ impl Program {
     ///
     /// # Errors
     ///
-    /// If the variable names no file: that is a mistake, where a missing program is none.
+    /// If the variable is set but names no file. A missing program is not an error.
     pub(crate) fn find(&self, project: &Project) -> Result<Option<PathBuf>> {
         let named = env::var_os(self.variable).filter(|value| !value.is_empty()).map(PathBuf::from);
         if let Some(named) = named.as_ref().filter(|named| !named.is_file()) {
@@ -122,7 +122,7 @@ impl Program {
     ///
     /// # Errors
     ///
-    /// If it is missing then.
+    /// If the program is still missing afterwards.
     pub(crate) fn ensure(&self, project: &Project) -> Result<PathBuf> {
         install_missing(project, &[self])?;
         self.find(project)?.ok_or_else(|| anyhow!(self.missing()))
@@ -144,8 +144,8 @@ impl Program {
     }
 }
 
-/// Installs those programs that are missing, if this is a Debian system on which xtask may. With a terminal, it asks before.
-/// Returns whether the user agreed, or nobody had to.
+/// Installs those programs that are missing, if this is a Debian system on which xtask may. On a terminal, it asks first.
+/// Returns `false` only if the user declined.
 pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Result<bool> {
     let mut missing = Vec::new();
     for program in programs {
@@ -182,7 +182,7 @@ pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Resul
     Ok(true)
 }
 
-/// Whether an answer is a yes; Enter alone is one. At the end of the input, nobody has agreed.
+/// Whether an answer means yes. Enter alone means yes, and the end of the input means no.
 fn agrees(answer: &str) -> bool {
     !answer.is_empty() && matches!(answer.trim().to_lowercase().as_str(), "" | "y" | "yes")
 }

@@ -21,11 +21,11 @@ enum CheckOutcome {
     Failed(String),
     /// It did not run, for this reason; that counts as a failure.
     NotRun(String),
-    /// It needs something that this machine has not; that is neither a pass nor a failure.
+    /// It needs something that this machine lacks; that is neither a pass nor a failure.
     Skipped(String),
 }
 
-/// The error of a check that needs something that this machine has not and cannot install, with the reason.
+/// The error of a check that needs something that this machine lacks and cannot install, with the reason.
 #[derive(Debug)]
 pub(crate) struct Unavailable(pub(crate) String);
 
@@ -43,7 +43,7 @@ struct CheckRow {
     name: &'static str,
     outcome: CheckOutcome,
     took: Duration,
-    /// The part of it that went into compiling.
+    /// The part of that time that was spent compiling.
     compiling: Duration,
 }
 

@@ -24,12 +24,12 @@ const KINDS: [(&str, &str); 5] = [
     ("wasm", "application/wasm"),
 ];
 
-/// Builds the page and serves it until the process is stopped.
+/// Builds the app and serves it until the process is stopped.
 pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
     // First, so that a taken port is reported before the build and not after it.
     ensure_port_is_free(options.port)?;
     let profile = if options.dev { Profile::DEV } else { Profile::SERVED };
-    // dist/ is for the page that others get.
+    // dist/ is reserved for the published site.
     let folder = context.packages()?.target.join("serve");
     if !folder.exists() {
         println!(

@@ -3,8 +3,6 @@
 //! The swarm itself is `tests/src/swarm`, and its program `tests/src/bin/swarm.rs`. This is the only task that draws
 //! new seeds, so that `cargo xtask test` gives the same result on every run.
 
-use std::time::SystemTime;
-
 use anyhow::Result;
 
 use crate::arguments::SwarmOptions;
@@ -54,5 +52,5 @@ fn program(context: &Context) -> Result<Invocation> {
 
 /// Returns the wall-clock time in milliseconds. A seed takes longer than that, so later runs start beyond earlier ones.
 fn new_seed() -> u64 {
-    SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64
+    std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64
 }

@@ -12,7 +12,7 @@ use crate::invocation::Invocation;
 use crate::packages::WASM;
 use crate::project::Project;
 
-/// The program that contains them: built with the dependencies of the one that splits the page.
+/// The program that contains wasm-bindgen's tools. It shares its dependencies with the bundler.
 #[derive(Debug)]
 pub(crate) struct Tools(PathBuf);
 
@@ -22,7 +22,7 @@ impl Tools {
         Invocation::new(project, &self.0).arg("bind")
     }
 
-    /// Copies the program into a folder under the name `wasm-bindgen`, under which it acts as that program.
+    /// Installs the program into a folder under the name `wasm-bindgen`, under which it acts as that program.
     pub(crate) fn copy_as_wasm_bindgen(&self, folder: &Path) -> Result<()> {
         let copy = folder.join("wasm-bindgen").with_extension(EXE_EXTENSION);
         let copied = fs::create_dir_all(folder).and_then(|()| fs::copy(&self.0, &copy));

@@ -12,7 +12,7 @@ use crate::{browser, program};
 /// The version that is installed if there is none on the PATH. Trunk.toml says which versions are accepted.
 const VERSION: &str = "0.21.14";
 
-/// Builds the page as `trunk serve` does, and runs the smoke test on it.
+/// Builds the app as `trunk serve` does, and runs the smoke test on it.
 pub(crate) fn check(context: &Context) -> Result<()> {
     let folder = context.packages()?.target.join("trunk");
     let site = folder.join("site");

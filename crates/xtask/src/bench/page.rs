@@ -18,7 +18,7 @@ const DOCUMENT: &str = "docs/performance.md";
 /// The lines before and after the table.
 const MARKS: [&str; 2] = ["<!-- page: begin -->", "<!-- page: end -->"];
 
-/// Builds the page, measures it, prints the table and writes it into the documentation.
+/// Builds the app, measures it, prints the table and writes it into the documentation.
 ///
 /// The memory is that after a number of virtual minutes. `beside` is another built site, whose views are measured too.
 pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) -> Result<()> {

@@ -33,7 +33,7 @@ const BUDGET: [u64; 2] = [530_000, 1_720_000];
 /// The folder of the languages.
 const LANGUAGES: &str = "languages/";
 
-/// The files that the page does not load: the notices of libraries, and the preview of links.
+/// The files that the app does not load: the notices of libraries, and the preview of links.
 const NEVER_LOADED: [&str; 2] = ["licences.txt", "preview.png"];
 
 /// Builds the site and prints the sizes of its files.

@@ -12,7 +12,7 @@ use crate::project::{self, Project};
 /// The script that starts the program, in the program's folder.
 pub(super) const START: &str = "start.js";
 
-/// The element after which the policy stands.
+/// The element after which the content security policy is inserted.
 const CHARSET: &str = "<meta charset=\"utf-8\" />";
 
 /// The attribute of an element that names something to build or to copy.
@@ -76,8 +76,8 @@ impl Document {
         Ok(Self { text, copied })
     }
 
-    /// Adds a policy, which permits what the site consists of and nothing else. Call it last: it names the styles by their
-    /// content.
+    /// Adds a content security policy that permits only the site's own files. Call this last, because the policy
+    /// contains a hash of the styles.
     pub(super) fn secure(&mut self, policy: impl FnOnce(&str) -> String) {
         let policy = policy(between("<style>", "</style>", &self.text).unwrap_or_default());
         let element = format!(
@@ -86,7 +86,7 @@ impl Document {
         self.text = self.text.replacen(CHARSET, &element, 1);
     }
 
-    /// Adds the version, which the page shows.
+    /// Adds the version, which the app shows.
     pub(super) fn name_version(&mut self, version: &str) {
         let element = format!("{CHARSET}\n<meta name=\"version\" content=\"{version}\">");
         self.text = self.text.replacen(CHARSET, &element, 1);
@@ -98,7 +98,7 @@ pub(super) fn between<'a>(begin: &str, end: &str, text: &'a str) -> Option<&'a s
     Some(text.split_once(begin)?.1.split_once(end)?.0)
 }
 
-/// The elements that load and start the program. All of its first files are asked for at once.
+/// The elements that load and start the program. The files of the first screen are requested in parallel.
 fn program(folder: &str) -> String {
     format!(
         r#"<link rel="preload" href="./{folder}/main_bg.wasm" as="fetch" type="application/wasm" crossorigin>
@@ -119,8 +119,8 @@ fn attributes(element: &str) -> BTreeMap<&str, &str> {
     attributes
 }
 
-/// Removes comments, indentation and most line breaks from a stylesheet. Compressed, what a whole minifier would gain
-/// beyond that is nothing.
+/// Removes comments, indentation and most line breaks from a stylesheet. After compression, a full minifier
+/// would gain nothing more.
 fn squeeze(styles: &str) -> String {
     let mut text = String::new();
     for line in without("/*", "*/", styles).lines().map(str::trim).filter(|line| !line.is_empty()) {
@@ -132,7 +132,7 @@ fn squeeze(styles: &str) -> String {
     text
 }
 
-/// Returns the text without what stands between two marks, such as comments.
+/// Removes every span from `begin` to `end`, such as a comment.
 fn without(begin: &str, end: &str, text: &str) -> String {
     let mut parts = text.split(begin);
     let first = parts.next().unwrap_or_default().to_owned();

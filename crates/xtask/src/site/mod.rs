@@ -23,18 +23,18 @@ use crate::tools;
 pub(crate) use ahead::Ahead;
 use document::{Document, START};
 
-/// The package that splits the page, with its program.
+/// The package that splits the app into parts.
 const BUNDLER: &str = "ringside-bundler";
 
-/// The name of the page in one file.
+/// The file name of the single-file build.
 pub(crate) const SINGLE: &str = "ringside.html";
 
-/// The way in which the page is compiled.
+/// The settings with which the app is compiled.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Profile {
     /// The name of cargo's profile.
     name: &'static str,
-    /// Whether the page is split into parts, most of which are loaded when they are first needed.
+    /// Whether the app is split into parts, most of which are loaded when they are first needed.
     is_split: bool,
 }
 
@@ -43,9 +43,9 @@ impl Profile {
     pub(crate) const SHIPPED: Self = Self { name: "page", is_split: true };
     /// Small, but in one piece.
     pub(crate) const WHOLE: Self = Self { name: "page", is_split: false };
-    /// As fast as the shipped page and sooner compiled, but large, for a browser on the same machine.
+    /// As fast as the shipped app and faster to compile, but large, for a browser on the same machine.
     pub(crate) const SERVED: Self = Self { name: "served", is_split: false };
-    /// Sooner compiled after a change, but slow.
+    /// Fast to recompile after a change, but slow to run.
     pub(crate) const DEV: Self = Self { name: "dev", is_split: false };
 
     /// The folder of cargo's output.
@@ -82,7 +82,7 @@ pub(crate) fn build_in(context: &Context, profile: Profile, folder: &Path) -> Re
     write(context, &program, folder)
 }
 
-/// Compiles the page, and returns the folder with its program.
+/// Compiles the app, and returns the folder with its program.
 fn compiled(context: &Context, profile: Profile) -> Result<PathBuf> {
     tools::ensure_wasm_target(&context.project)?;
     compile(context, profile)?;
@@ -98,7 +98,7 @@ fn compiled(context: &Context, profile: Profile) -> Result<PathBuf> {
     Ok(program)
 }
 
-/// Compiles the page, and beside it the program that splits it: the page's last step uses one processor only.
+/// Compiles the app and the bundler at the same time, because the app's last compilation step uses only one core.
 fn compile(context: &Context, profile: Profile) -> Result<()> {
     let advice = "It did not compile, and cargo's message above says why. If cargo could not download, check \
                   the network and run the command again.";
@@ -139,7 +139,7 @@ fn write(context: &Context, program: &Path, dist: &Path) -> Result<()> {
     write_file(&page, &document.text)?;
     let worker = project::read(&context.project.path("static").join(offline::NAME))?;
     write_file(&dist.join(offline::NAME), &offline::worker(dist, &worker)?)?;
-    // The worker knows the page without its commit: browsers keep the whole site again only if anything else has changed.
+    // The service worker gets index.html without the commit, so browsers download the site again only if its content has changed.
     document.name_version(&version(context.project.root()));
     write_file(&page, &document.text)
 }
@@ -172,7 +172,7 @@ fn read(file: &Path) -> Result<Vec<u8>> {
     fs::read(file).map_err(|error| anyhow!("{} can't be read ({error}).", file.display()))
 }
 
-/// Copies a file, or a folder with its files.
+/// Duplicates a file, or a folder with its files.
 fn copy(from: &Path, to: &Path) -> Result<()> {
     if from.is_dir() {
         clear(to)?;

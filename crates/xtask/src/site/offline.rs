@@ -14,7 +14,7 @@ pub(super) const NAME: &str = "offline.js";
 pub(super) fn worker(site: &Path, source: &str) -> Result<String> {
     let (mut names, mut hasher) = (Vec::new(), DefaultHasher::new());
     list(site, "./", &mut names, &mut hasher)?;
-    // The page itself is asked for by the address of its folder.
+    // Browsers request index.html by the URL of its folder.
     let names: Vec<String> =
         names.into_iter().map(|name| name.replace("./index.html", "./")).collect();
     let files = serde_json::to_string(&names)?;

@@ -9,10 +9,10 @@ use crate::project::TextFile;
 /// The crates of the project that each crate may depend on. A crate that is not listed may depend on
 /// none.
 ///
-/// `staleness` and `checker` depend on neither `store` nor `sim`, because an instrument that shares code
-/// with the system that it measures inherits its bugs. `lab` may use the crates below `sim` and the
-/// instruments directly; the front ends, `cli`, `viewer` and `web`, may not. What is below `lab` speaks no `language`: it returns
-/// codes, and `lab` has the words. `version` finds the commit for what is built last.
+/// `staleness` and `checker` depend on neither `store` nor `sim`, because an observer that shares code
+/// with the system that it measures inherits its bugs. `lab` may use the crates below it directly; the front ends,
+/// `cli`, `viewer` and `web`, may not. The crates below `lab` do not use `language`: they return codes, which `lab` turns
+/// into text. Only the crates that are built last use `version`, which changes with every commit.
 const ARROWS: [(&str, &[&str]); 11] = [
     ("staleness", &["random"]),
     ("sim", &["store", "random"]),

@@ -64,7 +64,7 @@ const LAB: Layered = Layered {
 /// The folder of components that every other folder of components may use, and that uses none of them.
 const WIDGETS: [&str; 2] = ["components", "widgets"];
 
-/// Finds the paths of the page's modules that lead up.
+/// Finds the paths of the app's modules that lead up.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     let layered = [&PAGE, &LAB].into_iter().find(|it| file.path.starts_with(it.folder));
     let Some((layered, module)) = layered.and_then(|it| Some((it, it.module(file)?))) else {

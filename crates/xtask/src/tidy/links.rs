@@ -6,7 +6,7 @@ use crate::project::TextFile;
 /// Finds the broken relative links. `exists` says whether the project has a file or folder.
 pub(super) fn check(files: &[TextFile], exists: impl Fn(&str) -> bool) -> Vec<Finding> {
     let mut findings = Vec::new();
-    // Test data may be copies of other projects' documents.
+    // Test data may include other projects' documents.
     let is_ours = |path: &str| !path.starts_with("crates/") && !path.contains("node_modules");
     for file in files.iter().filter(|file| is_markdown(file) && is_ours(&file.path)) {
         for (number, line) in prose(&file.text) {
