@@ -30,6 +30,7 @@ mod ring;
 mod run;
 mod scenario;
 mod shiviz;
+mod sequence;
 mod slis;
 mod stories;
 mod timeline;
