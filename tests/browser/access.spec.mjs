@@ -1,7 +1,7 @@
 // Accessibility of every view of the page: axe finds nothing, targets are large enough, nothing is cut off at
 // 390 px or at 200%, headings and landmarks are in order, and steps are announced.
-import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
+import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
 
 /** Opens the page with a key that has versions, a node that is down, and a cut. */
@@ -23,8 +23,7 @@ async function* screens(ringside) {
   for (const name of VIEWS) {
     await ringside.look(name);
     await expect(page.getByRole('tab', { name, exact: true })).toHaveAttribute('aria-selected', 'true');
-    // A view computes some of its contents only once it is open.
-    await page.waitForTimeout(400);
+    await ringside.viewIsComplete();
     yield name;
   }
   const panels = ['Another value or key', 'Guarantees', 'SLOs and alerts', 'Workload', 'Network', 'Speed and steps', 'Things to try', 'Log'];
@@ -214,14 +213,14 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   const ringside = await Ringside.open(page);
   const announced = page.getByRole('status', { name: 'Last step' });
   await ringside.ask('Write', { value: 'blue' });
-  await expect(announced).toContainText('Ann: write colour = blue');
+  await runUntilText(announced, 'Ann: write colour = blue');
   await ringside.stepToTheEnd();
-  await expect(announced).toContainText(/Ann: ok, stored/);
+  await runUntilText(announced, /Ann: ok, stored/);
   await ringside.press('Back');
-  await expect(announced).toContainText(/^Back at \d/);
+  await runUntilText(announced, /^Back at \d/);
   await ringside.look('Staleness');
   await ringside.press('Step');
-  await expect(announced).toContainText(/Ann: ok, stored/);
+  await runUntilText(announced, /Ann: ok, stored/);
 
   // Steps in quick succession are announced together, at the end.
   await page.evaluate(() => {
@@ -235,18 +234,18 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   await show(page, 'Workload');
   await ringside.load.click();
   await ringside.press('Play');
-  await page.waitForTimeout(1_500);
+  await runFor(page, 1_500);
   const before = await announcements();
-  await page.waitForTimeout(1_500);
+  await runFor(page, 1_500);
   expect(await announcements()).toBe(before);
   await ringside.press('Pause');
-  await page.waitForTimeout(600);
+  await runFor(page, 600);
   const paused = await announcements();
   await page.evaluate(() => {
     const step = [...document.querySelectorAll('button')].find((it) => it.textContent === 'Step');
     for (let press = 0; press < 8; press += 1) step.click();
   });
-  await page.waitForTimeout(900);
+  await runFor(page, 900);
   expect((await announcements()) - paused).toBeLessThanOrEqual(2);
 });
 
@@ -263,6 +262,7 @@ test('with reduced motion nothing slides, and time stands still at first', async
   });
   expect(moving).toEqual([]);
   // Time stands still until Play is pressed.
+  await runFor(page, 1_000);
   await expect(ringside.button('Play')).toBeVisible();
 });
 
@@ -284,7 +284,7 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   await show(page, 'Workload');
   await ringside.load.click();
   await show(page, 'SLOs and alerts');
-  await ringside.playUntil(() => expect(page.locator('.budget').first()).toBeVisible({ timeout: 20_000 }));
+  await ringside.playUntil(() => runUntilVisible(page.locator('.budget').first(), { timeout: 20_000 }));
   for (const [what, panel, locator] of [
     ['the moment', 'Speed and steps', page.getByRole('slider', { name: 'Time' })],
     ['the speed', 'Speed and steps', ringside.speed],

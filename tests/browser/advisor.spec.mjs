@@ -1,7 +1,7 @@
 // The advisor: from measured latencies to a choice of N, R and W, and to a run that shows it.
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
+import { expect, test } from './clock.mjs';
 import { dropFile } from './files.mjs';
 import { Ringside } from './ringside.mjs';
 
@@ -58,8 +58,7 @@ test('a log that is dropped leads to the cheapest choice, whose run does what wa
   await details.getByRole('button', { name: 'Run it' }).click();
   await expect(first).toHaveAttribute('aria-current', 'true');
   await ringside.setSpeed('10×');
-  const seconds = async () => Number.parseFloat(await ringside.clock.innerText());
-  await expect.poll(seconds, { timeout: 45_000 }).toBeGreaterThan(20);
+  await ringside.runPast(20, { timeout: 45_000 });
   await ringside.pause();
   const seen = await figures(page, first);
   for (const name of ['slowest 1% of reads', 'slowest 1% of writes']) {

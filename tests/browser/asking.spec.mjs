@@ -1,5 +1,5 @@
 // Asking the store: keys of the keyboard, and texts of any length and direction.
-import { expect, test } from '@playwright/test';
+import { expect, runUntilText, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
@@ -10,7 +10,7 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
   await time.press('Play');
   await time.press('Write');
   await show(page, 'Log');
-  await expect(time.log).toContainText('write colour');
+  await runUntilText(time.log, 'write colour');
   await page.keyboard.press('Space');
   await expect(time.button('Play')).toBeVisible();
   await page.keyboard.press('Space');

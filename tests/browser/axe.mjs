@@ -1,6 +1,7 @@
 // axe in the page itself, which takes a quarter of the time of a builder that opens another page for its results.
 import { expect } from '@playwright/test';
 import axe from 'axe-core';
+import { settle } from './clock.mjs';
 
 /** A laptop and a phone. */
 export const WIDTHS = [{ width: 1366, height: 768 }, { width: 390, height: 844 }];
@@ -8,6 +9,8 @@ export const WIDTHS = [{ width: 1366, height: 768 }, { width: 390, height: 844 }
 /** Lists what axe finds in a part of the page, as the rule's name and the elements; `only` names the rules to run. */
 export async function violations(page, { part = 'html', rules = {}, only } = {}) {
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe.source);
+  // An element that is still fading in has too little contrast.
+  await settle(page);
   const options = { resultTypes: ['violations'], rules, ...(only && { runOnly: only }) };
   return page.evaluate(
     async ([part, options]) => {

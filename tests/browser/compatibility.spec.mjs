@@ -1,7 +1,7 @@
 // What people have from the first release, and only a browser can open: stored preferences, and addresses of each kind.
 // ../compatibility/README.md says what is promised. These tests look for what people still have to find, wherever it is.
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@playwright/test';
+import { expect, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 
 const links = Object.fromEntries(

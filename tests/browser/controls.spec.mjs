@@ -1,5 +1,5 @@
 // Each control acts on the running cluster, and can be used without a mouse.
-import { expect, test } from '@playwright/test';
+import { expect, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
 const size = (page, name) => page.getByRole('spinbutton', { name, exact: true });

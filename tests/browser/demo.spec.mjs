@@ -1,20 +1,26 @@
 // The live demo: once by mouse on the main screen, and once as the tour with a presenter's remote on Stage.
-import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
+import { expect, runUntil, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1280, height: 720 } });
 
-/** The time for an operation at the pace of the eye, on a busy machine. */
+/** The time for an operation at the automatic pace, on the app's clock. */
 const SLOWLY = { timeout: 40_000 };
 
 test('a teacher gives the whole demo by mouse', async ({ page }) => {
   await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto~4'));
   await page.goto('./');
   const ringside = new Ringside(page);
-  const control = (name) => page.locator('.side').getByRole('button', { name, exact: true }).click(SLOWLY);
-  const offer = (name) => page.getByRole('group', { name: 'Next' }).getByRole('button', { name, exact: true }).click(SLOWLY);
-  const says = (words) => expect(ringside.sentence).toContainText(words, SLOWLY);
+  await expect(page.getByRole('main')).toBeVisible(SLOWLY);
+  const clickIn = async (part, name) => {
+    const button = part.getByRole('button', { name, exact: true, disabled: false });
+    await runUntilVisible(button, SLOWLY);
+    await button.click();
+  };
+  const control = (name) => clickIn(page.locator('.side'), name);
+  const offer = (name) => clickIn(page.getByRole('group', { name: 'Next' }), name);
+  const says = (words) => runUntilText(ringside.sentence, words, SLOWLY);
   const reset = async () => {
     await ringside.press('Reset');
     await says('Every replica has blue.');
@@ -34,7 +40,7 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
   await control('Write');
   await says('Ann’s write succeeds.');
   await control('Write on the other side');
-  await expect(ringside.ring).toContainText('Ben1 of 2', SLOWLY);
+  await runUntilText(ringside.ring, 'Ben1 of 2', SLOWLY);
   await says('Ben’s write fails.');
   await page.keyboard.press('Control+z');
   await says('Ann’s write succeeds.');
@@ -44,7 +50,7 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
   for (const name of ['Write on the other side', 'Heal', 'Read']) await offer(name);
   await says('and misses its sibling');
   for (const name of ['R 1 → 3', 'Read']) await offer(name);
-  await expect(ringside.ring).toContainText('parentblue', SLOWLY);
+  await runUntilText(ringside.ring, 'parentblue', SLOWLY);
   await offer('Merge');
   await says('One version replaces the siblings');
 
@@ -74,7 +80,7 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
 
   await reset();
   await control('Add a node');
-  await expect(page.getByRole('button', { name: /to F: stream batch$/ }).first()).toContainText(/\d keys?/, SLOWLY);
+  await runUntilText(page.getByRole('button', { name: /to F: stream batch$/ }).first(), /\d keys?/, SLOWLY);
   await says(/F takes over \d+ of 40 keys\. Streaming is complete\./);
 });
 
@@ -97,7 +103,7 @@ test('a remote alone gives the tour on Stage, and all of the side column stays i
       if (before.includes('part 3')) expect(await violations(page)).toEqual([]);
     }
     await page.keyboard.press('PageDown');
-    await page.waitForFunction((before) => document.querySelector('.offers').innerText !== before, before);
+    await runUntil(page, async () => (await page.locator('.offers').innerText()) !== before, { timeout: 10_000 });
   }
   const ends = [/after the quorum/, /Ben’s write fails/, /One version/, /Read repair/, /Hinted handoff/, /fallback D/, /Anti-entropy/, /40 keys/];
   expect(endings).toEqual(ends.map((end) => expect.stringMatching(end)));

@@ -1,6 +1,6 @@
 // The zoomable diagram in the details of Messages: its window, messages and events by pointer and by keys, highlights, and the file.
-import { expect, test } from '@playwright/test';
 import { violations, violationsInBothThemes } from './axe.mjs';
+import { expect, runUntil, settle, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
 /** The diagram, with names for its parts. */
@@ -24,10 +24,10 @@ class Diagram extends Ringside {
 
   async showDiagram() {
     await this.look('Messages');
-    // The button comes with the view's code.
-    await this.page.locator('.view-details').waitFor();
     await show(this.page, 'Details');
     await expect(this.picture).toBeVisible();
+    // The canvas is painted once its size is known.
+    await settle(this.page);
   }
 
   /** Sends a request and steps until it has ended. */
@@ -136,7 +136,7 @@ test('the window follows now, moves, and holds the whole operation', async ({ pa
   await expect(follow).toHaveAttribute('aria-pressed', 'false');
   // It follows the current time as soon as time runs.
   await diagram.press('Play');
-  await expect(follow).toHaveAttribute('aria-pressed', 'true');
+  await runUntil(page, async () => (await follow.getAttribute('aria-pressed')) === 'true');
   await diagram.pause();
 });
 

@@ -1,5 +1,5 @@
 // The same run has the same digest in the built page and in the native program.
-import { expect, test } from '@playwright/test';
+import { expect, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { Ringside, show } from './ringside.mjs';
 

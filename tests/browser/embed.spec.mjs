@@ -1,7 +1,7 @@
 // The page as a part of another page, which allows little.
 import { createServer } from 'node:http';
-import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
+import { expect, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { Time } from './time.mjs';
 
 /** Serves a page that contains only `body`, under a policy that allows it nothing but this frame. */
@@ -25,7 +25,7 @@ for (const [name, sandbox] of [['plain', ''], ['sandboxed', ' sandbox="allow-scr
       const inner = page.frameLocator('iframe');
       await inner.getByRole('button', { name: 'Write', exact: true }).click();
       const holder = inner.getByRole('button', { name: /^Node [A-E], up, 1 key.*holds/ });
-      await expect(holder.first()).toBeVisible({ timeout: 20_000 });
+      await runUntilVisible(holder.first(), { timeout: 20_000 });
     } finally {
       host.close();
     }
@@ -35,7 +35,8 @@ for (const [name, sandbox] of [['plain', ''], ['sandboxed', ' sandbox="allow-scr
 test('a frame for watching tells a story in one lens, and has no way to act', async ({ page }) => {
   await page.setViewportSize({ width: 480, height: 320 });
   await page.goto('./?embed=1&readonly=1#?scenario=versions-d1-d5&speed=auto~4');
-  await expect(page.getByRole('status', { name: 'What happens' })).toContainText('Step 1 of 6');
+  await expect(page.getByRole('main')).toBeVisible();
+  await runUntilText(page.getByRole('status', { name: 'What happens' }), 'Step 1 of 6');
   await expect(page.getByRole('region', { name: /Versions/ })).toBeVisible();
   for (const name of ['Write', 'Read', 'Crash', 'Runs']) {
     await expect(page.getByRole('button', { name, exact: true })).toHaveCount(0);

@@ -1,7 +1,7 @@
 // Typed examples: from typing to presenting, with the keyboard and on a phone.
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
+import { expect, runUntil, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
 const TEXT = 'nodes Oslo Rome Lima\nx = old\nMia writes x = "<b>new", lost to Oslo\nTom reads x, lost to Lima ?';
@@ -34,16 +34,15 @@ test('an example is typed, corrected and presented by keyboard', async ({ page }
 
   await ringside.button('Present').press('Enter');
   await page.keyboard.press('PageDown');
-  await expect(lines(page).nth(2)).toContainText(/Oslo\s*ok/);
-  // The first press may only end the line that is still playing.
-  await expect(async () => {
-    await page.keyboard.press('PageDown');
-    await expect(ringside.button('Show the answer')).toBeVisible({ timeout: 1_000 });
-  }).toPass();
+  await runUntilText(lines(page).nth(2), /Oslo\s*ok/);
+  // While the line is still playing, the key would only end it.
+  await runUntilVisible(ringside.button('Play'));
+  await page.keyboard.press('PageDown');
+  await runUntilVisible(ringside.button('Show the answer'));
   await expect(lines(page).nth(3)).not.toContainText('new');
   await page.keyboard.press('PageDown');
-  await expect(lines(page).nth(3)).toContainText('<b>new');
-  await expect(ringside.sentence).toContainText('Oslo answered old, but Rome has a newer version.');
+  await runUntilText(lines(page).nth(3), '<b>new');
+  await runUntilText(ringside.sentence, 'Oslo answered old, but Rome has a newer version.');
   expect(await violations(page)).toEqual([]);
   await ringside.button('Edit').press('Enter');
   await expect(area(page)).toHaveValue(TEXT);
@@ -61,7 +60,7 @@ test('the draft survives a reload, its link carries it, and its picture is an SV
   expect(picture).toMatch(/^<svg [^]*Oslo/);
   expect(picture).toContain('&lt;b&gt;new');
 
-  await expect.poll(() => page.url()).not.toBe(before);
+  await runUntil(page, () => page.url() !== before);
   await expect(page).toHaveURL(/example=4/);
   const student = await browser.newPage();
   await student.goto(page.url());

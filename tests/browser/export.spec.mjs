@@ -1,7 +1,7 @@
 // Export of links, scenarios, pictures, reports, series, histories and alert rules, and import of files.
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@playwright/test';
 import { WIDTHS } from './axe.mjs';
+import { expect, test } from './clock.mjs';
 import { ringside as ringsideRun } from './command.mjs';
 import { dropFile } from './files.mjs';
 import { Ringside, show } from './ringside.mjs';
@@ -63,7 +63,7 @@ test('a scenario that is saved and dropped on the page leads to the same digest 
     const shown = document.querySelector('[aria-label=Digest]');
     for (let steps = 0; steps < 400 && shown.textContent.trim() !== digest; steps += 1) {
       step.click();
-      await new Promise((drawn) => setTimeout(drawn));
+      await globalThis.testClock.idle();
     }
   }, digest);
   await expect(ringside.digest).toHaveText(digest);
@@ -200,6 +200,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
   await test.step('a chart of the open lens, as PNG', async () => {
     await page.keyboard.press('Escape');
     await ringside.look('Staleness');
+    await ringside.viewIsComplete();
     const dialog = await openExport(page);
     await dialog.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: 'The picture alone' });
     const chart = await save(page, 'Save as PNG');

@@ -1,8 +1,12 @@
 // Files that are dropped on the page.
 import { expect } from '@playwright/test';
+import { idle } from './clock.mjs';
 
 /** Drops a file on the page. */
 export async function dropFile(page, name, text) {
+  // The first input loads the code that takes files.
+  await page.dispatchEvent('main', 'pointermove');
+  await idle(page);
   const transfer = await page.evaluateHandle(
     ([name, text]) => {
       const transfer = new DataTransfer();

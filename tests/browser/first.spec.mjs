@@ -1,13 +1,13 @@
 // A first visit: the first ten seconds, the hands on the picture, and the walks of a lecturer, a student and an engineer.
-import { expect, test } from '@playwright/test';
 import { expectNoViolations, violations } from './axe.mjs';
+import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { dropFile } from './files.mjs';
 import { Ringside } from './ringside.mjs';
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
 
-/** The time for an operation at the pace of the eye, on a busy machine. */
+/** The time for an operation at the automatic pace, on the app's clock. */
 const SLOWLY = { timeout: 40_000 };
 
 /** Opens the page as on a first visit. */
@@ -21,7 +21,7 @@ async function visit(page, address = '') {
 async function atFirstAnswer(page) {
   const ringside = await visit(page);
   await page.keyboard.press('PageDown');
-  await expect(ringside.sentence).toContainText('a stale value', SLOWLY);
+  await runUntilText(ringside.sentence, 'a stale value', SLOWLY);
   return ringside;
 }
 
@@ -30,15 +30,15 @@ const seats = (page) => page.getByRole('region', { name: 'Quorum' }).getByRole('
 test('a student sees an old value untouched, cures it, and goes through a lesson to its challenge', async ({ page }) => {
   const ringside = await visit(page);
   const said = 'The read gets blue, a stale value. Nothing is lost: yellow is still on its way to E.';
-  await expect(ringside.sentence).toHaveText(said, SLOWLY);
+  await runUntilVisible(ringside.button('Play'), SLOWLY);
+  await expect(ringside.sentence).toHaveText(said);
   await expect(ringside.ring).toContainText(/it readblue.*missedyellow/);
   await expect(seats(page)).toHaveAccessibleName('R: E. W: A, C. In both: none.');
-  await expect(ringside.button('Play')).toBeVisible();
   await expect(page).toHaveTitle('A write, then an immediate read · Ringside');
 
   await ringside.press('R 1 → 2');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Every read sees the last write.');
-  await expect(ringside.sentence).toContainText('The read gets green.', SLOWLY);
+  await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
   await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
 
   await ringside.press('Runs');
@@ -46,12 +46,12 @@ test('a student sees an old value untouched, cures it, and goes through a lesson
   const challenge = ringside.button('Take the challenge');
   while (!(await challenge.isVisible())) {
     await page.locator('#lesson-next').click();
-    await page.waitForTimeout(100);
+    await runFor(page, 100);
   }
   await challenge.click();
   await ringside.press('Check and copy the link');
+  await runUntilVisible(page.getByText('Not yet: a criterion fails at 10.000 s'));
   await expect(ringside.clock).toHaveText('10.000000 s');
-  await expect(page.getByText('Not yet: a criterion fails at 10.000 s')).toBeVisible();
   await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
   const failed = await command('grade', 'stale', page.url()).catch((error) => error);
   expect([failed.code, failed.stdout]).toEqual([1, expect.stringMatching(/^1: fail/)]);
@@ -67,7 +67,7 @@ test('a lecturer shows a stale read, R and W, and a partition, and hands out the
   await ringside.button('Partition').click();
   await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: /);
   await ringside.press('Write on the other side');
-  await expect(ringside.sentence).toContainText('Ben’s write fails.', SLOWLY);
+  await runUntilText(ringside.sentence, 'Ben’s write fails.', SLOWLY);
   await ringside.button('Heal').last().click();
   await ringside.press('Stage');
   await ringside.pause();
@@ -89,7 +89,7 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   await ringside.press('Increase R');
   await expect(choices.locator('tr[aria-current]')).toContainText('3, 2, 2');
   await ringside.press('Measure 1,000 reads');
-  await expect(page.getByRole('contentinfo')).toContainText(/0% of [\d\s]+ stale with R 2, W 2/, SLOWLY);
+  await runUntilText(page.getByRole('contentinfo'), /0% of [\d\s]+ stale with R 2, W 2/, SLOWLY);
 });
 
 test('Write, Read, N, R, W, the faults and the switches are in sight at once, among few controls', async ({ page }) => {

@@ -1,6 +1,6 @@
 // The gallery: its cards have pictures, open their scenarios and tell their stories.
-import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
+import { expect, runUntilText, settle, test } from './clock.mjs';
 
 // A first visit: the automatic pace is in force.
 test.use({ storageState: { cookies: [], origins: [] } });
@@ -13,6 +13,7 @@ test('the gallery opens by keyboard, and a card tells the story of its run', asy
   await page.goto('./');
   const button = page.getByRole('button', { name: 'Runs', exact: true });
   await expect(button).toBeVisible();
+  await settle(page);
   expect(pictures, 'nothing is loaded before the gallery opens').toEqual([]);
 
   await button.press('Enter');
@@ -21,6 +22,7 @@ test('the gallery opens by keyboard, and a card tells the story of its run', asy
   expect(await violationsInBothThemes(page, { part: 'dialog[open]' })).toEqual([]);
 
   const cards = gallery.getByRole('region', { name: /^See/ }).getByRole('listitem');
+  await expect(cards.first()).toBeVisible();
   expect(await cards.count()).toBeGreaterThan(20);
   for (const card of await cards.all()) {
     await card.scrollIntoViewIfNeeded();
@@ -38,5 +40,5 @@ test('the gallery opens by keyboard, and a card tells the story of its run', asy
   await gallery.getByRole('link', { name: 'A partition', exact: true }).press('Enter');
   await expect(gallery).toBeHidden();
   const story = page.getByRole('status', { name: 'What happens' });
-  await expect(story).toContainText('Each key has three replicas.');
+  await runUntilText(story, 'Each key has three replicas.');
 });

@@ -1,18 +1,18 @@
 // Gossip: what the nodes believe about one of them.
-import { expect, test } from '@playwright/test';
+import { expect, runUntilText, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
 test('a partition makes the others suspect a running node, and phi crosses the threshold', async ({ page }) => {
   test.slow();
   const ringside = await Ringside.open(page);
   const playUntil = (words) =>
-    ringside.playUntil(() => expect(ringside.sentence).toContainText(words, { timeout: 60_000 }), { faster: 0 });
+    ringside.playUntil(() => runUntilText(ringside.sentence, words, { timeout: 60_000 }), { faster: 0 });
   await ringside.setSpeed('3×');
   await page.keyboard.press('g');
   await expect(ringside.sentence).toContainText('Gossip is off');
   await ringside.press('Switch on: Gossip');
   await ringside.press('Play');
-  await expect.poll(async () => Number.parseFloat(await ringside.clock.innerText()), { timeout: 30_000 }).toBeGreaterThan(5);
+  await ringside.runPast(5, { timeout: 30_000 });
   await ringside.pause();
 
   await ringside.look('Ring');

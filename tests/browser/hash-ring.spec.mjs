@@ -1,5 +1,5 @@
 // The hash ring: the walk of a key to its replicas, what a join moves, and the state of the keys in its details.
-import { expect, test } from '@playwright/test';
+import { expect, runUntilText, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { Ringside } from './ringside.mjs';
 
@@ -29,13 +29,13 @@ test('the details list a key that a replica missed, until it is repaired', async
   await ringside.ask('Write', { value: 'blue', through: first });
   await ringside.look('Hash ring');
   await ringside.press('Details');
-  await ringside.playUntil(() => expect(cells(page, third).last()).toHaveText('1'));
+  await ringside.playUntil(() => runUntilText(cells(page, third).last(), /^1$/));
   await expect(cells(page, 'colour').last()).toHaveText(`${third} is stale`);
   await expect(cells(page, first).last()).toHaveText('0');
 
   await ringside.press('Heal');
   await ringside.ask('Read', { through: first });
-  await ringside.playUntil(() => expect(cells(page, 'colour').last()).toHaveText('all replicas agree'));
+  await ringside.playUntil(() => runUntilText(cells(page, 'colour').last(), /^all replicas agree$/));
 });
 
 test('a hundred nodes with 256 tokens each are drawn with no more detail than can be seen', async ({ page }) => {

@@ -1,5 +1,5 @@
 // The page as a screen reader has it, as text. `--update-snapshots` rewrites the texts: read them before you keep them.
-import { expect, test } from '@playwright/test';
+import { expect, runUntilText, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
@@ -32,9 +32,9 @@ test.describe('on a first visit', () => {
     await heard(page, '#?lesson=stale');
     await page.locator('#lesson-next').click();
     const said = page.locator('#heard pre').last();
-    await expect(said).toContainText('Step 1 of 5: Three of five nodes');
+    await runUntilText(said, 'Step 1 of 5: Three of five nodes');
     await page.locator('#lesson-next').click();
-    await expect(said).toContainText('Step 2 of 5: A client writes blue.');
+    await runUntilText(said, 'Step 2 of 5: A client writes blue.');
   });
 });
 

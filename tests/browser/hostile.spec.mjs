@@ -1,6 +1,7 @@
 // Links and files from strangers: their texts stay texts, and the page runs nothing but its own program.
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@playwright/test';
+import { createServer } from 'node:http';
+import { expect, runUntilText, test } from './clock.mjs';
 import { ringside } from './command.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
@@ -30,12 +31,12 @@ test('markup in a scenario is shown as text, from a file and from a link', async
   await show(page, 'This run');
   await expect(page.locator('.description')).toHaveText(MARKUP);
   await time.press('Tell the story');
-  await expect(time.sentence).toContainText(MARKUP);
+  await runUntilText(time.sentence, MARKUP);
   await time.press('Close the story');
   await time.playTo(2);
   await time.look('Versions');
   await time.press('Share');
-  await expect.poll(() => page.url()).toContain('#');
+  await expect(page).toHaveURL(/#.*lens=versions/);
   const other = await context.newPage();
   await other.goto(page.url());
   await show(other, 'This run');
@@ -64,18 +65,24 @@ test('a lesson of one\'s own opens from its file, with its texts as texts', asyn
 
 test('the policy lets no text run, and no other host be asked', async ({ page }) => {
   await page.goto('./#?scenario=healthy');
-  const violated = await page.evaluate(async () => {
-    const found = [];
-    document.addEventListener('securitypolicyviolation', (event) => found.push(event.effectiveDirective));
-    const script = document.createElement('script');
-    script.textContent = 'globalThis.attacked = 1';
-    document.body.append(script);
-    await fetch('https://example.org/').catch(() => {});
-    // Run by the page and not by the test, which may do more.
-    setTimeout('globalThis.attacked = 1');
-    await new Promise((passed) => setTimeout(passed, 200));
-    return found.sort();
-  });
-  expect(violated).toEqual(['connect-src', 'script-src', 'script-src-elem']);
-  expect(await attacked(page)).toBeUndefined();
+  // A server on another port is another origin to the policy.
+  const other = createServer((request, response) => response.end());
+  await new Promise((listens) => other.listen(0, '127.0.0.1', listens));
+  try {
+    await page.evaluate(async (address) => {
+      globalThis.violated = [];
+      document.addEventListener('securitypolicyviolation', (event) => globalThis.violated.push(event.effectiveDirective));
+      const script = document.createElement('script');
+      script.textContent = 'globalThis.attacked = 1';
+      document.body.append(script);
+      await fetch(address).catch(() => {});
+      // The browser runs this text under the app's policy, which does not bind the test's own code.
+      setTimeout('globalThis.attacked = 1');
+    }, `http://127.0.0.1:${other.address().port}/`);
+    const violated = () => page.evaluate(() => globalThis.violated.toSorted());
+    await expect.poll(violated).toEqual(['connect-src', 'script-src', 'script-src-elem']);
+    expect(await attacked(page)).toBeUndefined();
+  } finally {
+    other.close();
+  }
 });

@@ -1,6 +1,6 @@
 // Interventions of the user: on links, in the schedule, and in the scenario itself.
-import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
+import { expect, test } from './clock.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
 
 const log = (ringside) => ringside.page.getByRole('tab', { name: 'Event log' });

@@ -1,5 +1,5 @@
 // Invariants: the workers that prove them and that search for a run.
-import { expect, test } from '@playwright/test';
+import { expect, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 

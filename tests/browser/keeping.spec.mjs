@@ -1,5 +1,5 @@
 // Keeping work: the address holds the run, and Back and a reload bring it back.
-import { expect, test } from '@playwright/test';
+import { expect, runUntil, test } from './clock.mjs';
 import { openRun, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
@@ -16,17 +16,12 @@ async function aRunByHand(page) {
   return time;
 }
 
-/** Waits until the address holds the run as it is; returns it. */
+/** Runs the clock until the app has written the run into the address, and returns the address. */
 async function kept(page) {
-  let last;
-  await expect
-    .poll(async () => {
-      const before = last;
-      last = page.url();
-      return last.includes('#') && last === before;
-    }, { intervals: [1_000] })
-    .toBe(true);
-  return last;
+  const before = page.url();
+  await runUntil(page, () => page.url() !== before);
+  expect(page.url()).toContain('#');
+  return page.url();
 }
 
 test('the address holds the run without "Copy link", and a reload brings it back', async ({ page, context }) => {

@@ -1,5 +1,5 @@
 // The keys: the help lists what they do, they can be switched off, and all controls can be reached.
-import { expect, test } from '@playwright/test';
+import { expect, runFor, runUntil, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
@@ -83,10 +83,12 @@ test('the listed keys reach the page, and none does when switched off', async ({
   await expect(map(page)).toContainText('(switched off)');
   await page.keyboard.press('Escape');
   await started();
-  // What an earlier key was told goes by itself.
-  await expect(page.getByText(/^(No (earlier|later) marks|No link is cut)/)).toHaveCount(0, { timeout: 20_000 });
+  // The notice of an earlier key disappears by itself.
+  const notices = page.getByText(/^(No (earlier|later) marks|No link is cut)/);
+  await runUntil(page, async () => (await notices.count()) === 0, { timeout: 20_000 });
   const before = await state(ringside);
   for (const printed of keys) await page.keyboard.press(named(printed));
+  await runFor(page, 100);
   expect(await state(ringside)).toBe(before);
 
   // The setting is remembered, and can be switched on again.
@@ -167,11 +169,10 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
   await ringside.stepToTheEnd();
   await show(page, 'Nodes and links');
   await ringside.press('More faults');
-  // The notice of the reset would disappear meanwhile. On a slow machine it has done so already.
-  if (await ringside.button('Dismiss').isVisible()) await ringside.press('Dismiss');
   const tabs = await page.getByRole('tablist', { name: 'View' }).getByRole('tab').allInnerTexts();
   for (const tab of tabs) {
     await ringside.look(tab);
+    await ringside.viewIsComplete();
     // Every control is marked, and Tab must reach all of them but those inside a group in which arrow keys
     // move the focus.
     const expected = await page.evaluate(() => {

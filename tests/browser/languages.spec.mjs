@@ -1,6 +1,6 @@
 // The page in another language: how it is chosen, and that nothing of English is left.
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@playwright/test';
+import { expect, runUntil, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
 /** Words that are in most English sentences, and in no German one. */
@@ -53,13 +53,15 @@ test('one button changes the language, and the run stays', async ({ page }) => {
   await ringside.stepToTheEnd();
   const [digest, clock] = [await ringside.digestText(), await ringside.clock.innerText()];
 
-  await ringside.press('Deutsch');
+  // Each change of language reloads the app, which `Ringside.press` does not expect.
+  await ringside.press('Menu');
+  await ringside.button('Deutsch').click();
   await expect(page.getByRole('button', { name: 'Teilen' })).toBeVisible();
   await inMore(page, 'Protokoll');
   await expect(page.locator('html')).toHaveAttribute('lang', 'de');
   await expect(page.getByRole('status', { name: 'Digest' })).toHaveText(digest);
   await expect(page.getByRole('timer')).toHaveText(clock.replace('.', ','));
-  await expect.poll(() => page.url()).toContain('lang=de');
+  await expect(page).toHaveURL(/lang=de/);
 
   await ringside.press('Menü');
   await page.getByRole('button', { name: 'English' }).click();
@@ -88,22 +90,24 @@ test('a language that does not arrive leaves the page in English, and says so', 
 test('no lens, panel or dialog has a text in English that German has', async ({ page }) => {
   test.setTimeout(180_000);
   const left = new Set();
+  const ringside = new Ringside(page);
   await page.goto('./#?scenario=chaos&lang=de');
   const press = (name) => page.getByRole('button', { name, exact: true }).first().click();
   await expect(page.getByRole('tab', { name: 'Ring' })).toBeVisible();
   await look(page, left);
   await press('1000-mal lesen');
-  await expect(page.getByRole('contentinfo')).toContainText('%', { timeout: 30_000 });
-  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeHidden({ timeout: 30_000 });
+  await runUntilText(page.getByRole('contentinfo'), '%', { timeout: 30_000 });
+  await runUntil(page, () => ringside.button('Pause').isHidden(), { timeout: 30_000 });
   for (const tab of await lenses(page).all()) {
     await tab.click();
-    await page.waitForTimeout(400);
+    await ringside.viewIsComplete();
     await look(page, left);
   }
   for (let entry = 0; entry < (await page.locator('#more-menu button').count()); entry += 1) {
     await inMore(page, entry);
+    await ringside.viewIsComplete();
     await page.locator('.side-panel [aria-expanded="false"]').evaluateAll((all) => all.forEach((it) => it.click()));
-    await page.waitForTimeout(300);
+    await ringside.viewIsComplete();
     await look(page, left);
   }
   await page.locator('#run-title').click();
@@ -122,6 +126,8 @@ test('a lesson is told and asked in German', async ({ page }) => {
   await page.getByRole('button', { name: 'Lektion beginnen' }).click();
   await expect(page.getByRole('heading', { level: 2 }).first()).toBeVisible();
   await look(page, left);
+  await runUntilVisible(page.locator('#lesson-question'), { timeout: 30_000 });
+  await look(page, left);
   expect([...left]).toEqual([]);
 });
 
@@ -130,8 +136,10 @@ test('German fits into windows of all sizes', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'Schreiben', exact: true }).first()).toBeVisible();
   for (const tab of await lenses(page).all()) {
     await tab.click();
+    await new Ringside(page).viewIsComplete();
     for (const [width, height] of [[1024, 768], [1280, 720], [1366, 768], [1920, 1080], [390, 844]]) {
       await page.setViewportSize({ width, height });
+      await settle(page);
       const beyond = await page.evaluate(() => {
         // The table of N, R and W scrolls by itself.
         const is = (it) => it.checkVisibility() && !it.closest('.choices') && it.getBoundingClientRect().right > innerWidth + 1;

@@ -1,10 +1,11 @@
 // The layout: what is on one screen together, what stays in its place, and what is large enough to read.
-import { expect, test } from '@playwright/test';
+import { expect, settle, test } from './clock.mjs';
 import { legibilityFaults } from './legibility.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
 
 /** Returns the box of an element on the screen. */
 async function box(locator) {
+  await settle(locator.page());
   const { x, y, width, height } = await locator.boundingBox();
   return { left: x, top: y, right: x + width, bottom: y + height, width, height };
 }
@@ -90,9 +91,7 @@ test('nothing moves while counters grow, budgets appear and notices come', async
   ];
   const places = () => Promise.all(parts.map(box));
   const before = await places();
-  await ringside.playUntil(() =>
-    expect.poll(async () => Number((await ringside.clock.innerText()).split('.')[0]), { timeout: 30_000 }).toBeGreaterThan(20),
-  );
+  await ringside.playUntil(() => ringside.runPast(21, { timeout: 30_000 }));
   await ringside.press('Share');
   const notice = page.getByRole('button', { name: 'Dismiss' });
   await expect(notice).toBeVisible();
@@ -134,7 +133,7 @@ test('no letter is lower than 11 px on a small projector', async ({ page }) => {
   const small = [];
   for (const name of VIEWS) {
     await ringside.look(name);
-    await page.waitForTimeout(300);
+    await ringside.viewIsComplete();
     small.push(...(await smallText(page, 10.95)).map((words) => `${name}: ${words}`));
   }
   expect(small).toEqual([]);

@@ -1,4 +1,5 @@
 // Whether the open view can be read from the back of a room: few words and controls, a large picture, large letters.
+import { settle } from './clock.mjs';
 
 const MOST_WORDS = 60;
 /** Compare is a table, so it has more words and no picture. */
@@ -52,6 +53,8 @@ function measure(pane) {
 
 /** Lists what makes the open view hard to read. No letter may be smaller than `leastLetters`, in pixels. */
 export async function legibilityFaults(page, leastLetters) {
+  // Cards that are still sliding in cover each other.
+  await settle(page);
   const seen = await page.getByRole('tabpanel').first().evaluate(measure);
   const isPhone = page.viewportSize().width < 600;
   const faults = [

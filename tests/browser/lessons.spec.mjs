@@ -1,6 +1,6 @@
 // Lessons: each is gone through by keyboard, and the run gives the answer that the text explains.
-import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
+import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { ringside } from './command.mjs';
 
 /** The page while a lesson is given. */
@@ -24,7 +24,7 @@ class Lesson {
     for (let times = 0; times < 40; times += 1) {
       if (await what.isVisible()) return;
       await this.page.keyboard.press('PageDown');
-      await this.page.clock.runFor(400);
+      await runFor(this.page, 400);
     }
     await expect(what).toBeVisible();
   }
@@ -35,7 +35,6 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
   // every question is asked where its run stops, is tested natively.
   const name = 'handoff';
   await page.setViewportSize({ width: 1280, height: 720 });
-  await page.clock.install();
   const { questions, flaws } = JSON.parse(await ringside('lesson', 'check', name, '--json'));
   expect(flaws).toEqual([]);
   expect(questions).toHaveLength(4);
@@ -45,7 +44,7 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
       await lesson.goOnTo(lesson.question.filter({ hasText: question }));
       await expect(page.getByRole('radio')).toHaveCount(0);
       await page.keyboard.press('PageDown');
-      await page.clock.runFor(100);
+      await runFor(page, 100);
       const rightly = index % 2 === 0;
       const picked = rightly ? right : (right + 1) % choices.length;
       const radio = page.getByRole('radio', { name: choices[picked], exact: true });
@@ -58,7 +57,7 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
       await expect(verdict).toHaveText(rightly ? /^Right\./ : /^Not in this run\./);
       await expect(lesson.panel.locator('[role=status] h3')).toHaveText(choices[right]);
       await page.keyboard.press('PageDown');
-      await page.clock.runFor(100);
+      await runFor(page, 100);
     });
   }
   await lesson.goOnTo(page.getByRole('heading', { name: 'To remember' }));
@@ -77,14 +76,14 @@ test('a lesson is found in the list, and axe finds nothing on any of its screens
   await expect(lesson.next).toHaveText('Begin the lesson');
   await check();
   await lesson.next.click();
-  await expect(lesson.question).toBeVisible({ timeout: 30_000 });
+  await runUntilVisible(lesson.question, { timeout: 30_000 });
   await check();
   await lesson.next.click();
   await page.getByText('Show of hands').click();
   await page.getByRole('spinbutton', { name: 'Blue' }).fill('12');
   await check();
   await lesson.next.click();
-  await expect(lesson.next).toHaveText('Continue', { timeout: 30_000 });
+  await runUntilText(lesson.next, /^Continue$/, { timeout: 30_000 });
   await check();
   await page.getByRole('button', { name: 'Why?', exact: true }).first().click();
   await expect(page.getByRole('region', { name: 'Why', exact: true })).toBeVisible();

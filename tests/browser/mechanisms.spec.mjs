@@ -1,6 +1,6 @@
 // Every mechanism of the store can be switched during a run, has a description, and shows its effect.
-import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
+import { expect, test } from './clock.mjs';
 import { Ringside, show, within } from './ringside.mjs';
 
 /** The controls of each group that have a sentence of their own. */

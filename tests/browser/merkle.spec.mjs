@@ -1,5 +1,5 @@
 // Merkle trees: an exchange from the roots down to the key that is repaired.
-import { expect, test } from '@playwright/test';
+import { expect, runUntilText, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
 test('a lost write is found level by level, and the details have the key and the messages', async ({ page }) => {
@@ -7,11 +7,11 @@ test('a lost write is found level by level, and the details have the key and the
   const ringside = await Ringside.open(page);
   await page.keyboard.press('h');
   await ringside.press('Add 200 keys and lose a write');
-  await expect(ringside.sentence).toContainText('Now both trees have the same root.', { timeout: 90_000 });
+  await runUntilText(ringside.sentence, 'Now both trees have the same root.', { timeout: 90_000 });
   await ringside.pause();
   await expect(ringside.picture).toHaveAccessibleName(/Level 0: both have \w{4}.*This leaf has the key/);
 
-  // The same exchange again, one comparison after the other.
+  // The clock stands still, so the replay is paused at the very beginning of the exchange.
   await ringside.press('Watch again');
   await ringside.pause();
   for (const words of ['the roots: different', 'to level 1', 'to level 2']) {

@@ -4,9 +4,9 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from '@playwright/test';
 import { Chromium } from '../engines/chromium.mjs';
 import { play } from '../engines/story.mjs';
+import { expect, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 import { SUB_PATH, answerFrom } from './server.mjs';
 
@@ -62,19 +62,24 @@ test('the second visit works without a network, with all parts of the page', asy
   }
 });
 
-test('the smoke test passes without a network', async ({ page }) => {
-  test.setTimeout(240_000);
-  const site = await serveCopy();
-  try {
-    await visit(page, site);
-    site.isDown = true;
-    const driver = new Chromium(page);
-    const { moments } = await play(driver, site.address);
-    expect(moments.length).toBeGreaterThan(3);
-    expect(await driver.errors()).toEqual([]);
-  } finally {
-    site.close();
-  }
+test.describe('in real time', () => {
+  // The smoke test is written for any engine, so it cannot run the clock.
+  test.use({ hasRealClock: true });
+
+  test('the smoke test passes without a network', async ({ page }) => {
+    test.setTimeout(240_000);
+    const site = await serveCopy();
+    try {
+      await visit(page, site);
+      site.isDown = true;
+      const driver = new Chromium(page);
+      const { moments } = await play(driver, site.address);
+      expect(moments.length).toBeGreaterThan(3);
+      expect(await driver.errors()).toEqual([]);
+    } finally {
+      site.close();
+    }
+  });
 });
 
 test('a new build is shown at once, and never with files of the old one', async ({ page }) => {

@@ -1,5 +1,5 @@
 // The parts of the page: a first visit loads few of them, and one that does not arrive can be asked for again.
-import { expect, test } from '@playwright/test';
+import { expect, runUntilText, settle, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
 /** The names of the program's parts that a page asks for, as they are asked for. */
@@ -20,7 +20,8 @@ test.describe('on a first visit', () => {
     await page.goto('./');
     const ringside = new Ringside(page);
     await expect(ringside.button('Write')).toBeVisible();
-    await page.waitForLoadState('networkidle');
+    await runUntilText(ringside.sentence, 'a stale value', { timeout: 40_000 });
+    await settle(page);
     expect(names).toEqual([]);
     await ringside.press('Write');
     await show(page, 'Votes');

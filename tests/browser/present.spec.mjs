@@ -1,5 +1,5 @@
 // Presenting: a second window of the browser shows the run in step, without any control.
-import { expect, test } from '@playwright/test';
+import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
@@ -14,6 +14,15 @@ async function present(page) {
   return screen;
 }
 
+/** Waits for an element of the second window. Messages reach that window in real time, and its clock then draws them. */
+async function screenShows(locator, timeout) {
+  const isShown = async () => {
+    await runFor(locator.page(), 100);
+    return locator.isVisible();
+  };
+  await expect.poll(isShown, { timeout, message: `${locator}` }).toBe(true);
+}
+
 const digest = (page) => page.getByRole('status', { name: 'Digest' });
 
 test('the second window shows the same run, also after commands and in the past', async ({ page }) => {
@@ -22,7 +31,7 @@ test('the second window shows the same run, also after commands and in the past'
   await expect(screen.getByRole('main')).toBeVisible();
   const same = async () => {
     const { digest: expected } = await time.now();
-    await expect(digest(screen)).toHaveText(expected, { timeout: 15_000 });
+    await screenShows(digest(screen).filter({ hasText: new RegExp(`^${expected}$`) }), 15_000);
   };
   await same();
   await time.ask('Write', { key: 'note', value: 'blue' });
@@ -33,7 +42,7 @@ test('the second window shows the same run, also after commands and in the past'
   await show(page, 'Nodes and links');
   await time.node('B').click();
   await time.press('Crash');
-  await expect(screen.getByRole('button', { name: /^Node B, down/, disabled: true })).toBeVisible();
+  await screenShows(screen.getByRole('button', { name: /^Node B, down/, disabled: true }));
   await time.scrubTo(1_000_000);
   await same();
   await expect(screen.getByRole('button', { disabled: false })).toHaveCount(0);
@@ -46,18 +55,20 @@ test('the room sees the question, the choices and the hands, and the teacher see
   const screen = await opened;
   // Only one of two pages of a test is in front; on a desk both windows are.
   await page.bringToFront();
+  await expect(screen.getByRole('main')).toBeVisible();
   const panel = page.locator('.lesson');
   await expect(panel).toContainText('Ask for a show of hands before the first read is answered.');
   const next = page.locator('#lesson-next');
   await next.click();
-  await expect(page.locator('#lesson-question')).toBeVisible({ timeout: 30_000 });
+  await runUntilVisible(page.locator('#lesson-question'), { timeout: 30_000 });
   const sentence = screen.getByRole('status').first();
-  await expect(sentence).toContainText('Now another client reads the colour. What does it get?');
+  await screenShows(sentence.filter({ hasText: /Now another client reads the colour\. What does it get\?/ }));
   await expect(sentence).not.toContainText('Blue');
   await next.click();
   await page.getByText('Show of hands', { exact: true }).click();
   await page.getByRole('spinbutton', { name: 'Blue' }).fill('12');
-  await expect(sentence).toContainText(/Blue\s*12/);
+  await screenShows(sentence.filter({ hasText: /Blue\s*12/ }));
   await next.click();
-  await expect(sentence).toContainText('It gets blue, the old value.', { timeout: 30_000 });
+  await runUntilText(next, /^Continue$/, { timeout: 30_000 });
+  await screenShows(sentence.filter({ hasText: /It gets blue, the old value\./ }));
 });

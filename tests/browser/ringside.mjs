@@ -1,5 +1,6 @@
 // A page object of Ringside: every element is found by its role and its name.
 import { expect } from '@playwright/test';
+import { idle, runFor, runUntil, settle } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 
 /** What the speed control shows at its notches, from the slowest one up to ten times real time. */
@@ -36,6 +37,7 @@ export async function show(page, name) {
     return before;
   }, name);
   if (name && before !== name) await page.locator(`.side-panel[aria-label="${name}"] > .panel`).first().waitFor();
+  await idle(page);
   return before;
 }
 
@@ -55,6 +57,9 @@ export async function openRun(page, name) {
   await named.and(runs.locator('a[href*=scenario]')).click();
   await expect(runs).toBeHidden();
 }
+
+/** The time for which a scenario plays before a test pauses it, so that some operations have begun. */
+const LEAD_IN_MS = 500;
 
 let linkWithoutLoad;
 
@@ -82,22 +87,15 @@ export class Ringside {
     this.speed = page.getByRole('slider', { name: 'Speed', exact: true });
   }
 
-  /** Opens the healthy cluster and pauses it; with `quiet`, the load is off, so that only the test acts. */
+  /** Opens the healthy cluster paused, or else opens `fragment`. With `quiet`, the healthy cluster has no workload. */
   static async open(page, { quiet = true, fragment = '' } = {}) {
     const ringside = new Ringside(page);
     const isLinked = quiet && !fragment;
     await page.goto(`./${isLinked ? await quietLink() : fragment || '#?scenario=healthy'}`);
     // The first page of a worker compiles the whole program, which takes long on a busy machine.
     await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+    if (!isLinked) await runFor(page, LEAD_IN_MS);
     if (!quiet && !fragment) await ringside.pause();
-    if (quiet && fragment) {
-      // Operations that the load began earlier must not be mistaken for the test's.
-      await ringside.press('Reset');
-      await ringside.pause();
-      await show(page, 'Workload');
-      await ringside.load.click();
-      await expect(ringside.load).toHaveAttribute('aria-checked', 'false');
-    }
     await show(page, 'Votes');
     return ringside;
   }
@@ -114,7 +112,10 @@ export class Ringside {
   /** Presses a button, in the panel or the menu that has it. */
   async press(name) {
     const panel = Object.keys(PANELS).find((panel) => PANELS[panel].test(name));
-    const press = () => this.button(name).click();
+    const press = async () => {
+      await this.button(name).click();
+      await idle(this.page);
+    };
     if (IN_MENU.test(name)) await this.button('Menu').click();
     // The dialogs of this panel need it to stay.
     if (panel === 'This run') await show(this.page, panel);
@@ -136,9 +137,23 @@ export class Ringside {
   /** Selects a lens by its name. */
   async look(name) {
     const tab = this.page.getByRole('tab', { name, exact: true });
-    if (await tab.isVisible()) return tab.click();
-    await this.button('More').click();
-    return this.page.getByRole('group', { name: 'More' }).getByRole('button', { name, exact: true }).click();
+    if (await tab.isVisible()) {
+      await tab.click();
+    } else {
+      await this.button('More').click();
+      await this.page.getByRole('group', { name: 'More' }).getByRole('button', { name, exact: true }).click();
+    }
+    await idle(this.page);
+  }
+
+  /** Waits until the open view and the open panel are complete and at rest. It works in every language. */
+  async viewIsComplete() {
+    await settle(this.page);
+    await expect(this.page.locator('.awaited')).toHaveCount(0);
+    // A worker predicts the figures of Compare, row by row.
+    const unpredicted = this.page.locator('table.overview td:last-child', { hasText: '–' });
+    await expect(unpredicted).toHaveCount(0, { timeout: 30_000 });
+    await settle(this.page);
   }
 
   switch(name) {
@@ -188,17 +203,24 @@ export class Ringside {
     });
   }
 
-  /** Plays at a speed `faster` notches higher until `holds` returns. */
-  async playUntil(holds, { faster = 9 } = {}) {
+  /** Plays at a speed `faster` notches higher while `runClock` runs the app's clock, and then pauses. */
+  async playUntil(runClock, { faster = 9 } = {}) {
     const before = Number(await within(this.page, 'Speed and steps', () => this.speed.inputValue()));
     await this.#turnTo(before + faster);
     await this.press('Play');
-    await holds();
+    await runClock();
     await this.press('Pause');
     await this.#turnTo(before);
   }
 
+  /** Runs the app's clock until the virtual time is past `seconds`. The run must be playing. */
+  async runPast(seconds, options) {
+    await runUntil(this.page, async () => Number.parseFloat(await this.clock.innerText()) > seconds, options);
+  }
+
+  /** Pauses the run if it is playing. The run cannot stop by itself meanwhile, because the clock stands still. */
   async pause() {
+    await idle(this.page);
     const [pause, play] = [this.button('Pause'), this.button('Play')];
     await expect(pause.or(play)).toBeVisible();
     if (await pause.isVisible()) await pause.click();
@@ -240,8 +262,7 @@ export class Ringside {
         if (seen.at(-1) !== lit) seen.push(lit);
         if (operation.querySelector('.outcome:not(.is-open)')) break;
         step.click();
-        // Wait until the step is drawn. Otherwise a busy machine takes further steps past the answer.
-        await new Promise((drawn) => requestAnimationFrame(() => setTimeout(drawn)));
+        await globalThis.testClock.idle();
       }
       return seen;
     });

@@ -1,6 +1,6 @@
 // The page loads: it logs no error, contacts no other server, and axe finds nothing wrong with it.
-import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
+import { expect, runFor, test } from './clock.mjs';
 import { SUB_PATH } from './server.mjs';
 
 const SIZES = [
@@ -26,6 +26,8 @@ async function open(page, baseURL, path = '/') {
   });
   await page.goto(new URL(path, baseURL).href);
   await expect(page.getByRole('main')).toBeVisible();
+  // The opening gets under way, so that its messages are drawn.
+  await runFor(page, 3_000);
   return wrong;
 }
 

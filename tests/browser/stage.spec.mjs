@@ -1,6 +1,6 @@
 // Stage mode: large letters, the ring and Put on one screen, one key in and out, and a presenter's remote.
-import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
+import { expect, runUntilText, settle, test } from './clock.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
 
 /** The least size of a letter, in pixels. */
@@ -56,6 +56,7 @@ test('in stage mode all letters are large, and the ring and Put are on one scree
     for (const [width, height] of [[1024, 768], [1280, 720]]) {
       const where = `${width} by ${height}, ${theme}`;
       await page.setViewportSize({ width, height });
+      await settle(page);
       for (const part of parts) await expect(part, where).toBeInViewport({ ratio: 0.99 });
       expect(await page.evaluate(smallTexts, LEAST_PX), where).toEqual([]);
       const name = ((await page.evaluate(capital)) / width) * 2_000;
@@ -81,7 +82,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   // A remote's key for the first slide would reload the page otherwise.
   await page.keyboard.press('F5');
   const said = page.getByRole('status', { name: 'What happens' });
-  await expect(said).toContainText('Step 1 of 5');
+  await runUntilText(said, 'Step 1 of 5');
   await page.keyboard.press('b');
   await expect(ringside.button('Play')).toBeVisible();
   await show(page, 'Another value or key');
@@ -90,6 +91,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
     await page.keyboard.press(key);
     await expect(said).toContainText(`Step ${step} of 5`);
   }
+  await settle(page);
   expect(await page.evaluate(smallTexts, LEAST_PX)).toEqual([]);
   await ringside.press('Stage');
   await expect(page.getByRole('banner')).toContainText('2 of 5');
@@ -106,14 +108,15 @@ test('letters are as large in the views to which stories lead', async ({ page })
       await page.goto('about:blank');
       await page.goto(`./#?scenario=${scenario}&speed=auto`);
       const said = page.getByRole('status', { name: 'What happens' });
-      // The moments of a long story are searched for some seconds.
-      await expect(said).toContainText('Step 1 of', { timeout: 20_000 });
+      await expect(page.getByRole('main')).toBeVisible({ timeout: 20_000 });
+      await runUntilText(said, 'Step 1 of', { timeout: 20_000 });
       await page.keyboard.press('l');
       for (let next = 2; next <= step; next += 1) {
         await page.keyboard.press('PageDown');
         await expect(said).toContainText(`Step ${next} of`);
       }
       await expect(page.getByRole('tabpanel').getByRole('region').first()).toBeVisible();
+      await settle(page);
       expect(await page.evaluate(smallTexts, LEAST_PX)).toEqual([]);
     });
   }

@@ -1,6 +1,6 @@
 // The staleness of a run: the live charts, the curve, their details, and the table of N, R and W.
-import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
+import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
 import { SUB_PATH } from './server.mjs';
@@ -22,6 +22,9 @@ async function openDetails(ringside, chart) {
   await ringside.look('Staleness');
   await ringside.press(chart);
   await ringside.press('Details');
+  // The charts in sight are painted one after the other, within half a second.
+  await settle(ringside.page);
+  await runFor(ringside.page, 500);
 }
 
 /** Opens a scenario and pauses it at its start. */
@@ -33,13 +36,12 @@ async function openScenario(page, label) {
   return ringside;
 }
 
-/** Plays up to a virtual time in seconds, at ten times real time or as fast as possible. */
+/** Plays up to a virtual time in seconds, at ten times real time. */
 async function runTo(page, seconds) {
   const ringside = new Ringside(page);
   await ringside.setSpeed('10×');
   await ringside.press('Play');
-  const now = async () => Number.parseFloat(await ringside.clock.innerText());
-  await expect.poll(now, { timeout: 45_000 }).toBeGreaterThan(seconds);
+  await ringside.runPast(seconds, { timeout: 45_000 });
   await ringside.pause();
 }
 
@@ -58,8 +60,8 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   const chart = figure(page, 'Over time');
   await expect(chart.getByRole('term')).toHaveText(['Stale reads', 'Failed requests', 'Read latency, p99', 'Stale replicas']);
   await ringside.setSpeed('3×');
-  await expect(ringside.sentence).toContainText('gives up availability', { timeout: 20_000 });
-  await expect(chart.getByRole('definition').nth(1)).toHaveText(/^[1-9]\d%$/);
+  await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
+  await runUntilText(chart.getByRole('definition').nth(1), /^[1-9]\d%$/);
   await expect(chart.getByRole('img')).toHaveAccessibleName(/Failed requests: at most [1-9].*A partition from/);
   await expectNoViolations(page);
 });

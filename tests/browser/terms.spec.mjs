@@ -1,6 +1,6 @@
 // The explanations of the page's terms: on hover, focus and tap, for the present settings, and within the window.
-import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
+import { expect, runFor, runUntil, runUntilText, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
 const tip = (page) => page.getByRole('tooltip');
@@ -17,17 +17,18 @@ async function expectSound(page) {
 test('a term is explained while the pointer is on it or on its explanation', async ({ page }) => {
   await Ringside.open(page);
   await term(page, 'W').hover();
-  await expect(tip(page)).toContainText('Now 2 of 3. Read and write quorums always share');
+  await runUntilText(tip(page), 'Now 2 of 3. Read and write quorums always share');
   await expectSound(page);
   await tip(page).hover();
+  await runFor(page, 1_000);
   await expect(tip(page)).toBeVisible();
   await page.mouse.move(2, 2);
-  await expect(tip(page)).toHaveCount(0);
+  await runUntil(page, async () => (await tip(page).count()) === 0);
 
   // What holds now follows the settings, and a press hides what it may be meant for.
   await page.getByRole('button', { name: 'Decrease W' }).click();
   await term(page, 'W').hover();
-  await expect(tip(page)).toContainText('Now 1 of 3. Read and write quorums may not overlap');
+  await runUntilText(tip(page), 'Now 1 of 3. Read and write quorums may not overlap');
   await page.keyboard.press('Escape');
   await expect(tip(page)).toHaveCount(0);
 });

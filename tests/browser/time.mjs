@@ -30,14 +30,12 @@ export class Time extends Ringside {
     return { us: await this.us(), digest: await this.digestText() };
   }
 
-  /** Plays until the virtual time is past `second`; by how much, depends on the speed and on the machine. */
+  /** Plays until the virtual time is past `second`, and pauses. */
   async playTo(second, { speed = '10×' } = {}) {
     await this.pause();
     await this.setSpeed(speed);
     await this.press('Play');
-    // At ten times real time, one poll per second could be ten virtual seconds late.
-    const often = { timeout: 30_000, intervals: [30] };
-    await expect.poll(() => this.us(), often).toBeGreaterThan(second * 1e6);
+    await this.runPast(second, { timeout: 30_000 });
     await this.pause();
   }
 

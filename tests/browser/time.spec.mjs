@@ -1,6 +1,6 @@
 // Time travel: commands in the past, keys, and the accessibility of its panels.
-import { expect, test } from '@playwright/test';
 import { expectNoViolations } from './axe.mjs';
+import { expect, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 

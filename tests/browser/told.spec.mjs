@@ -1,6 +1,6 @@
 // Stories: the page plays a scenario by itself.
-import { expect, test } from '@playwright/test';
 import { violationsInBothThemes } from './axe.mjs';
+import { expect, runUntilText, test } from './clock.mjs';
 import { ringside } from './command.mjs';
 import { openRun } from './ringside.mjs';
 import { Time } from './time.mjs';
@@ -34,7 +34,7 @@ class Told extends Time {
   /** Waits for a step, and returns its caption. */
   async caption(step, steps) {
     const begin = `Step ${step} of ${steps}: `;
-    await expect(this.said).toContainText(begin);
+    await runUntilText(this.said, begin);
     return (await this.said.textContent()).slice(begin.length);
   }
 }
@@ -84,14 +84,10 @@ for (const [scenario, idles] of Object.entries(STORIES)) {
   test(`${scenario} tells its story by itself when its address is opened`, async ({ page }) => {
     await page.setViewportSize({ width: 1280, height: 720 });
     await page.addInitScript(watch);
-    await page.clock.install();
     await page.goto(`./#?scenario=${scenario}&speed=auto~4`);
     const told = new Told(page);
-    // A frame of the page stands for a tenth of a second at most.
-    for (let frames = 0; frames < 1_200; frames += 1) {
-      if ((await told.said.textContent()).startsWith('The end.')) break;
-      await page.clock.fastForward(100);
-    }
+    await told.said.waitFor();
+    await runUntilText(told.said, /^The end\./, { timeout: 120_000 });
     if (idles) expect(await page.evaluate(() => globalThis.jumped), 'a jump was shown').toBe(true);
     const seen = await compare(page, scenario);
     for (const step of seen) expect(step.size).toBeGreaterThanOrEqual(18);

@@ -1,5 +1,5 @@
 // Two runs side by side that differ in one setting, and their first difference.
-import { expect, test } from '@playwright/test';
+import { expect, runUntilText, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
 test('R = 1 beside R = 2: the details have the figures of both, and lead to the first difference', async ({ page }) => {
@@ -13,7 +13,7 @@ test('R = 1 beside R = 2: the details have the figures of both, and lead to the 
   await expect(ringside.picture).toHaveAccessibleName(/^R 1: [^]*R 2: /);
   const latencies = page.getByRole('row', { name: /^Read latency, p50/ }).getByRole('cell');
   const reads = page.getByRole('row', { name: /^Reads that met their quorum/ }).getByRole('cell').first();
-  await ringside.playUntil(() => expect(reads).toHaveText(/\d\d/, { timeout: 60_000 }), { faster: 4 });
+  await ringside.playUntil(() => runUntilText(reads, /\d\d/, { timeout: 60_000 }), { faster: 4 });
 
   // One answer comes sooner than two.
   const [here, there] = (await latencies.allInnerTexts()).map(Number.parseFloat);

@@ -1,6 +1,6 @@
 // Versions: siblings stand side by side with their vector clocks, and merging them is a read and a write.
-import { expect, test } from '@playwright/test';
 import { violations } from './axe.mjs';
+import { expect, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
 const SLOWLY = { timeout: 45_000 };
@@ -10,28 +10,31 @@ async function openConflict(page) {
   const ringside = await Ringside.open(page, { fragment: '#?scenario=healthy&speed=1-5', quiet: false });
   await ringside.look('Versions');
   await ringside.press('Make a conflict');
-  await expect(ringside.picture).toHaveAccessibleName(/sibling[^]*sibling/, SLOWLY);
+  await runUntilVisible(ringside.picture.and(page.getByRole('img', { name: /sibling[^]*sibling/ })), SLOWLY);
   return ringside;
 }
 
 test('siblings are merged by the button in the picture', async ({ page }) => {
   const ringside = await openConflict(page);
   await expect(ringside.picture).toHaveAccessibleName(/vector clock[^]*vector clock/);
-  await page.getByRole('button', { name: /^Merge them/ }).click(SLOWLY);
-  await expect(ringside.sentence).toContainText('so one version is left', SLOWLY);
-  await expect(page.getByRole('button', { name: /^Merge them/ })).toBeHidden();
+  const merge = page.getByRole('button', { name: /^Merge them/ });
+  await runUntilVisible(merge, SLOWLY);
+  await merge.click();
+  await runUntilText(ringside.sentence, 'so one version is left', SLOWLY);
+  await expect(merge).toBeHidden();
 });
 
 test('the details list all versions, and merge siblings by hand', async ({ page }) => {
   const ringside = await openConflict(page);
   await ringside.press('Details');
   const rows = page.getByRole('table', { name: 'All versions, newest first' }).getByRole('row');
-  await expect(ringside.details).toContainText('it would have dropped');
+  await runUntilText(ringside.details, 'it would have dropped');
   const field = page.getByRole('textbox', { name: 'Or merge by hand' });
-  await field.fill('both of them', SLOWLY);
+  await runUntilVisible(field, SLOWLY);
+  await field.fill('both of them');
   expect(await violations(page)).toEqual([]);
   await field.press('Enter');
-  await expect(rows.nth(1)).toContainText(/both of them.*[A-E]:\d.*; acknowledged/, SLOWLY);
+  await runUntilText(rows.nth(1), /both of them.*[A-E]:\d.*; acknowledged/, SLOWLY);
   await expect(ringside.picture).toContainText('both of them');
   await expect(field).toBeHidden();
 });

@@ -1,6 +1,6 @@
 // What holds for every view: it can be read in a room, plays on, has a text equivalent, and keeps the rest in Details.
-import { expect, test } from '@playwright/test';
 import { WIDTHS, violations, violationsInBothThemes } from './axe.mjs';
+import { expect, runFor, runUntilText, test } from './clock.mjs';
 import { legibilityFaults } from './legibility.mjs';
 import { Ringside, VIEWS } from './ringside.mjs';
 
@@ -22,8 +22,9 @@ const KEYS = { Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's'
 async function openStory(page, scenario, step) {
   const ringside = new Ringside(page);
   await page.goto(`./#?scenario=${scenario}&speed=auto`);
+  await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
   for (let shown = 1; shown <= step; shown += 1) {
-    await expect(ringside.sentence).toContainText(`Step ${shown} of`, { timeout: 30_000 });
+    await runUntilText(ringside.sentence, `Step ${shown} of`, { timeout: 30_000 });
     if (shown < step) await page.keyboard.press('PageDown');
   }
   return ringside;
@@ -48,8 +49,7 @@ for (const { name, viewport, letters, isStage } of SCREENS) {
       await ringside.pause();
       for (const view of OTHER_VIEWS) {
         await openView(page, view);
-        // Cards that slide in pass each other.
-        await page.waitForTimeout(700);
+        await ringside.viewIsComplete();
         expect(await legibilityFaults(page, letters), view).toEqual([]);
       }
       await openView(page, 'Staleness');
@@ -77,9 +77,11 @@ test('the measure of legibility notices small letters, many words and covered te
 test('on a first visit no view pauses the run, and each has a text equivalent', async ({ page }) => {
   const ringside = new Ringside(page);
   await page.goto('./');
-  await expect(ringside.sentence).toContainText('A client writes', { timeout: 30_000 });
+  await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+  await runUntilText(ringside.sentence, 'A client writes', { timeout: 30_000 });
   for (const view of OTHER_VIEWS) {
     const picture = await openView(page, view);
+    await runFor(page, 100);
     await expect(ringside.button('Pause'), view).toBeVisible();
     await expect(picture, view).toHaveAccessibleName(view === 'Compare' ? /Choices/ : /\w.{30}/);
   }
@@ -114,7 +116,7 @@ test('with reduced motion a picture changes in steps, and nothing slides', async
     new MutationObserver(count).observe(svg, { attributes: true, childList: true, subtree: true });
   });
   await ringside.press('Play');
-  await page.waitForTimeout(2_000);
+  await runFor(page, 2_000);
   await ringside.pause();
   const changes = await page.evaluate(() => globalThis.changes);
   expect(changes).toBeGreaterThan(2);
