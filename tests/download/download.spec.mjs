@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { brotliCompressSync } from 'node:zlib';
-import { expect, test } from '@playwright/test';
+import { expect, runFor, runUntil, runUntilText, settle, test } from '../browser/clock.mjs';
 import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 
 /** The limits, in KiB of brotli. */
@@ -26,15 +26,19 @@ test('a first visit downloads only what it uses', async ({ page }) => {
   try {
     await page.goto(`http://127.0.0.1:${server.address().port}/`);
     const requests = page.getByRole('region', { name: 'Your requests' });
-    await expect(requests).toContainText('It read blue', { timeout: 60_000 });
+    await expect(requests).toBeVisible({ timeout: 60_000 });
+    await runUntilText(requests, 'It read blue', { timeout: 60_000 });
+    await settle(page);
     const untouched = downloaded();
 
     for (const name of [/^Write$/, /^Read$/, /^Increase R/]) await page.getByRole('button', { name }).click();
     // The proof is the last thing that these steps load.
     await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Model checked for', { timeout: 60_000 });
     await page.getByRole('button', { name: /^Partition/ }).click();
-    await expect(page).toHaveURL(/#./);
-    await page.waitForTimeout(2_000);
+    await runUntil(page, () => /#./.test(page.url()));
+    // Whatever the app asks for in the next two seconds counts too.
+    await runFor(page, 2_000);
+    await settle(page);
     const afterFirstSteps = downloaded();
 
     console.log(`untouched: ${untouched} KiB; after write, read, R and a partition: ${afterFirstSteps} KiB`);
