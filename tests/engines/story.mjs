@@ -68,7 +68,7 @@ export async function play(driver, address) {
   await page.playTo(3);
   await driver.click('tab', 'Versions');
   const last = await page.moment();
-  const link = await page.link();
+  const link = await page.link('versions');
   await driver.open(link);
   await page.shows('tabpanel', 'Versions', /./);
   await expect.poll(() => page.moment(), LIMIT).toEqual(last);
@@ -89,7 +89,8 @@ class Page {
   /** Opens the page, then the healthy cluster, and sets that back to the start. */
   async begin(address) {
     await this.#driver.open(address);
-    await this.#pause();
+    // The opening pauses by itself, so a click on Pause could come too late.
+    await this.shows('timer', 'Virtual time', /\d/);
     // At a fixed speed a scenario does not tell its story.
     await this.#driver.open(`${address}#?scenario=healthy&speed=1-30`);
     await this.shows('button', 'A healthy cluster', /./);
@@ -141,10 +142,11 @@ class Page {
     await this.#pause();
   }
 
-  /** Returns the link to the run at this moment. */
-  async link() {
+  /** Returns the link to the run at this moment. `view` is the stored name of the view that was opened last. */
+  async link(view) {
     await this.#driver.click('button', 'Share');
-    await expect.poll(() => this.#driver.address(), LIMIT).toContain('#');
+    // The address already has a fragment, but an older one names another view.
+    await expect.poll(() => this.#driver.address(), LIMIT).toMatch(new RegExp(`#.*lens=${view}`));
     return this.#driver.address();
   }
 
