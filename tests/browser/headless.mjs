@@ -1,7 +1,7 @@
 // The site and a headless Chromium for programs other than tests: the benchmark and the picture.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chromium } from '@playwright/test';
+import { chromium, expect } from '@playwright/test';
 import { freePort } from './server.mjs';
 
 /** Serves dist/ and starts the browser, calls `work` with both, and ends both afterwards. */
@@ -33,13 +33,10 @@ export async function headless(work) {
 
 /** Waits until a server answers. */
 async function answering(address) {
-  for (let tries = 0; tries < 50; tries += 1) {
-    const answers = await fetch(address).then(
+  const answers = () =>
+    fetch(address).then(
       () => true,
       () => false,
     );
-    if (answers) return;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  throw new Error('The page is not served.');
+  await expect.poll(answers, { timeout: 5_000, message: 'The app is not served.' }).toBe(true);
 }

@@ -1,4 +1,5 @@
 // The driver of WebKitGTK, by WebDriver: WebKitWebDriver and its MiniBrowser, on a display of their own.
+import { expect } from '@playwright/test';
 import { freePort } from '../browser/server.mjs';
 import { Child, removeFolder, scratchFolder } from './child.mjs';
 import { COMMAND_MS, WebDriver, selectorOf } from './webdriver.mjs';
@@ -163,14 +164,11 @@ export class WebKit extends WebDriver {
 
   /** Waits until the driver takes commands. */
   async #answering() {
-    for (let tries = 0; tries < 100; tries += 1) {
-      const ready = await this.#call('GET', '/status').then(
+    const isReady = () =>
+      this.#call('GET', '/status').then(
         (status) => status.ready,
         () => false,
       );
-      if (ready) return;
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    throw new Error('WebKitWebDriver does not answer.');
+    await expect.poll(isReady, { timeout: 10_000, message: 'WebKitWebDriver does not answer.' }).toBe(true);
   }
 }
