@@ -29,9 +29,8 @@ export default defineConfig({
   // Texts, which are the same on every system.
   snapshotPathTemplate: '{testDir}/browser/heard/{arg}{ext}',
   reporter: 'list',
-  // A test that passes only on the second attempt is a fault in the test or in the page. A build server names it as flaky
-  // and goes on, because one of its neighbours may have taken the processor.
-  retries: process.env.CI ? 1 : 0,
+  // A test that passes only on the second attempt shows a fault in the test or in the app, and a retry would hide it.
+  retries: 0,
   // Two processors are busy with three: a test waits now and then.
   workers: 3,
   fullyParallel: true,
@@ -59,8 +58,8 @@ export default defineConfig({
     // Each test would keep the whole site; offline.spec.mjs allows it.
     serviceWorkers: 'block',
     screenshot: 'only-on-failure',
-    // Tracing slows every test down. `--trace on` gives the trace of a test that fails.
-    trace: 'on-first-retry',
+    // Tracing slows every test down. To get the trace of a failed test, run that test again with `--trace on`.
+    trace: 'off',
     launchOptions: {
       executablePath,
       // Chromium's sandbox refuses to run as root; other users keep it.
