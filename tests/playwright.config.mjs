@@ -1,4 +1,4 @@
-// The configuration of the browser tests. `cargo xtask test --only browser` builds the page, finds the
+// The configuration of the browser tests. `cargo xtask test --only browser` builds the app, finds the
 // browser and runs Playwright with its path in RINGSIDE_CHROMIUM; to run Playwright directly, set that
 // variable, and name the projects to run.
 import { defineConfig } from '@playwright/test';
@@ -41,7 +41,7 @@ export default defineConfig({
     // A button that is missing after ten seconds will not appear.
     actionTimeout: 10_000,
     baseURL: `${origin}/`,
-    // A fixed speed, as somebody has chosen it who works with the page. Tests of a first
+    // A regular user has chosen this fixed speed. Tests of a first
     // visit begin with an empty storage.
     storageState: {
       cookies: [],
@@ -52,7 +52,7 @@ export default defineConfig({
         },
       ],
     },
-    // A window for each test takes a third as long as the page in it. Between tests the storage, the emulation and the
+    // Opening a window for each test would take a third as long as loading the app. Between tests the storage, the emulation and the
     // scripts are set back; permissions and the history of the tab stay.
     reuseContext: true,
     // Each test would keep the whole site; offline.spec.mjs allows it.

@@ -1,10 +1,10 @@
-// Accessibility of every view of the page: axe finds nothing, targets are large enough, nothing is cut off at
+// Accessibility of every view of the app: axe finds nothing, targets are large enough, nothing is cut off at
 // 390 px or at 200%, headings and landmarks are in order, and steps are announced.
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
 
-/** Opens the page with a key that has versions, a node that is down, and a cut. */
+/** Opens the app with a key that has versions, a node that is down, and a partition. */
 async function lively(page) {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue', through: 'A' });
@@ -17,7 +17,7 @@ async function lively(page) {
   return ringside;
 }
 
-/** Shows every screen of the page in turn: the views, the mechanisms, the lists and the dialogs. */
+/** Shows every screen of the app in turn: the views, the mechanisms, the lists and the dialogs. */
 async function* screens(ringside) {
   const { page } = ringside;
   for (const name of VIEWS) {
@@ -60,7 +60,7 @@ async function* screens(ringside) {
   await expect(ringside.clock).toHaveText(/^0\.000000/);
   await ringside.press('Write');
   await expect(ringside.button('Run 1')).toBeVisible();
-  yield 'a fork';
+  yield 'a branch';
 }
 
 /** The rules that axe leaves out unless they are named. */
@@ -68,7 +68,7 @@ const EXPERIMENTAL = { 'label-content-name-mismatch': { enabled: true } };
 
 /**
  * Lists the buttons and tabs that show a word that is not in their name, so that voice control cannot find them by
- * it. The rule of axe ignores those whose name comes from hidden text. Run axe first: it stays on the page.
+ * it. The rule of axe ignores those whose name comes from hidden text. Run axe first: it stays in the document.
  */
 const unspeakable = (page) =>
   page.evaluate(() => {
@@ -115,13 +115,13 @@ const tooSmall = (page) =>
     return found;
   });
 
-/** Lists the elements that make the page scroll sideways, and those that are cut off and cannot be scrolled to. */
+/** Lists the elements that make the app scroll sideways, and those that are cut off and cannot be scrolled to. */
 const cutOff = (page) =>
   page.evaluate(() => {
     const found = [];
     const root = document.documentElement;
     if (root.scrollWidth > root.clientWidth) {
-      found.push(`the page is ${root.scrollWidth} px wide in ${root.clientWidth}`);
+      found.push(`the app is ${root.scrollWidth} px wide in ${root.clientWidth}`);
     }
     const modal = document.querySelector('dialog[open]');
     const controls = (modal ?? document).querySelectorAll('button, input, select, textarea, h2, h3, th');
@@ -147,7 +147,7 @@ const cutOff = (page) =>
         if (/auto|scroll/.test(overflowY)) break;
       }
       if (!scrolls && (box.left < -2 || box.right > root.clientWidth + 2)) {
-        found.push(`off the page: ${control.outerHTML.slice(0, 120)}`);
+        found.push(`outside the window: ${control.outerHTML.slice(0, 120)}`);
       }
     }
     return found;
@@ -178,8 +178,8 @@ const disordered = (page) =>
     ];
   });
 
-/** Lists what axe finds in the open dialog or else in the page's main part, and what voice control can't find. */
-async function judged(page) {
+/** Lists what axe finds in the open dialog or else in the app's main part, and what voice control can't find. */
+async function axeFaults(page) {
   const part = (await page.locator('dialog[open]').count()) > 0 ? 'dialog[open]' : 'main';
   const found = await violationsInBothThemes(page, { part, rules: EXPERIMENTAL });
   return [...found, ...(await unspeakable(page)).map((words) => `words that are not in the name: ${words}`)];
@@ -187,9 +187,9 @@ async function judged(page) {
 
 // All questions are asked on one way through the screens, which takes longer than the questions.
 for (const [words, viewport, questions] of [
-  ['a laptop', { width: 1366, height: 768 }, [tooSmall, cutOff, disordered, judged]],
-  ['a phone', { width: 390, height: 844 }, [tooSmall, cutOff, judged]],
-  // Here axe would judge the same elements and colours again.
+  ['a laptop', { width: 1366, height: 768 }, [tooSmall, cutOff, disordered, axeFaults]],
+  ['a phone', { width: 390, height: 844 }, [tooSmall, cutOff, axeFaults]],
+  // Here axe would check the same elements and colours again.
   ['a laptop at 200%', { width: 683, height: 384 }, [tooSmall, cutOff]],
 ]) {
   test(`every screen is accessible on ${words}`, async ({ page }) => {
@@ -198,8 +198,8 @@ for (const [words, viewport, questions] of [
     const ringside = await lively(page);
     for (const landmark of ['banner', 'main']) await expect(page.getByRole(landmark)).toHaveCount(1);
     await expect(page.getByRole('heading', { level: 1 })).toHaveText('Ringside');
-    const isJudged = questions.includes(judged);
-    const wrong = isJudged ? await violationsInBothThemes(page, { rules: EXPERIMENTAL }) : [];
+    const usesAxe = questions.includes(axeFaults);
+    const wrong = usesAxe ? await violationsInBothThemes(page, { rules: EXPERIMENTAL }) : [];
     for await (const screen of screens(ringside)) {
       for (const question of questions) {
         wrong.push(...(await question(page)).map((it) => `${screen}: ${it}`));
@@ -232,7 +232,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   });
   const announcements = () => page.evaluate(() => globalThis.announcements.length);
   await show(page, 'Workload');
-  await ringside.load.click();
+  await ringside.workload.click();
   await ringside.press('Play');
   await runFor(page, 1_500);
   const before = await announcements();
@@ -282,7 +282,7 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
 
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
   await show(page, 'Workload');
-  await ringside.load.click();
+  await ringside.workload.click();
   await show(page, 'SLOs and alerts');
   await ringside.playUntil(() => runUntilVisible(page.locator('.budget').first(), { timeout: 20_000 }));
   for (const [what, panel, locator] of [
@@ -301,7 +301,7 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
 /** Counts the colours that cover more than a hundredth of a picture. */
 const colourCount = (page, png) =>
   page.evaluate(async (data) => {
-    // The page's policy forbids to fetch it.
+    // The app's security policy forbids fetching the picture.
     const png = Uint8Array.from(atob(data), (letter) => letter.charCodeAt(0));
     const picture = await createImageBitmap(new Blob([png], { type: 'image/png' }));
     const context = new OffscreenCanvas(picture.width, picture.height).getContext('2d');

@@ -11,7 +11,7 @@ const advisor = (page) =>
   page.getByRole('region', { name: 'Compare', exact: true });
 const choices = (page) => page.getByRole('region', { name: 'Choices of N, R and W' });
 
-/** Drops the log, names its unit and sets an objective that some choices meet. */
+/** Drops the log, names its unit and sets an SLO that some choices meet. */
 async function openLog(page) {
   const ringside = await Ringside.open(page, { quiet: false });
   await dropFile(page, 'latencies.hlog', LOG);
@@ -20,9 +20,9 @@ async function openLog(page) {
   await view.getByRole('combobox', { name: 'Time unit' }).selectOption('microseconds');
   await expect(view).toContainText('HdrHistogram log, 2 tags, 3 intervals, microseconds');
   await view.getByText(/^My cluster and SLO/).click();
-  const objective = view.getByRole('textbox', { name: 'SLO' });
-  await objective.fill('99% fresh after 50ms, read p99 <= 8ms');
-  await objective.press('Enter');
+  const slo = view.getByRole('textbox', { name: 'SLO' });
+  await slo.fill('99% fresh after 50ms, read p99 <= 8ms');
+  await slo.press('Enter');
   await expect(choices(page)).toContainText('after 50 ms');
   // The last of several answers, each with more trials.
   await expect(view).toContainText(/from 100\s000 trials each/);
@@ -107,9 +107,9 @@ test('a table from a mail is read, and what it has not measured decides nothing'
   await expect(view.getByRole('alert')).toContainText('it has proxy 1 and proxy 2');
   await view.getByRole('combobox', { name: 'Series' }).selectOption('proxy 2');
   await view.getByText(/^My cluster and SLO/).click();
-  const objective = view.getByRole('textbox', { name: 'SLO' });
-  await objective.fill('100% fresh at once; p99 < 9,5 ms');
-  await objective.press('Enter');
+  const slo = view.getByRole('textbox', { name: 'SLO' });
+  await slo.fill('100% fresh at once; p99 < 9,5 ms');
+  await slo.press('Enter');
   await view.getByRole('combobox', { name: 'N to' }).selectOption('3');
   await expect(view).toContainText('No choice is sure to meet the SLO');
   await expect(choices(page).locator('tbody tr').first()).toContainText('not measured');

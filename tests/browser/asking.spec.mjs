@@ -5,7 +5,7 @@ import { Time } from './time.mjs';
 
 const field = (page, name) => page.getByRole('textbox', { name, exact: true });
 
-test('Space pauses after a click on Put, and puts nothing', async ({ page }) => {
+test('Space pauses after a click on Write, and writes nothing', async ({ page }) => {
   const time = await Time.open(page);
   await time.press('Play');
   await time.press('Write');
@@ -36,16 +36,16 @@ test('Space pauses after a click on Put, and puts nothing', async ({ page }) => 
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
   await show(page, 'Workload');
-  await time.load.focus();
+  await time.workload.focus();
   await page.keyboard.press('Shift+Tab');
   await page.keyboard.press('Tab');
-  const on = await time.load.getAttribute('aria-checked');
+  const on = await time.workload.getAttribute('aria-checked');
   await page.keyboard.press('Space');
-  await expect(time.load).not.toHaveAttribute('aria-checked', on);
+  await expect(time.workload).not.toHaveAttribute('aria-checked', on);
   await expect(time.button('Play')).toBeVisible();
 });
 
-test('keys put, get, partition and heal', async ({ page }) => {
+test('keys write, read, partition and heal', async ({ page }) => {
   const time = await Time.open(page);
   await page.getByRole('status', { name: 'What happens' }).click();
   await page.keyboard.press('p');

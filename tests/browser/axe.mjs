@@ -1,4 +1,4 @@
-// axe in the page itself, which takes a quarter of the time of a builder that opens another page for its results.
+// Runs axe in the app's own tab. That takes a quarter of the time of a builder, which opens another tab for its results.
 import { expect } from '@playwright/test';
 import axe from 'axe-core';
 import { settle } from './clock.mjs';
@@ -6,7 +6,7 @@ import { settle } from './clock.mjs';
 /** A laptop and a phone. */
 export const WIDTHS = [{ width: 1366, height: 768 }, { width: 390, height: 844 }];
 
-/** Lists what axe finds in a part of the page, as the rule's name and the elements; `only` names the rules to run. */
+/** Lists what axe finds in a part of the app, as the rule's name and the elements; `only` names the rules to run. */
 export async function violations(page, { part = 'html', rules = {}, only } = {}) {
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe.source);
   // An element that is still fading in has too little contrast.
@@ -22,9 +22,9 @@ export async function violations(page, { part = 'html', rules = {}, only } = {})
   );
 }
 
-/** Lists what axe finds in a part of the page, in both themes. */
+/** Lists what axe finds in a part of the app, in both themes. */
 export async function violationsInBothThemes(page, { part, rules } = {}) {
-  // Colours that are still changing would be judged as they are.
+  // Colours that are still changing would be checked halfway.
   await page.evaluate(() => {
     const sheet = new CSSStyleSheet();
     sheet.replaceSync('* { transition: none !important }');
@@ -42,7 +42,7 @@ export async function violationsInBothThemes(page, { part, rules } = {}) {
 }
 
 /** Expects that axe finds nothing, on a laptop and on a phone, in both themes. `what` names what is open. */
-export async function expectNoViolations(page, what = 'the page') {
+export async function expectNoViolations(page, what = 'the app') {
   for (const viewport of WIDTHS) {
     await page.setViewportSize(viewport);
     expect(await violationsInBothThemes(page), `${what}, ${viewport.width} px wide`).toEqual([]);

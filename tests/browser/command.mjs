@@ -1,4 +1,4 @@
-// The command line of Ringside, for tests that compare it with the page.
+// The command line of Ringside, for tests that compare it with the app.
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

@@ -1,5 +1,5 @@
 // What people have from the first release, and only a browser can open: stored preferences, and addresses of each kind.
-// ../compatibility/README.md says what is promised. These tests look for what people still have to find, wherever it is.
+// ../compatibility/README.md says what is guaranteed. These tests look for what people still have to find, wherever it is.
 import { readFileSync } from 'node:fs';
 import { expect, test } from './clock.mjs';
 import { show } from './ringside.mjs';
@@ -13,10 +13,10 @@ const links = Object.fromEntries(
 
 /** The title of the run, which the choice of scenarios shows. */
 const title = (page) => page.locator('.bar-title');
-const lens = (page, name) => page.getByRole('tab', { name, exact: true, selected: true });
+const selectedView = (page, name) => page.getByRole('tab', { name, exact: true, selected: true });
 const key = (page) => page.getByRole('textbox', { name: 'Key', exact: true });
 
-/** Stores texts in the page's local storage, as an earlier visit has left them. */
+/** Stores texts in the app's local storage, as an earlier visit has left them. */
 const store = (page, texts) =>
   page.addInitScript((texts) => {
     for (const [name, text] of Object.entries(texts)) localStorage.setItem(name, text);
@@ -33,21 +33,21 @@ test('the preferences of an earlier visit are kept', async ({ page }) => {
     'ringside.theme': 'dark',
   });
   await page.goto('./');
-  await expect(lens(page, 'Gossip')).toBeVisible();
+  await expect(selectedView(page, 'Gossip')).toBeVisible();
   await expect(page.locator('html')).toHaveAttribute('lang', 'de');
   await expect(page.locator('html')).toHaveCSS('color-scheme', 'dark');
   await expect(page.getByRole('region', { name: 'Mechanismen', exact: true })).toBeVisible();
   await show(page, 'Tempo und Schritte');
   await expect(page.getByRole('slider', { name: 'Geschwindigkeit' })).toHaveAttribute('aria-valuetext', /1\/200/);
   await page.keyboard.press('d');
-  await expect(lens(page, 'Gossip')).toBeVisible();
+  await expect(selectedView(page, 'Gossip')).toBeVisible();
 });
 
 test('a link opens its run, and shows what follows its question mark', async ({ page }) => {
   await page.goto(`./${links['built-in partition']}?lens=diagram&key=k1&speed=1-30`);
   await expect(title(page)).toContainText('A partition');
   await expect(page.getByRole('timer', { name: 'Virtual time' })).toContainText('20.000');
-  await expect(lens(page, 'Messages')).toBeVisible();
+  await expect(selectedView(page, 'Messages')).toBeVisible();
   await show(page, 'Another value or key');
   await expect(key(page)).toHaveValue('k1');
 });
@@ -66,7 +66,7 @@ test('an address gives a lesson, and a link with a solution its challenge', asyn
   await expect(page.getByText('A read is stale', { exact: true })).toBeVisible();
 });
 
-test('a page in another page can be for watching only', async ({ page }) => {
+test('an embedded app can be read-only', async ({ page }) => {
   await page.goto(`./?embed=1&readonly=1${links['built-in partition']}`);
   await expect(page.getByRole('button', { name: /^Node A/ })).toBeDisabled();
   await expect(page.getByRole('button', { name: 'Write', exact: true })).toHaveCount(0);
@@ -74,7 +74,7 @@ test('a page in another page can be for watching only', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'Write', exact: true })).toBeVisible();
 });
 
-test('the page lists what a screen reader would announce if the address asks for it', async ({ page }) => {
+test('the app lists what a screen reader would announce if the address asks for it', async ({ page }) => {
   await page.goto('./?heard=1');
   await expect(page.getByText('heading "Ringside"')).toBeVisible();
 });

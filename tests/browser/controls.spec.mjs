@@ -53,26 +53,26 @@ test('crash, restart and wipe act on the selected node', async ({ page }) => {
   await expect(node).toHaveAccessibleName(/up, 1 key/);
 });
 
-test('a workload sets the mix of the load, and another mix is no longer that workload', async ({ page }) => {
+test('a preset sets the mix of the workload, and another mix is no longer that preset', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await show(page, 'Workload');
   const panel = page.getByRole('region', { name: 'Workload', exact: true });
-  const workload = panel.getByRole('combobox', { name: 'Preset' });
+  const preset = panel.getByRole('combobox', { name: 'Preset' });
   const slider = (name) => panel.getByRole('slider', { name });
-  await expect(workload).toHaveValue('own');
+  await expect(preset).toHaveValue('own');
   const rate = await slider('Rate').getAttribute('aria-valuetext');
-  await workload.selectOption('ycsb-b');
-  await expect(workload).toHaveValue('ycsb-b');
+  await preset.selectOption('ycsb-b');
+  await expect(preset).toHaveValue('ycsb-b');
   await expect(slider('Reads')).toHaveAttribute('aria-valuetext', /^95\s?%$/);
   await expect(slider('Rate')).toHaveAttribute('aria-valuetext', rate);
   await expect(panel.getByRole('combobox', { name: 'Popularity' })).toHaveValue('zipf');
   await show(page, 'Workload');
-  await expect(ringside.load).toHaveAttribute('aria-checked', 'true');
+  await expect(ringside.workload).toHaveAttribute('aria-checked', 'true');
 
   await slider('Working set').press('ArrowLeft');
-  await expect(workload).toHaveValue('ycsb-b');
+  await expect(preset).toHaveValue('ycsb-b');
   await panel.getByRole('combobox', { name: 'Popularity' }).selectOption('uniform');
-  await expect(workload).toHaveValue('own');
+  await expect(preset).toHaveValue('own');
 });
 
 test('a message can be held, released and dropped', async ({ page }) => {

@@ -52,7 +52,7 @@ class Diagram extends Ringside {
   }
 }
 
-test('a put is drawn, walked through by keys, selected and explained', async ({ page }) => {
+test('a write is drawn, walked through by keys, selected and explained', async ({ page }) => {
   const diagram = await Diagram.open(page);
   await expect(diagram.picture).toHaveAccessibleName(/0 messages/);
   const empty = await diagram.inked();
@@ -180,7 +180,7 @@ test('the table has the same events, and an event selected in it is selected in 
   await expect(diagram.said).toContainText('request from Ann to A, sent at');
 });
 
-test('a crash and a cut are described, and a lost message has its reason', async ({ page }) => {
+test('a crash and a partition are described, and a lost message has its reason', async ({ page }) => {
   const diagram = await Diagram.open(page);
   await diagram.look('Ring');
   await diagram.choose('C');

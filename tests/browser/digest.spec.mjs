@@ -1,9 +1,9 @@
-// The same run has the same digest in the built page and in the native program.
+// The same run has the same digest in the built app and in the native program.
 import { expect, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { Ringside, show } from './ringside.mjs';
 
-test('the page and the command line see the same run, to the last byte', async ({ page }) => {
+test('the app and the command line see the same run, to the last byte', async ({ page }) => {
   // The command line may have to be compiled first.
   test.slow();
   const ringside = await Ringside.open(page, { quiet: false });

@@ -1,4 +1,4 @@
-// The page as a part of another page, which allows little.
+// The app embedded in another site, whose policy allows little.
 import { createServer } from 'node:http';
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runUntilText, runUntilVisible, test } from './clock.mjs';
@@ -32,7 +32,7 @@ for (const [name, sandbox] of [['plain', ''], ['sandboxed', ' sandbox="allow-scr
   });
 }
 
-test('a frame for watching tells a story in one lens, and has no way to act', async ({ page }) => {
+test('a frame for watching tells a story in one view, and has no way to act', async ({ page }) => {
   await page.setViewportSize({ width: 480, height: 320 });
   await page.goto('./?embed=1&readonly=1#?scenario=versions-d1-d5&speed=auto~4');
   await expect(page.getByRole('main')).toBeVisible();

@@ -26,7 +26,7 @@ async function save(page, name) {
   return { name: download.suggestedFilename(), path, bytes: readFileSync(path) };
 }
 
-/** A run with a put and a crash by hand. */
+/** A run with a write and a crash by hand. */
 async function aRunByHand(page) {
   const ringside = await Ringside.open(page, { quiet: false });
   await ringside.step(30);
@@ -39,7 +39,7 @@ async function aRunByHand(page) {
   return ringside;
 }
 
-test('a scenario that is saved and dropped on the page leads to the same digest at the same time', async ({
+test('a scenario that is saved and dropped on the app leads to the same digest at the same time', async ({
   page,
 }) => {
   test.slow();
@@ -149,7 +149,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     expect(to).toBeGreaterThanOrEqual(Math.floor(now));
   });
 
-  await test.step('the command line judges the history, and the log has clocks', async () => {
+  await test.step('the command line checks the history, and the log has clocks', async () => {
     const history = await save(page, 'Save history');
     expect(history.name).toMatch(/-history\.jsonl$/);
     const verdict = JSON.parse(await ringsideRun('check', history.path, '--json'));
@@ -197,7 +197,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     expect(one).not.toContain('two runs compared');
   });
 
-  await test.step('a chart of the open lens, as PNG', async () => {
+  await test.step('a chart of the open view, as PNG', async () => {
     await page.keyboard.press('Escape');
     await ringside.look('Staleness');
     await ringside.viewIsComplete();
@@ -208,7 +208,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     expect(chart.bytes.subarray(1, 4).toString()).toBe('PNG');
   });
 
-  await test.step('a report compares both runs of the twins lens', async () => {
+  await test.step('a report compares both runs of the Twins view', async () => {
     await page.keyboard.press('Escape');
     await ringside.look('Twins');
     await expect(ringside.picture).toHaveAccessibleName(/reads were stale/);

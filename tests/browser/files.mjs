@@ -1,8 +1,8 @@
-// Files that are dropped on the page.
+// Files that are dropped on the app.
 import { expect } from '@playwright/test';
 import { idle } from './clock.mjs';
 
-/** Drops a file on the page. */
+/** Drops a file on the app. */
 export async function dropFile(page, name, text) {
   // The first input loads the code that takes files.
   await page.dispatchEvent('main', 'pointermove');

@@ -10,14 +10,14 @@ test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, 
 /** The time for an operation at the automatic pace, on the app's clock. */
 const SLOWLY = { timeout: 40_000 };
 
-/** Opens the page as on a first visit. */
+/** Opens the app as on a first visit. */
 async function visit(page, address = '') {
   await page.goto(`./${address}`);
   await expect(page.getByRole('main')).toBeVisible(SLOWLY);
   return new Ringside(page);
 }
 
-/** Opens the page, and goes to its first answer as a presenter's remote does. */
+/** Opens the app, and goes to its first answer as a presenter's remote does. */
 async function atFirstAnswer(page) {
   const ringside = await visit(page);
   await page.keyboard.press('PageDown');
@@ -27,7 +27,7 @@ async function atFirstAnswer(page) {
 
 const seats = (page) => page.getByRole('region', { name: 'Quorum' }).getByRole('img');
 
-test('a student sees an old value untouched, cures it, and goes through a lesson to its challenge', async ({ page }) => {
+test('a student sees a stale value without a click, prevents it, and goes through a lesson to its challenge', async ({ page }) => {
   const ringside = await visit(page);
   const said = 'The read gets blue, a stale value. Nothing is lost: yellow is still on its way to E.';
   await runUntilVisible(ringside.button('Play'), SLOWLY);
@@ -111,7 +111,7 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
   await expectNoViolations(page);
 });
 
-test('a line cuts the ring, a second press crashes a node, and a press holds a message', async ({ page }) => {
+test('a line partitions the ring, a second press crashes a node, and a press holds a message', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
   const write = page.getByRole('button', { name: 'Hold the message from A to E: write' });
   await write.click();

@@ -1,4 +1,4 @@
-// Gossip: what the nodes believe about one of them.
+// Gossip: each node's view of another node.
 import { expect, runUntilText, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
@@ -24,9 +24,9 @@ test('a partition makes the others suspect a running node, and phi crosses the t
 
   await ringside.press('Details');
   const matrix = page.getByRole('table', { name: 'Each observer’s view of each subject' });
-  const beliefsOfA = matrix.getByRole('row', { name: /^A / }).getByRole('cell');
-  await expect(beliefsOfA.nth(1)).toHaveText('up');
-  await expect(beliefsOfA.nth(4)).toContainText('(wrong)');
+  const viewsOfA = matrix.getByRole('row', { name: /^A / }).getByRole('cell');
+  await expect(viewsOfA.nth(1)).toHaveText('up');
+  await expect(viewsOfA.nth(4)).toContainText('(wrong)');
   const chart = page.getByRole('figure', { name: 'Phi of E at A', exact: true });
   const caption = await chart.getByText(/^Silent for/).innerText();
   expect(Number(caption.match(/Phi is ([\d.]+)/)[1])).toBeGreaterThan(8);

@@ -1,9 +1,9 @@
-// The page as a screen reader has it, as text. `--update-snapshots` rewrites the texts: read them before you keep them.
+// The app as a screen reader has it, as text. `--update-snapshots` rewrites the texts: read them before you keep them.
 import { expect, runUntilText, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
-/** Opens the page with its text beside it, and returns the text without what differs from run to run. */
+/** Opens the app with its text beside it, and returns the text without what differs from run to run. */
 async function heard(page, fragment = '') {
   await page.goto(`./?heard=1${fragment}`);
   const list = page.locator('#heard pre').first();
@@ -16,7 +16,7 @@ test.describe('on a first visit', () => {
 
   test('the text has what Playwright finds by role and name', async ({ page }) => {
     const list = await heard(page);
-    // The page selects a key a moment after it is there.
+    // The app selects a key a moment after it is there.
     await expect(list).toContainText('a stale value');
     await expect(list).toContainText('Hold the message');
     const text = await list.innerText();

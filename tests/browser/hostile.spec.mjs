@@ -1,4 +1,4 @@
-// Links and files from strangers: their texts stay texts, and the page runs nothing but its own program.
+// Links and files from strangers: their texts stay texts, and the app runs nothing but its own program.
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { expect, runUntilText, test } from './clock.mjs';

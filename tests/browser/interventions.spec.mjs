@@ -5,7 +5,7 @@ import { Ringside, openRun, show } from './ringside.mjs';
 
 const log = (ringside) => ringside.page.getByRole('tab', { name: 'Event log' });
 
-/** Puts a value and steps until a write is in flight; returns the page and the name of the first write. */
+/** Writes a value and steps until a write is in flight; returns the page object and the name of the first write. */
 async function withWrite(page) {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });

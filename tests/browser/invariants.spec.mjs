@@ -10,7 +10,7 @@ async function open(page, scenario) {
   return time;
 }
 
-test('a search tries all orders before any seed, and the invariants quote them', async ({ page }) => {
+test('a search uses model checking before any seed, and the invariants quote its result', async ({ page }) => {
   const time = await open(page, 'healthy');
   await show(page, 'Guarantees');
   const entry = (name) => page.getByRole('listitem').filter({ hasText: name });

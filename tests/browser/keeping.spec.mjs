@@ -3,7 +3,7 @@ import { expect, runUntil, test } from './clock.mjs';
 import { openRun, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
-/** A run with a put and a crash by hand, which stands still. */
+/** A run with a write and a crash by hand, which stands still. */
 async function aRunByHand(page) {
   const time = await Time.open(page, { quiet: false });
   await time.ask('Write', { key: 'note', value: 'blue' });
@@ -30,7 +30,7 @@ test('the address holds the run without "Copy link", and a reload brings it back
   const time = await aRunByHand(page);
   const then = await time.now();
   const address = await kept(page);
-  // One for the page itself. A browser keeps fifty.
+  // The app adds one entry. A browser keeps fifty.
   expect(await entries()).toBe(Math.min(before + 1, 50));
   await page.reload();
   await show(page, 'Log');
@@ -76,7 +76,7 @@ test('Back and Forward lead between the scenarios that were chosen, each as it w
   await expect(other.digest).toHaveText(second.digest);
   await other.page.close();
 
-  // Also when the page has forgotten the run, and only the address holds it.
+  // Also when the app has forgotten the run, and only the address holds it.
   await page.reload();
   await show(page, 'Log');
   await expect(time.digest).toHaveText(second.digest);

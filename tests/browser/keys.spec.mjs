@@ -5,7 +5,7 @@ import { Time } from './time.mjs';
 
 const map = (page) => page.getByRole('dialog', { name: 'Shortcuts', exact: true });
 
-/** Returns everything on the page that a key can change. */
+/** Returns everything in the app that a key can change. */
 async function state(ringside) {
   const { page } = ringside;
   // An open dialog hides the rest.
@@ -38,7 +38,7 @@ function named(printed) {
   return parts.length === 1 && /^[A-Z]$/.test(printed) ? printed.toLowerCase() : parts.join('+');
 }
 
-test('the listed keys reach the page, and none does when switched off', async ({ page }) => {
+test('the listed keys reach the app, and none does when switched off', async ({ page }) => {
   const ringside = await Time.open(page);
   await page.keyboard.press('?');
   await expect(map(page)).toBeVisible();
@@ -104,7 +104,7 @@ test('the listed keys reach the page, and none does when switched off', async ({
   await expect(map(page)).toBeVisible();
 });
 
-test('a presenter’s remote steps, on request also where the page can scroll', async ({ page }) => {
+test('a presenter’s remote steps, on request also where the app can scroll', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
   await page.getByRole('status', { name: 'What happens' }).click();

@@ -1,4 +1,4 @@
-// The page in another language: how it is chosen, and that nothing of English is left.
+// The app in another language: how it is chosen, and that nothing of English is left.
 import { readFileSync } from 'node:fs';
 import { expect, runUntil, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
@@ -31,8 +31,8 @@ const texts = (page) =>
     return [...found];
   });
 
-/** The tabs of the lenses. */
-const lenses = (page) => page.getByRole('tablist').first().getByRole('tab');
+/** The tabs of the views. */
+const viewTabs = (page) => page.getByRole('tablist').first().getByRole('tab');
 
 /** Presses an entry of "More", by its name or its place. */
 async function inMore(page, entry) {
@@ -41,7 +41,7 @@ async function inMore(page, entry) {
   await (typeof entry === 'number' ? entries.nth(entry) : entries.filter({ hasText: entry })).click();
 }
 
-/** Collects in `left` what is English on the page although German has it. */
+/** Collects in `left` what is English in the app although German has it. */
 async function look(page, left) {
   const isLeft = (text) => whole.has(text) || (ENGLISH.test(text) && patterns.some((it) => it.test(text)));
   for (const text of await texts(page)) if (isLeft(text)) left.add(text);
@@ -80,14 +80,14 @@ test('a link opens in its language, and its reader keeps their own', async ({ pa
   await expect(page.getByRole('button', { name: 'Runs' })).toBeVisible();
 });
 
-test('a language that does not arrive leaves the page in English, and says so', async ({ page }) => {
+test('a language that does not arrive leaves the app in English, and says so', async ({ page }) => {
   await page.route('**/languages/de.json', (route) => route.abort());
   await page.goto('./#?scenario=partition&lang=de');
   await expect(page.getByText('The translations in Deutsch could not be loaded.')).toBeVisible();
   await expect(page.getByRole('button', { name: 'Share' })).toBeVisible();
 });
 
-test('no lens, panel or dialog has a text in English that German has', async ({ page }) => {
+test('no view, panel or dialog has a text in English that German has', async ({ page }) => {
   test.setTimeout(180_000);
   const left = new Set();
   const ringside = new Ringside(page);
@@ -98,7 +98,7 @@ test('no lens, panel or dialog has a text in English that German has', async ({ 
   await press('1000-mal lesen');
   await runUntilText(page.getByRole('contentinfo'), '%', { timeout: 30_000 });
   await runUntil(page, () => ringside.button('Pause').isHidden(), { timeout: 30_000 });
-  for (const tab of await lenses(page).all()) {
+  for (const tab of await viewTabs(page).all()) {
     await tab.click();
     await ringside.viewIsComplete();
     await look(page, left);
@@ -134,7 +134,7 @@ test('a lesson is told and asked in German', async ({ page }) => {
 test('German fits into windows of all sizes', async ({ page }) => {
   await page.goto('./#?scenario=partition&lang=de');
   await expect(page.getByRole('button', { name: 'Schreiben', exact: true }).first()).toBeVisible();
-  for (const tab of await lenses(page).all()) {
+  for (const tab of await viewTabs(page).all()) {
     await tab.click();
     await new Ringside(page).viewIsComplete();
     for (const [width, height] of [[1024, 768], [1280, 720], [1366, 768], [1920, 1080], [390, 844]]) {

@@ -13,7 +13,7 @@ async function box(locator) {
 /** The bar with the time controls at the lower edge of the window. */
 const bar = (page) => page.getByRole('contentinfo');
 
-/** Puts a value past a cut, heals the cut and gets the key, so that the read repairs a replica. */
+/** Writes a value during a partition, heals the partition and reads the key, so that the read repairs a replica. */
 async function readWithRepair(ringside) {
   const [first, , last] = await ringside.replicasOfTheKey();
   await ringside.ask('Write', { value: 'blue', through: first });
@@ -31,7 +31,7 @@ async function readWithRepair(ringside) {
   await expect(caused).toContainText('Repair');
 }
 
-test('the ring, Put and the votes are on one screen, above the time controls', async ({ page }) => {
+test('the ring, Write and the votes are on one screen, above the time controls', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
@@ -107,7 +107,7 @@ test('nothing moves while counters grow, budgets appear and notices come', async
   }
 });
 
-/** Lists the texts on the page whose letters are lower than `least` pixels. */
+/** Lists the texts in the app whose letters are lower than `least` pixels. */
 const smallText = (page, least) =>
   page.evaluate((least) => {
     const found = new Set();

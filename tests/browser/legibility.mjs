@@ -7,7 +7,7 @@ const MOST_WORDS_OF_TABLE = 110;
 const MOST_CONTROLS = 4;
 const LEAST_PICTURE_SHARE = 0.5;
 
-/** Runs in the page, and measures the pane of the views. */
+/** Runs in the browser, and measures the pane of the views. */
 function measure(pane) {
   const room = pane.getBoundingClientRect();
   const shared = (one, other) =>

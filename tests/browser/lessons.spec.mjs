@@ -3,7 +3,7 @@ import { violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { ringside } from './command.mjs';
 
-/** The page while a lesson is given. */
+/** The app while a lesson is given. */
 class Lesson {
   constructor(page) {
     this.page = page;

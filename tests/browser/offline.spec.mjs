@@ -33,7 +33,7 @@ async function serveCopy() {
   return site;
 }
 
-/** Uses the page for a moment, and waits until the browser has kept the site. */
+/** Uses the app for a moment, and waits until the browser has kept the site. */
 async function visit(page, site, path = '') {
   await page.goto(site.address + path);
   await new Ringside(page).press('Keep for offline use');
@@ -43,7 +43,7 @@ async function visit(page, site, path = '') {
   });
 }
 
-test('the second visit works without a network, with all parts of the page', async ({ page }) => {
+test('the second visit works without a network, with all parts of the app', async ({ page }) => {
   const site = await serveCopy();
   try {
     await visit(page, site);
@@ -111,9 +111,9 @@ test('a new build is shown at once, and never with files of the old one', async 
   }
 });
 
-test('two copies of the page on one host keep their own files', async ({ page }) => {
+test('two installations of the app on one host keep their own files', async ({ page }) => {
   const site = await serveCopy();
-  const copy = SUB_PATH.slice(1);
+  const second = SUB_PATH.slice(1);
   const kept = () =>
     page.evaluate(async () => {
       const files = async (name) => (await (await caches.open(name)).keys()).map(({ url }) => `${name} ${url}`);
@@ -121,20 +121,20 @@ test('two copies of the page on one host keep their own files', async ({ page })
     });
   try {
     await page.goto(site.address);
-    // An earlier version kept the files of all copies in one cache. One of them is visited again, and one inside it is not.
+    // An earlier version kept the files of all installations in one cache. One of them is visited again, and one inside it is not.
     const old = 'ringside-0123456789abcdef';
     await page.evaluate(async (name) => {
       const shared = await caches.open(name);
       for (const url of ['./', './old.js', './b/', './b/old.js']) await shared.put(url, new Response('old'));
     }, old);
     await visit(page, site);
-    await visit(page, site, copy);
-    // Until then, the worker of the first copy is the only one, also for the folders in it.
+    await visit(page, site, second);
+    // Until then, the worker of the first installation is the only one, also for the folders in it.
     const ownOf = async (path) => (await kept()).filter((it) => it.startsWith(`${site.address}${path} `));
-    await expect.poll(async () => (await ownOf(copy)).length, { timeout: 20_000 }).toBeGreaterThan(10);
+    await expect.poll(async () => (await ownOf(second)).length, { timeout: 20_000 }).toBeGreaterThan(10);
     const inner = ['b/', 'b/old.js'].map((path) => `${old} ${site.address}${path}`);
     await expect.poll(async () => (await kept()).filter((it) => it.startsWith('ringside-'))).toEqual(inner);
-    // Only the first copy finds a new build, which replaces the old one when the page is left.
+    // Only the first installation finds a new build, which replaces the old one when the user leaves the app.
     const worker = join(site.folder, 'offline.js');
     const newer = 'ringside-00000000000000aa';
     writeFileSync(worker, readFileSync(worker, 'utf8').replace(/ringside-[0-9a-f]{16}/, newer));
@@ -144,7 +144,7 @@ test('two copies of the page on one host keep their own files', async ({ page })
     await expect.poll(isWaiting).toBe(true);
     await page.goto('about:blank');
     site.isDown = true;
-    await page.goto(site.address + copy);
+    await page.goto(site.address + second);
     await page.getByRole('button', { name: 'Write', exact: true }).click();
     await expect.poll(async () => (await ownOf('')).every((it) => it.includes(newer))).toBe(true);
     expect((await ownOf('')).length).toBeGreaterThan(10);

@@ -1,8 +1,8 @@
-// The parts of the page: a first visit loads few of them, and one that does not arrive can be asked for again.
+// The parts of the app: a first visit loads few of them, and one that does not arrive can be asked for again.
 import { expect, runUntilText, settle, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
-/** The names of the program's parts that a page asks for, as they are asked for. */
+/** The names of the program's parts that the app asks for, in that order. */
 function asked(page) {
   const names = [];
   page.on('request', (request) => {
@@ -15,7 +15,7 @@ function asked(page) {
 test.describe('on a first visit', () => {
   test.use({ storageState: { cookies: [], origins: [] } });
 
-  test('only looking at the page loads no more of it', async ({ page }) => {
+  test('only watching the opening loads no more of the app', async ({ page }) => {
     const names = asked(page);
     await page.goto('./');
     const ringside = new Ringside(page);
@@ -31,12 +31,12 @@ test.describe('on a first visit', () => {
   });
 });
 
-test('a lens that does not arrive says so in its place, and can be asked for again', async ({ page }) => {
+test('a view that does not arrive says so in its place, and can be asked for again', async ({ page }) => {
   await page.route('**/split_views.wasm', (route) => route.abort());
   const ringside = await Ringside.open(page);
   await ringside.look('Merkle trees');
   await expect(page.getByRole('alert')).toContainText('could not be loaded');
-  // The rest of the page goes on.
+  // The rest of the app goes on.
   await ringside.ask('Write', { value: 'blue' });
   await expect(ringside.operation).toContainText('write colour');
   await page.unroute('**/split_views.wasm');

@@ -9,7 +9,7 @@ async function present(page) {
   const opened = page.waitForEvent('popup');
   await page.getByRole('button', { name: 'Second window' }).click();
   const screen = await opened;
-  // Only one of two pages of a test is in front; on a desk both windows are.
+  // In a test, only one of the two windows is in front. On a desktop, both are.
   await page.bringToFront();
   return screen;
 }
@@ -53,7 +53,7 @@ test('the room sees the question, the choices and the hands, and the teacher see
   const opened = page.waitForEvent('popup');
   await page.getByRole('button', { name: 'Show it in a second window' }).click();
   const screen = await opened;
-  // Only one of two pages of a test is in front; on a desk both windows are.
+  // In a test, only one of the two windows is in front. On a desktop, both are.
   await page.bringToFront();
   await expect(screen.getByRole('main')).toBeVisible();
   const panel = page.locator('.lesson');

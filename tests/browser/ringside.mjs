@@ -27,7 +27,7 @@ const ALSO_OFFERED = /^(Write|Write on the other side|Read|Partition|Heal|Restar
 /** The entries of the bar's menu. */
 const IN_MENU = /^(Shortcuts|(Dark|Light) colours|Deutsch|Second window|Keep for offline use)$/;
 
-/** Opens a panel, or with null closes it, and returns the one that was open. It acts within the page, which is quicker. */
+/** Opens a panel, or with null closes it, and returns the one that was open. It clicks from a script, which is quicker. */
 export async function show(page, name) {
   const before = await page.locator('.side').evaluate((side, name) => {
     const before = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
@@ -61,15 +61,15 @@ export async function openRun(page, name) {
 /** The time for which a scenario plays before a test pauses it, so that some operations have begun. */
 const LEAD_IN_MS = 500;
 
-let linkWithoutLoad;
+let linkWithoutWorkload;
 
-/** Returns the link to the beginning of the healthy scenario without its load. */
+/** Returns the link to the beginning of the healthy scenario without its workload. */
 async function quietLink() {
-  linkWithoutLoad ??= await command('run', 'healthy', '--until', '0s', '--set', 'load.on=false', '--link');
-  return linkWithoutLoad.trim();
+  linkWithoutWorkload ??= await command('run', 'healthy', '--until', '0s', '--set', 'load.on=false', '--link');
+  return linkWithoutWorkload.trim();
 }
 
-/** The page, with names for its parts. */
+/** The app, with names for its parts. */
 export class Ringside {
   constructor(page) {
     this.page = page;
@@ -83,7 +83,7 @@ export class Ringside {
     this.log = page.getByRole('log', { name: 'Event log' });
     this.digest = page.getByRole('status', { name: 'Digest' });
     this.clock = page.getByRole('timer', { name: 'Virtual time' });
-    this.load = page.getByRole('switch', { name: 'Workload' });
+    this.workload = page.getByRole('switch', { name: 'Workload' });
     this.speed = page.getByRole('slider', { name: 'Speed', exact: true });
   }
 
@@ -92,7 +92,7 @@ export class Ringside {
     const ringside = new Ringside(page);
     const isLinked = quiet && !fragment;
     await page.goto(`./${isLinked ? await quietLink() : fragment || '#?scenario=healthy'}`);
-    // The first page of a worker compiles the whole program, which takes long on a busy machine.
+    // The first test of a worker compiles the whole program, which takes long on a busy machine.
     await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
     if (!isLinked) await runFor(page, LEAD_IN_MS);
     if (!quiet && !fragment) await ringside.pause();
@@ -126,7 +126,7 @@ export class Ringside {
     return within(this.page, 'Log', () => this.digest.innerText());
   }
 
-  /** Presses "Step" so many times: once as a user does, and then within the page, which waits for nothing. */
+  /** Presses "Step" so many times: once as a user does, and then from a script, which waits for nothing. */
   async step(times) {
     await this.press('Step');
     await this.page.locator('.line-step').evaluate((button, more) => {
@@ -134,7 +134,7 @@ export class Ringside {
     }, times - 1);
   }
 
-  /** Selects a lens by its name. */
+  /** Selects a view by its name. */
   async look(name) {
     const tab = this.page.getByRole('tab', { name, exact: true });
     if (await tab.isVisible()) {
@@ -250,16 +250,16 @@ export class Ringside {
     });
   }
 
-  /** Steps until the selected operation has ended; returns its outcome and the counts of lit lamps. */
+  /** Steps until the selected operation has ended; returns its outcome and the counts of votes on the way. */
   async stepToTheEnd() {
     const before = await show(this.page, 'Votes');
-    // Within the page, since each click of a test takes longer than ten steps.
-    const lamps = await this.page.locator('.line-step').evaluate(async (step) => {
+    // A script takes the steps, because each click of a test takes longer than ten steps.
+    const votes = await this.page.locator('.line-step').evaluate(async (step) => {
       const operation = document.querySelector('[aria-labelledby=operation-heading]');
       const seen = [];
       for (let steps = 0; steps < 400; steps += 1) {
-        const lit = operation.querySelectorAll('.lamp.is-lit').length;
-        if (seen.at(-1) !== lit) seen.push(lit);
+        const counted = operation.querySelectorAll('.lamp.is-lit').length;
+        if (seen.at(-1) !== counted) seen.push(counted);
         if (operation.querySelector('.outcome:not(.is-open)')) break;
         step.click();
         await globalThis.testClock.idle();
@@ -269,7 +269,7 @@ export class Ringside {
     const words = await this.outcome();
     if (words === undefined) throw new Error('The operation has not ended after 400 steps.');
     await show(this.page, before);
-    return { words, lamps };
+    return { words, votes };
   }
 
   /** The letters of the replicas of the selected key, in ring order. */

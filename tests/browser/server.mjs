@@ -1,5 +1,5 @@
 // A static web server for ../../dist, or the folder of RINGSIDE_DIST, as simple as the one that Ringside is published
-// on: it serves only files. The site is served twice, at / and below /a/sub.js/path/, because a page does not know the
+// on: it serves only files. The site is served twice, at / and below /a/sub.js/path/, because the app does not know the
 // path that it is published at. `sirv` or `serve-handler` would still need the code for the two paths
 // and the free port.
 import { createReadStream, existsSync, statSync } from 'node:fs';

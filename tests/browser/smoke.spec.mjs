@@ -1,4 +1,4 @@
-// The page loads: it logs no error, contacts no other server, and axe finds nothing wrong with it.
+// The app loads: it logs no error, contacts no other server, and axe finds nothing wrong with it.
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, test } from './clock.mjs';
 import { SUB_PATH } from './server.mjs';
@@ -9,7 +9,7 @@ const SIZES = [
   { width: 390, height: 844 },
 ];
 
-/** Opens the page and waits until it is rendered; returns the errors until then. */
+/** Opens the app and waits until it is rendered; returns the errors until then. */
 async function open(page, baseURL, path = '/') {
   const wrong = [];
   page.on('console', (message) => {
@@ -31,7 +31,7 @@ async function open(page, baseURL, path = '/') {
   return wrong;
 }
 
-test('the page loads without an error, and axe finds nothing at any size', async ({ page, baseURL }) => {
+test('the app loads without an error, and axe finds nothing at any size', async ({ page, baseURL }) => {
   const wrong = await open(page, baseURL);
   await expect(page).toHaveTitle(/Ringside/);
   for (const size of SIZES) {
@@ -41,11 +41,11 @@ test('the page loads without an error, and axe finds nothing at any size', async
   expect(wrong).toEqual([]);
 });
 
-test('the page works below a path', async ({ page, baseURL }) => {
+test('the app works below a path', async ({ page, baseURL }) => {
   expect(await open(page, baseURL, SUB_PATH)).toEqual([]);
 });
 
-test('a page that cannot start says so', async ({ page }) => {
+test('an app that cannot start says so', async ({ page }) => {
   await page.route('**/*.wasm', (route) => route.abort());
   await page.goto('./#?scenario=healthy');
   await expect(page.getByRole('status')).toContainText('Ringside could not start');

@@ -1,4 +1,4 @@
-// Stage mode: large letters, the ring and Put on one screen, one key in and out, and a presenter's remote.
+// Stage mode: large letters, the ring and Write on one screen, one key in and out, and a presenter's remote.
 import { violations } from './axe.mjs';
 import { expect, runUntilText, settle, test } from './clock.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
@@ -12,7 +12,7 @@ const LEAST_PX = 18;
  */
 const NAME_MM = 10_000 * Math.tan(((15 / 60) * Math.PI) / 180);
 
-/** Lists the visible texts of the page that are smaller than `least`, with their sizes on the screen. */
+/** Lists the visible texts of the app that are smaller than `least`, with their sizes on the screen. */
 function smallTexts(least) {
   const found = [];
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
@@ -39,7 +39,7 @@ function capital() {
   return Math.min(...heights);
 }
 
-test('in stage mode all letters are large, and the ring and Put are on one screen', async ({ page }) => {
+test('in stage mode all letters are large, and the ring and Write are on one screen', async ({ page }) => {
   test.slow();
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
@@ -79,7 +79,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   const ringside = await Ringside.open(page, { quiet: false });
   await openRun(page, 'first-look');
   await ringside.press('Stage');
-  // A remote's key for the first slide would reload the page otherwise.
+  // A remote's key for the first slide would reload the app otherwise.
   await page.keyboard.press('F5');
   const said = page.getByRole('status', { name: 'What happens' });
   await runUntilText(said, 'Step 1 of 5');

@@ -1,4 +1,4 @@
-// The explanations of the page's terms: on hover, focus and tap, for the present settings, and within the window.
+// The explanations of the app's terms: on hover, focus and tap, for the present settings, and within the window.
 import { violations } from './axe.mjs';
 import { expect, runFor, runUntil, runUntilText, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';

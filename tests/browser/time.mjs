@@ -2,7 +2,7 @@
 import { expect } from '@playwright/test';
 import { Ringside, within } from './ringside.mjs';
 
-/** The page, with names for the parts that control time. */
+/** The app, with names for the parts that control time. */
 export class Time extends Ringside {
   constructor(page) {
     super(page);

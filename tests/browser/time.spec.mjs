@@ -4,7 +4,7 @@ import { expect, test } from './clock.mjs';
 import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
-test('commands in the past begin one fork, and none while nothing lies ahead', async ({ page }) => {
+test('commands in the past begin one branch, and none while nothing lies ahead', async ({ page }) => {
   const time = await Time.open(page);
   const others = page.getByRole('contentinfo').getByRole('button', { name: /^Run \d/ });
   await time.ask('Write', { value: 'blue' });
@@ -64,7 +64,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   expect(await time.now()).toEqual(stays);
 });
 
-test('axe finds nothing in a jump, an explanation and a fork', async ({ page }) => {
+test('axe finds nothing in a jump, an explanation and a branch', async ({ page }) => {
   const time = await Time.open(page);
   await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
@@ -79,5 +79,5 @@ test('axe finds nothing in a jump, an explanation and a fork', async ({ page }) 
   await expect(time.node('E')).toHaveAccessibleName(/up/);
   await time.press('Crash');
   await expect(time.button('Run 1')).toBeVisible();
-  await expectNoViolations(page, 'the fork');
+  await expectNoViolations(page, 'the branch');
 });

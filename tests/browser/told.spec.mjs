@@ -1,11 +1,11 @@
-// Stories: the page plays a scenario by itself.
+// Stories: the app plays a scenario by itself.
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runUntilText, test } from './clock.mjs';
 import { ringside } from './command.mjs';
 import { openRun } from './ringside.mjs';
 import { Time } from './time.mjs';
 
-/** The page while a story is told. */
+/** The app while a story is told. */
 class Told extends Time {
   constructor(page) {
     super(page);
@@ -27,10 +27,6 @@ class Told extends Time {
     await this.press('Tell the story');
   }
 
-  lens(name) {
-    return this.page.getByRole('tab', { name, exact: true, selected: true });
-  }
-
   /** Waits for a step, and returns its caption. */
   async caption(step, steps) {
     const begin = `Step ${step} of ${steps}: `;
@@ -39,7 +35,7 @@ class Told extends Time {
   }
 }
 
-/** Notes in the page what is shown with each caption, at the moment at which the caption appears. */
+/** Runs in the browser, and notes what is shown with each caption, at the moment at which the caption appears. */
 function watch() {
   localStorage.setItem('ringside.speed', 'auto');
   globalThis.seen = [];
@@ -52,7 +48,7 @@ function watch() {
     const bar = document.querySelector('.caption');
     globalThis.seen.push({
       caption,
-      lens: document.querySelector('[role=tab][aria-selected=true]').textContent.trim(),
+      view: document.querySelector('[role=tab][aria-selected=true]').textContent.trim(),
       height: bar.getBoundingClientRect().height,
       size: Number.parseFloat(getComputedStyle(bar.querySelector('p')).fontSize),
     });
@@ -68,8 +64,8 @@ async function compare(page, scenario) {
   const end = seen.pop();
   expect(end.caption).toContain('To remember: ');
   expect(seen.map((step) => step.caption)).toEqual(steps.map((step) => step.caption));
-  for (const [index, { lens }] of steps.entries()) {
-    expect(seen[index].lens.toLowerCase(), `the lens of step ${index + 1}`).toBe(lens);
+  for (const [index, { lens: view }] of steps.entries()) {
+    expect(seen[index].view.toLowerCase(), `the view of step ${index + 1}`).toBe(view);
   }
   return [...seen, end];
 }

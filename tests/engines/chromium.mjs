@@ -37,7 +37,7 @@ export class Chromium {
     return (await found.count()) > 0 ? found.innerText() : undefined;
   }
 
-  /** Returns the errors that the page has thrown. */
+  /** Returns the errors that the app has thrown. */
   async errors() {
     return this.#errors;
   }

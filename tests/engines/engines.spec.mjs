@@ -1,4 +1,4 @@
-// The smoke test of the page in three engines: each shows what Chromium shows, moment by moment, and has the
+// The smoke test of the app in three engines: each shows what Chromium shows, moment by moment, and has the
 // digests of the command line, where no browser is involved.
 import { test as base, expect } from '@playwright/test';
 import { ringside } from '../browser/command.mjs';
@@ -39,14 +39,14 @@ async function checked(driver, address) {
   return moments;
 }
 
-test('the page works, and its run is that of Chromium and of the command line', async ({
+test('the app works, and its run is that of Chromium and of the command line', async ({
   page,
   other,
   baseURL,
 }) => {
   // Everything has a limit of its own; this one is for a machine that is busy.
   test.setTimeout(240_000);
-  // The page in one file has an address of its own.
+  // The app in one file has an address of its own.
   const address = process.env.RINGSIDE_PAGE ?? baseURL;
   const reference = await checked(new Chromium(page), address);
   if (other) expect(await checked(other, address)).toEqual(reference);

@@ -77,7 +77,7 @@ export class Firefox extends WebDriver {
     for (const url of ['about:blank', address]) {
       await this.#command('browsingContext.navigate', { url, wait: 'complete' });
     }
-    // The page that is left reports the parts that it was still loading.
+    // The document that is left reports the parts that it was still loading.
     const others = this.#errors.splice(before).filter((it) => !/^AbortError|^TypeError: NetworkError/.test(it));
     this.#errors.push(...others);
   }
@@ -109,7 +109,7 @@ export class Firefox extends WebDriver {
 
   /** Finds an element in Firefox's accessibility tree, by its role and its whole name. */
   async find(role, name) {
-    // A search of the whole tree takes seconds while the page changes, so it begins beside the element.
+    // A search of the whole tree takes seconds while the app changes, so it begins beside the element.
     const near = await this.#near(role, name);
     if (near === undefined) return undefined;
     const locator = { type: 'accessibility', value: { role, name: near.name } };

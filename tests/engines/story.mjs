@@ -5,8 +5,8 @@
 // whole accessible name, or `{ starts }`.
 import { expect } from '@playwright/test';
 
-/** The lenses, each with words of its picture. */
-const LENSES = {
+/** The views, each with words of its picture. */
+const VIEWS = {
   Messages: /read: green pear/,
   Versions: /green pear/,
   'Merkle trees': /[\da-f]{4}/,
@@ -18,13 +18,13 @@ const LENSES = {
   Ring: /green pear/,
 };
 
-/** The time that the page has for an answer. */
+/** The time that the app has for an answer. */
 const LIMIT = { timeout: 20_000 };
 
 /** The most steps that an operation takes. */
 const STEPS = 400;
 
-/** The steps from the partition to the look at each lens. */
+/** The steps from the partition to the look at each view. */
 const STEPS_AFTER_PARTITION = 10;
 
 /** The notches by which the speed is raised to play. */
@@ -32,61 +32,61 @@ const NOTCHES = 9;
 
 /** Plays the story; returns what was seen at its moments, and the link to the last of them. */
 export async function play(driver, address) {
-  const page = new Page(driver);
-  await page.begin(address);
-  const moments = [await page.moment()];
+  const app = new App(driver);
+  await app.begin(address);
+  const moments = [await app.moment()];
 
-  // Not the words that a fresh page has in these fields.
+  // These words differ from the defaults of the fields.
   await driver.click('button', 'Another value or key');
-  await page.shows('region', 'Ask the store', /Key/);
+  await app.shows('region', 'Ask the store', /Key/);
   await driver.type('textbox', 'Key', 'fruit');
   await driver.type('textbox', 'Value', 'green pear');
   await driver.click('button', 'Write');
-  const put = await page.outcome(/write fruit = green pear/);
-  expect(put).toMatch(/ok: 2 of 3/);
-  moments.push({ put: compact(put), ...(await page.moment()) });
+  const write = await app.outcome(/write fruit = green pear/);
+  expect(write).toMatch(/ok: 2 of 3/);
+  moments.push({ write: compact(write), ...(await app.moment()) });
 
   await driver.click('button', 'Read');
-  const get = await page.outcome(/read fruit/);
-  expect(get).toMatch(/ok: [23] of 3[^]*green pear/);
-  moments.push({ get: compact(get), ...(await page.moment()) });
+  const read = await app.outcome(/read fruit/);
+  expect(read).toMatch(/ok: [23] of 3[^]*green pear/);
+  moments.push({ read: compact(read), ...(await app.moment()) });
 
   await driver.click('button', { starts: 'Node B,' });
   await driver.click('button', 'Cut off');
   for (let step = 0; step < STEPS_AFTER_PARTITION; step += 1) await driver.click('button', 'Step');
-  const log = await page.shows('log', 'Event log', /cut/);
-  const partition = await page.moment();
+  const log = await app.shows('log', 'Event log', /cut/);
+  const partition = await app.moment();
   moments.push({ log: compact(log), ...partition });
 
-  for (const [lens, words] of Object.entries(LENSES)) {
-    await ((await driver.text('tab', lens)) === undefined ? page.more(lens) : driver.click('tab', lens));
-    await page.shows('tabpanel', lens, words);
+  for (const [view, words] of Object.entries(VIEWS)) {
+    await ((await driver.text('tab', view)) === undefined ? app.more(view) : driver.click('tab', view));
+    await app.shows('tabpanel', view, words);
     // Looking at a run does not change it.
-    expect(await page.moment()).toEqual(partition);
+    expect(await app.moment()).toEqual(partition);
   }
 
-  await page.playTo(3);
+  await app.playTo(3);
   await driver.click('tab', 'Versions');
-  const last = await page.moment();
-  const link = await page.link('versions');
+  const last = await app.moment();
+  const link = await app.link('versions');
   await driver.open(link);
-  await page.shows('tabpanel', 'Versions', /./);
-  await expect.poll(() => page.moment(), LIMIT).toEqual(last);
+  await app.shows('tabpanel', 'Versions', /./);
+  await expect.poll(() => app.moment(), LIMIT).toEqual(last);
   return { moments, link, last };
 }
 
 /** Removes the white space, which each engine places by rules of its own between elements. */
 const compact = (text) => text.replaceAll(/\s+/g, '');
 
-/** What is read from the page, and actions of several clicks. */
-class Page {
+/** What is read from the app, and actions of several clicks. */
+class App {
   #driver;
 
   constructor(driver) {
     this.#driver = driver;
   }
 
-  /** Opens the page, then the healthy cluster, and sets that back to the start. */
+  /** Opens the app, then the healthy cluster, and sets that back to the start. */
   async begin(address) {
     await this.#driver.open(address);
     // The opening pauses by itself, so a click on Pause could come too late.

@@ -57,7 +57,7 @@ export class WebDriver {
     await this.perform(replacing(text));
   }
 
-  /** Finds an element that must be on the page. */
+  /** Finds an element that must be in the document. */
   async findOne(role, name) {
     const found = await this.find(role, name);
     if (found === undefined) throw new Error(`There is no ${role} “${name.starts ?? name}”.`);

@@ -108,7 +108,7 @@ export class WebKit extends WebDriver {
           (await this.#get(`${path}/computedrole`)) === role;
         if (isIt) return path;
       } catch (error) {
-        // The page has removed or hidden this element since the search.
+        // The app has removed or hidden this element since the search.
         if (!['stale element reference', 'unknown error'].includes(error.cause)) throw error;
       }
     }
@@ -123,7 +123,7 @@ export class WebKit extends WebDriver {
     try {
       return await this.#run(script, selectorOf(role));
     } catch (error) {
-      // The page has removed an element before WebKit could return the list.
+      // The app has removed an element before WebKit could return the list.
       if (error.cause !== 'stale element reference') throw error;
       return this.#visible(role);
     }
