@@ -10,8 +10,8 @@ async function lively(page) {
   await ringside.ask('Write', { value: 'blue', through: 'A' });
   await ringside.stepToTheEnd();
   await ringside.choose('A');
-  await ringside.press('Partition');
-  await ringside.press('Crash');
+  await ringside.click('Partition');
+  await ringside.click('Crash');
   await ringside.ask('Write', { value: 'red', through: 'B' });
   await ringside.stepToTheEnd();
   return ringside;
@@ -34,10 +34,10 @@ async function* screens(ringside) {
   await page.getByRole('tab', { name: /In flight/ }).click();
   yield 'In flight';
   await show(page, 'Nodes and links');
-  await ringside.press('More faults');
+  await ringside.click('More faults');
   yield 'More faults';
   await show(page, null);
-  await ringside.press('Why?');
+  await ringside.click('Why?');
   yield 'Why';
   await ringside.showMechanisms();
   const groups = page.getByRole('region', { name: 'Mechanisms', exact: true });
@@ -56,9 +56,9 @@ async function* screens(ringside) {
     await expect(dialog).toBeHidden();
     await expect(openers.nth(opener)).toBeFocused();
   }
-  await ringside.press('To the start');
+  await ringside.click('To the start');
   await expect(ringside.clock).toHaveText(/^0\.000000/);
-  await ringside.press('Write');
+  await ringside.click('Write');
   await expect(ringside.button('Run 1')).toBeVisible();
   yield 'a branch';
 }
@@ -216,10 +216,10 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   await runUntilText(announced, 'Ann: write colour = blue');
   await ringside.stepToTheEnd();
   await runUntilText(announced, /Ann: ok, stored/);
-  await ringside.press('Back');
+  await ringside.click('Back');
   await runUntilText(announced, /^Back at \d/);
   await ringside.look('Staleness');
-  await ringside.press('Step');
+  await ringside.click('Step');
   await runUntilText(announced, /Ann: ok, stored/);
 
   // Steps in quick succession are announced together, at the end.
@@ -233,17 +233,17 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   const announcements = () => page.evaluate(() => globalThis.announcements.length);
   await show(page, 'Workload');
   await ringside.workload.click();
-  await ringside.press('Play');
+  await ringside.click('Play');
   await runFor(page, 1_500);
   const before = await announcements();
   await runFor(page, 1_500);
   expect(await announcements()).toBe(before);
-  await ringside.press('Pause');
+  await ringside.click('Pause');
   await runFor(page, 600);
   const paused = await announcements();
   await page.evaluate(() => {
     const step = [...document.querySelectorAll('button')].find((it) => it.textContent === 'Step');
-    for (let press = 0; press < 8; press += 1) step.click();
+    for (let clicks = 0; clicks < 8; clicks += 1) step.click();
   });
   await runFor(page, 900);
   expect((await announcements()) - paused).toBeLessThanOrEqual(2);
@@ -261,7 +261,7 @@ test('with reduced motion nothing slides, and time stands still at first', async
     return [...document.querySelectorAll('body *')].filter(long).map((it) => it.outerHTML.slice(0, 100));
   });
   expect(moving).toEqual([]);
-  // Time stands still until Play is pressed.
+  // Time stands still until Play is clicked.
   await runFor(page, 1_000);
   await expect(ringside.button('Play')).toBeVisible();
 });
@@ -318,7 +318,7 @@ const colourCount = (page, png) =>
 test('all keys are in sight at once on a laptop', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   const ringside = await Ringside.open(page);
-  await ringside.press('Shortcuts');
+  await ringside.click('Shortcuts');
   const dialog = page.getByRole('dialog', { name: 'Shortcuts' });
   await expect(dialog).toBeVisible();
   expect(await dialog.evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);

@@ -7,8 +7,8 @@ const field = (page, name) => page.getByRole('textbox', { name, exact: true });
 
 test('Space pauses after a click on Write, and writes nothing', async ({ page }) => {
   const time = await Time.open(page);
-  await time.press('Play');
-  await time.press('Write');
+  await time.click('Play');
+  await time.click('Write');
   await show(page, 'Log');
   await runUntilText(time.log, 'write colour');
   await page.keyboard.press('Space');
@@ -86,7 +86,7 @@ test('a text that is too long is shortened with a word', async ({ page }) => {
   await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue('k'.repeat(64));
   await expect(page.getByText('Key: the maximum is 64 characters, so the last 1 were left out.')).toBeVisible();
-  await time.press('Write');
+  await time.click('Write');
   await expect(time.sentence).toContainText('Ann writes vvv');
 });
 

@@ -25,7 +25,7 @@ test('nodes name their data centres, and another consistency level acts at once'
   await expect(ringside.operation).toContainText('A coordinates at EACH_QUORUM');
 
   // A number of replicas ends the levels.
-  await ringside.press('Increase R');
+  await ringside.click('Increase R');
   await expect(level('Reads')).toHaveValue('R');
 });
 
@@ -40,14 +40,14 @@ test('crash, restart and wipe act on the selected node', async ({ page }) => {
   await expect(ringside.button('Crash')).toBeDisabled();
   await node.click();
   await expect(node).toHaveAttribute('aria-pressed', 'true');
-  await ringside.press('Crash');
+  await ringside.click('Crash');
   await expect(node).toHaveAccessibleName(/down, 1 key/);
   await expect(ringside.button('Crash')).toBeDisabled();
-  await ringside.press('Restart');
+  await ringside.click('Restart');
   await expect(node).toHaveAccessibleName(/up, 1 key/);
-  await ringside.press('Wipe');
+  await ringside.click('Wipe');
   await expect(node).toHaveAccessibleName(/down, 0 keys/);
-  await ringside.press('Restart');
+  await ringside.click('Restart');
   await ringside.ask('Read', { through: first });
   expect((await ringside.stepToTheEnd()).words).toContain('one version');
   await expect(node).toHaveAccessibleName(/up, 1 key/);
@@ -82,7 +82,7 @@ test('a message can be held, released and dropped', async ({ page }) => {
     await show(page, 'Log');
     await page.getByRole('tab', { name: /In flight/ }).click();
     if ((await page.getByRole('button', { name: /^Hold write/ }).count()) === 2) break;
-    await ringside.press('Step');
+    await ringside.click('Step');
   }
   await page.getByRole('button', { name: /^Hold write/ }).first().click();
   await page.getByRole('button', { name: /^Drop write/ }).last().click();

@@ -22,7 +22,7 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
   const offer = (name) => clickIn(page.getByRole('group', { name: 'Next' }), name);
   const says = (words) => runUntilText(ringside.sentence, words, SLOWLY);
   const reset = async () => {
-    await ringside.press('Reset');
+    await ringside.click('Reset');
     await says('Every replica has blue.');
   };
   const missWrite = async () => {
@@ -91,7 +91,7 @@ test('a remote alone gives the tour on Stage, and all of the side column stays i
   await page.getByRole('link', { name: 'The ten-minute tour' }).click();
   const next = page.getByRole('group', { name: 'Next' });
   await expect(next).toContainText('Part 1 of 8');
-  await ringside.press('Stage');
+  await ringside.click('Stage');
 
   const endings = [];
   while (await next.getByText(/^Part \d of 8/).isVisible()) {

@@ -74,10 +74,10 @@ test('a write is drawn, walked through by keys, selected and explained', async (
   await page.keyboard.press('ArrowDown');
   await expect(diagram.said).toContainText(/^A, /);
   await expect(diagram.said).toContainText('Reply from A to Ann is sent');
-  await diagram.press('Other end of the message');
+  await diagram.click('Other end of the message');
   await expect(diagram.said).toHaveText(delivered, { useInnerText: true });
 
-  await diagram.press('Select operation');
+  await diagram.click('Select operation');
   await show(page, 'Votes');
   await expect(diagram.operation).toContainText('cart');
   await diagram.showDiagram();
@@ -98,7 +98,7 @@ test('Lamport timestamps and the order of events are in the table', async ({ pag
   await diagram.picture.focus();
   await page.keyboard.press('ArrowLeft');
   await expect(diagram.said).toContainText(/Lamport: \d+\. Vector clock: A = \d+/);
-  await diagram.press('Table of events');
+  await diagram.click('Table of events');
   const cells = await diagram.table.getByRole('row').evaluateAll((rows) =>
     rows.slice(1).map((row) => [...row.cells].map((cell) => cell.textContent)),
   );
@@ -115,7 +115,7 @@ test('the window follows now, moves, and holds the whole operation', async ({ pa
   const diagram = await Diagram.open(page);
   await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'B' });
   await expect(diagram.width).toHaveText('100 ms');
-  await diagram.press('Wider window');
+  await diagram.click('Wider window');
   await expect(diagram.width).toHaveText('200 ms');
   await diagram.picture.focus();
   await page.keyboard.press('-');
@@ -123,19 +123,19 @@ test('the window follows now, moves, and holds the whole operation', async ({ pa
   await expect(diagram.width).toHaveText('50 ms');
   const follow = diagram.button('Follow now');
   await expect(follow).toHaveAttribute('aria-pressed', 'true');
-  for (let widths = 0; widths < 3; widths += 1) await diagram.press('Narrower window');
+  for (let widths = 0; widths < 3; widths += 1) await diagram.click('Narrower window');
   await expect(diagram.button('Narrower window')).toBeDisabled();
   const shown = await diagram.messages();
-  await diagram.press('Operation');
+  await diagram.click('Operation');
   expect(await diagram.messages()).toBeGreaterThan(shown);
   await expect(follow).toHaveAttribute('aria-pressed', 'false');
-  await diagram.press('Earlier');
-  await diagram.press('Follow now');
+  await diagram.click('Earlier');
+  await diagram.click('Follow now');
   await expect(follow).toHaveAttribute('aria-pressed', 'true');
-  await diagram.press('Earlier');
+  await diagram.click('Earlier');
   await expect(follow).toHaveAttribute('aria-pressed', 'false');
   // It follows the current time as soon as time runs.
-  await diagram.press('Play');
+  await diagram.click('Play');
   await runUntil(page, async () => (await follow.getAttribute('aria-pressed')) === 'true');
   await diagram.pause();
 });
@@ -143,7 +143,7 @@ test('the window follows now, moves, and holds the whole operation', async ({ pa
 test('a pointer shows a message, a click selects it, and the legend hides a family', async ({ page }) => {
   const diagram = await Diagram.open(page);
   await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'A' });
-  await diagram.press('Operation');
+  await diagram.click('Operation');
   const box = await diagram.picture.boundingBox();
   const tip = diagram.view.locator('.diagram-tip');
   // Along the middle of the picture lie messages between the client above and the nodes below.
@@ -169,13 +169,13 @@ test('a pointer shows a message, a click selects it, and the legend hides a fami
 test('the table has the same events, and an event selected in it is selected in the picture', async ({ page }) => {
   const diagram = await Diagram.open(page);
   await diagram.askAndStep('Write', { key: 'cart', value: 'bread', through: 'A' });
-  await diagram.press('Operation');
-  await diagram.press('Table of events');
+  await diagram.click('Operation');
+  await diagram.click('Table of events');
   const rows = diagram.table.getByRole('row');
   expect(await rows.count()).toBeGreaterThan(10);
   await diagram.table.getByRole('button', { name: 'Request from Ann to A is sent' }).click();
   await expect(diagram.said).toContainText('request from Ann to A, sent at');
-  await diagram.press('Table of events');
+  await diagram.click('Table of events');
   await expect(diagram.picture).toBeVisible();
   await expect(diagram.said).toContainText('request from Ann to A, sent at');
 });
@@ -184,9 +184,9 @@ test('a crash and a partition are described, and a lost message has its reason',
   const diagram = await Diagram.open(page);
   await diagram.look('Ring');
   await diagram.choose('C');
-  await diagram.press('Crash');
+  await diagram.click('Crash');
   await diagram.choose('D');
-  await diagram.press('Partition');
+  await diagram.click('Partition');
   await diagram.showDiagram();
   await expect(diagram.picture).toHaveAccessibleName(/C stopped/);
   await expect(diagram.picture).toHaveAccessibleName(/D cut off from/);
@@ -194,9 +194,9 @@ test('a crash and a partition are described, and a lost message has its reason',
     await diagram.ask('Write', { key, value: 'x', through: 'A' });
     await diagram.step(25);
   }
-  await diagram.press('Follow now');
-  while (!(await diagram.width.innerText()).endsWith('2 s')) await diagram.press('Wider window');
-  await diagram.press('Table of events');
+  await diagram.click('Follow now');
+  while (!(await diagram.width.innerText()).endsWith('2 s')) await diagram.click('Wider window');
+  await diagram.click('Table of events');
   const lost = diagram.table.getByRole('button', { name: /lost/ });
   await lost.first().click();
   await expect(diagram.said).toContainText(/lost at .*: the (link is cut|receiver is stopped)/);
@@ -205,10 +205,10 @@ test('a crash and a partition are described, and a lost message has its reason',
 test('the picture is saved as an SVG file that stands alone', async ({ page }) => {
   const diagram = await Diagram.open(page);
   await diagram.askAndStep('Write', { key: 'a<b>&"c"', value: 'x', through: 'A' });
-  await diagram.press('Operation');
+  await diagram.click('Operation');
   const [download] = await Promise.all([
     page.waitForEvent('download'),
-    diagram.press('Save picture (SVG)'),
+    diagram.click('Save picture (SVG)'),
   ]);
   expect(download.suggestedFilename()).toBe('ringside-diagram.svg');
   const stream = await download.createReadStream();
@@ -231,9 +231,9 @@ test('axe finds nothing wrong with the diagram and its table', async ({ page }) 
   await diagram.picture.focus();
   await page.keyboard.press('ArrowLeft');
   expect(await violationsInBothThemes(page)).toEqual([]);
-  await diagram.press('Table of events');
+  await diagram.click('Table of events');
   expect(await violationsInBothThemes(page)).toEqual([]);
-  await diagram.press('Table of events');
+  await diagram.click('Table of events');
   await page.setViewportSize({ width: 390, height: 844 });
   await expect(diagram.picture).toBeVisible();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);

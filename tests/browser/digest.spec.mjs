@@ -11,9 +11,9 @@ test('the app and the command line see the same run, to the last byte', async ({
   await ringside.step(15);
   await show(page, 'Nodes and links');
   await ringside.node('C').click();
-  await ringside.press('Wipe');
+  await ringside.click('Wipe');
   await ringside.step(15);
-  await ringside.press('Share');
+  await ringside.click('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();
   const summary = JSON.parse(await command('run', page.url(), '--json'));
   await show(page, 'Log');

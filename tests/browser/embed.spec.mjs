@@ -52,8 +52,8 @@ test.describe('the code', () => {
     const time = await Time.open(page);
     await time.ask('Write', { key: 'note', value: 'blue' });
     await time.stepToTheEnd();
-    await time.press('Export');
-    await time.press('Copy read-only code');
+    await time.click('Export');
+    await time.click('Copy read-only code');
     await expect(page.getByText('The code is copied.')).toBeVisible();
     const code = await page.evaluate(() => navigator.clipboard.readText());
     expect(code).toMatch(/^<iframe src="[^"]+\?embed=1&amp;readonly=1#[^"]+" width="640" height="480" title="Ringside: /);

@@ -55,7 +55,7 @@ test('the draft survives a reload, its link carries it, and its picture is an SV
   await area(page).fill(text);
   await expect(ringside.sentence).toContainText('Tom reads x');
   const download = page.waitForEvent('download');
-  await ringside.press('Save picture');
+  await ringside.click('Save picture');
   const picture = readFileSync(await (await download).path(), 'utf8');
   expect(picture).toMatch(/^<svg [^]*Oslo/);
   expect(picture).toContain('&lt;b&gt;new');

@@ -15,7 +15,7 @@ async function openExport(page) {
   return dialog;
 }
 
-/** Presses a button of the dialog that saves a file; returns its name and its bytes. */
+/** Clicks a button of the dialog that saves a file; returns its name and its bytes. */
 async function save(page, name) {
   const dialog = page.getByRole('dialog', { name: 'Export' });
   if (!(await dialog.isVisible())) await openExport(page);
@@ -34,7 +34,7 @@ async function aRunByHand(page) {
   await ringside.step(30);
   await show(page, 'Nodes and links');
   await ringside.node('B').click();
-  await ringside.press('Crash');
+  await ringside.click('Crash');
   await ringside.step(40);
   return ringside;
 }
@@ -55,7 +55,7 @@ test('a scenario that is saved and dropped on the app leads to the same digest a
   await dropFile(page, file.name, file.bytes.toString());
   await expect(page.getByRole('status').filter({ hasText: 'is open' })).toBeVisible();
   await ringside.pause();
-  await ringside.press('Reset');
+  await ringside.click('Reset');
   await ringside.pause();
   await expect(ringside.clock).toContainText('0.000');
   await show(page, 'Log');

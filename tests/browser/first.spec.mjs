@@ -36,12 +36,12 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await expect(seats(page)).toHaveAccessibleName('R: E. W: A, C. In both: none.');
   await expect(page).toHaveTitle('A write, then an immediate read · Ringside');
 
-  await ringside.press('R 1 → 2');
+  await ringside.click('R 1 → 2');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Every read sees the last write.');
   await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
   await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
 
-  await ringside.press('Runs');
+  await ringside.click('Runs');
   await page.getByRole('link', { name: 'A stale read with nothing broken' }).click();
   const challenge = ringside.button('Take the challenge');
   while (!(await challenge.isVisible())) {
@@ -49,7 +49,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
     await runFor(page, 100);
   }
   await challenge.click();
-  await ringside.press('Check and copy the link');
+  await ringside.click('Check and copy the link');
   await runUntilVisible(page.getByText('Not yet: a criterion fails at 10.000 s'));
   await expect(ringside.clock).toHaveText('10.000000 s');
   await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
@@ -61,17 +61,17 @@ test('a student sees a stale value without a click, prevents it, and goes throug
 
 test('a lecturer shows a stale read, R and W, and a partition, and hands out the run', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
-  await ringside.press('Stage');
+  await ringside.click('Stage');
   await page.keyboard.press('PageDown');
   await expect(page.getByRole('spinbutton', { name: 'R', exact: true })).toHaveValue('2');
   await ringside.button('Partition').click();
   await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: /);
-  await ringside.press('Write on the other side');
+  await ringside.click('Write on the other side');
   await runUntilText(ringside.sentence, 'Ben’s write fails.', SLOWLY);
   await ringside.button('Heal').last().click();
-  await ringside.press('Stage');
+  await ringside.click('Stage');
   await ringside.pause();
-  await ringside.press('Share');
+  await ringside.click('Share');
   await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
   const summary = JSON.parse(await command('run', page.url(), '--json'));
   expect([summary.staleness.stale, summary.digest]).toEqual([1, await ringside.digestText()]);
@@ -85,10 +85,10 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   await dropFile(page, 'delays.csv', `w,ars\n${rows.join('\n')}\n`);
   const choices = page.getByRole('region', { name: 'Choices of N, R and W' });
   await choices.getByRole('button', { name: '3, 1, 2', exact: true }).click(SLOWLY);
-  await ringside.press('Run it');
-  await ringside.press('Increase R');
+  await ringside.click('Run it');
+  await ringside.click('Increase R');
   await expect(choices.locator('tr[aria-current]')).toContainText('3, 2, 2');
-  await ringside.press('Measure 1,000 reads');
+  await ringside.click('Measure 1,000 reads');
   await runUntilText(page.getByRole('contentinfo'), /0% of [\d\s]+ stale with R 2, W 2/, SLOWLY);
 });
 
@@ -111,7 +111,7 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
   await expectNoViolations(page);
 });
 
-test('a line partitions the ring, a second press crashes a node, and a press holds a message', async ({ page }) => {
+test('a line partitions the ring, a second click crashes a node, and a click holds a message', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
   const write = page.getByRole('button', { name: 'Hold the message from A to E: write' });
   await write.click();
@@ -121,11 +121,11 @@ test('a line partitions the ring, a second press crashes a node, and a press hol
   await expect(write.first()).toHaveAttribute('aria-pressed', 'false');
 
   const node = await ringside.node('B').boundingBox();
-  const press = () => page.mouse.click(node.x + node.width / 2, node.y + node.height / 2);
-  await press();
+  const clickNode = () => page.mouse.click(node.x + node.width / 2, node.y + node.height / 2);
+  await clickNode();
   await expect(page.getByRole('group', { name: 'Node B' })).toBeFocused();
   expect(await violations(page)).toEqual([]);
-  await press();
+  await clickNode();
   await expect(ringside.node('B')).toHaveAccessibleName(/^Node B, down/);
   await expect(ringside.node('B')).toBeFocused();
 

@@ -10,19 +10,19 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   await ringside.setSpeed('3×');
   await page.keyboard.press('g');
   await expect(ringside.sentence).toContainText('Gossip is off');
-  await ringside.press('Switch on: Gossip');
-  await ringside.press('Play');
+  await ringside.click('Switch on: Gossip');
+  await ringside.click('Play');
   await ringside.runPast(5, { timeout: 30_000 });
   await ringside.pause();
 
   await ringside.look('Ring');
   await ringside.choose('E');
-  await ringside.press('Partition');
+  await ringside.click('Partition');
   await ringside.look('Gossip');
   await playUntil('All other running nodes suspect E.');
   await expect(ringside.sentence).toContainText('E is running');
 
-  await ringside.press('Details');
+  await ringside.click('Details');
   const matrix = page.getByRole('table', { name: 'Each observer’s view of each subject' });
   const viewsOfA = matrix.getByRole('row', { name: /^A / }).getByRole('cell');
   await expect(viewsOfA.nth(1)).toHaveText('up');
@@ -38,6 +38,6 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   await page.getByRole('combobox', { name: 'Subject' }).selectOption({ label: 'D' });
   await expect(page.getByRole('figure', { name: 'Phi of D at A', exact: true })).toBeVisible();
   await page.keyboard.press('Escape');
-  await ringside.press('Heal');
+  await ringside.click('Heal');
   await playUntil('No node suspects E.');
 });

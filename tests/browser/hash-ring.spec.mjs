@@ -17,7 +17,7 @@ test('the walk ends at the replicas of the key, and a join is compared with hash
   const [onRing, modN] = (await ringside.sentence.innerText()).match(/\d+(?=%)/g).map(Number);
   expect(onRing).toBeLessThan(modN / 2);
   await expect(ringside.picture).toContainText('with hash mod N');
-  await ringside.press('Key');
+  await ringside.click('Key');
   await expect(ringside.picture).not.toContainText('with hash mod N');
 });
 
@@ -25,15 +25,15 @@ test('the details list a key that a replica missed, until it is repaired', async
   const ringside = await Ringside.open(page);
   const [first, , third] = await ringside.replicasOfTheKey();
   await ringside.choose(third);
-  await ringside.press('Partition');
+  await ringside.click('Partition');
   await ringside.ask('Write', { value: 'blue', through: first });
   await ringside.look('Hash ring');
-  await ringside.press('Details');
+  await ringside.click('Details');
   await ringside.playUntil(() => runUntilText(cells(page, third).last(), /^1$/));
   await expect(cells(page, 'colour').last()).toHaveText(`${third} is stale`);
   await expect(cells(page, first).last()).toHaveText('0');
 
-  await ringside.press('Heal');
+  await ringside.click('Heal');
   await ringside.ask('Read', { through: first });
   await ringside.playUntil(() => runUntilText(cells(page, 'colour').last(), /^all replicas agree$/));
 });
@@ -46,6 +46,6 @@ test('a hundred nodes with 256 tokens each are drawn with no more detail than ca
   await ringside.look('Hash ring');
   await expect(ringside.picture).toHaveAccessibleName(/^A hash ring of 100 nodes with 25.600 ranges/);
   expect((await ringside.picture.innerHTML()).length).toBeLessThan(120_000);
-  await ringside.press('Details');
+  await ringside.click('Details');
   await expect(page.getByRole('table', { name: 'Nodes' }).getByRole('row')).toHaveCount(101);
 });

@@ -13,7 +13,7 @@ const json = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import.m
 
 /** Opens a file as a user does who chooses it in the export dialog. */
 async function open(time, name, value) {
-  await time.press('Export');
+  await time.click('Export');
   const file = { name, mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(value)) };
   await time.page.locator('.export-dialog input[type=file]').setInputFiles(file);
 }
@@ -30,12 +30,12 @@ test('markup in a scenario is shown as text, from a file and from a link', async
   await open(time, 'hostile.json', scenario);
   await show(page, 'This run');
   await expect(page.locator('.description')).toHaveText(MARKUP);
-  await time.press('Tell the story');
+  await time.click('Tell the story');
   await runUntilText(time.sentence, MARKUP);
-  await time.press('Close the story');
+  await time.click('Close the story');
   await time.playTo(2);
   await time.look('Versions');
-  await time.press('Share');
+  await time.click('Share');
   await expect(page).toHaveURL(/#.*lens=versions/);
   const other = await context.newPage();
   await other.goto(page.url());

@@ -12,7 +12,7 @@ async function withWrite(page) {
   await show(page, 'Log');
   await page.getByRole('tab', { name: /In flight/ }).click();
   const holds = page.getByRole('button', { name: /^Hold write/ });
-  for (let step = 0; step < 12 && (await holds.count()) < 2; step += 1) await ringside.press('Step');
+  for (let step = 0; step < 12 && (await holds.count()) < 2; step += 1) await ringside.click('Step');
   const name = (await holds.first().getAttribute('aria-label')).slice('Hold '.length);
   return { ringside, name };
 }
@@ -57,7 +57,7 @@ test('a link can be cut, slowed and made lossy in one direction, and healed', as
   await expect(listed.getByRole('listitem')).toHaveCount(0);
   await slide(link.getByRole('slider', { name: 'Slower by' }), 3);
   await expect(listed.getByRole('listitem')).toHaveCount(1);
-  await ringside.press('Heal');
+  await ringside.click('Heal');
   await expect(listed.getByRole('listitem')).toHaveCount(0);
   await show(page, 'Nodes and links');
   await expect(ringside.button('Heal')).toBeDisabled();
@@ -78,7 +78,7 @@ test('the schedule of a scenario is listed and can be cancelled', async ({ page 
 test.describe('the scenario editor', () => {
   const open = async (page) => {
     const ringside = await Ringside.open(page, { quiet: false });
-    await ringside.press('Edit scenario');
+    await ringside.click('Edit scenario');
     const dialog = page.getByRole('dialog', { name: 'Edit scenario' });
     const text = dialog.getByRole('textbox', { name: 'Scenario file' });
     await expect(text).toHaveValue(/"title": "A healthy cluster"/);
@@ -154,14 +154,14 @@ test.describe('the scenario editor', () => {
 
 test('axe finds nothing in the faults and the editor', async ({ page }) => {
   const { ringside, name } = await withWrite(page);
-  await ringside.press(`More for ${name}`);
+  await ringside.click(`More for ${name}`);
   await ringside.choose('A', 'B');
   const link = await moreFaults(ringside);
   await slide(link.getByRole('slider', { name: 'Loses' }), 12);
   await page.getByRole('combobox', { name: 'Takes effect' }).selectOption({ index: 4 });
-  await ringside.press('Crash');
+  await ringside.click('Crash');
   await expectNoViolations(page, 'the faults');
-  await ringside.press('Edit scenario');
+  await ringside.click('Edit scenario');
   const dialog = page.getByRole('dialog', { name: 'Edit scenario' });
   await dialog.getByRole('textbox', { name: 'Scenario file' }).fill('{');
   await dialog.getByRole('button', { name: 'Open', exact: true }).click();

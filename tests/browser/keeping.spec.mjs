@@ -10,7 +10,7 @@ async function aRunByHand(page) {
   await time.stepToTheEnd();
   await show(page, 'Nodes and links');
   await time.node('B').click();
-  await time.press('Crash');
+  await time.click('Crash');
   await expect(time.node('B')).toHaveAccessibleName(/down/);
   await time.step(9);
   return time;

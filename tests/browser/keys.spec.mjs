@@ -78,7 +78,7 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
   }
   await started();
 
-  await ringside.press('Shortcuts');
+  await ringside.click('Shortcuts');
   await map(page).getByRole('checkbox', { name: 'Use single keys as shortcuts' }).uncheck();
   await expect(map(page)).toContainText('(switched off)');
   await page.keyboard.press('Escape');
@@ -94,7 +94,7 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
   // The setting is remembered, and can be switched on again.
   await page.reload();
   await ringside.pause();
-  await ringside.press('Shortcuts');
+  await ringside.click('Shortcuts');
   const single = map(page).getByRole('checkbox', { name: 'Use single keys as shortcuts' });
   await expect(single).not.toBeChecked();
   await single.check();
@@ -120,7 +120,7 @@ test('a presenter’s remote steps, on request also where the app can scroll', a
   await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(0);
   await expect(ringside.digest).toHaveText(first);
   await page.evaluate(() => scrollTo(0, 0));
-  await ringside.press('Shortcuts');
+  await ringside.click('Shortcuts');
   await map(page).getByRole('checkbox', { name: /PgUp and PgDn step instead of scrolling/ }).check();
   await page.keyboard.press('Escape');
   // The focus leaves a closed dialog with the next frame, and until then the keys are the dialog's.
@@ -168,7 +168,7 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
   await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
   await show(page, 'Nodes and links');
-  await ringside.press('More faults');
+  await ringside.click('More faults');
   const tabs = await page.getByRole('tablist', { name: 'View' }).getByRole('tab').allInnerTexts();
   for (const tab of tabs) {
     await ringside.look(tab);

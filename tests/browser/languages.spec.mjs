@@ -34,7 +34,7 @@ const texts = (page) =>
 /** The tabs of the views. */
 const viewTabs = (page) => page.getByRole('tablist').first().getByRole('tab');
 
-/** Presses an entry of "More", by its name or its place. */
+/** Clicks an entry of "More", by its name or its place. */
 async function inMore(page, entry) {
   await page.getByRole('button', { name: 'Mehr', exact: true }).click();
   const entries = page.getByRole('group', { name: 'Mehr' }).getByRole('button');
@@ -53,8 +53,8 @@ test('one button changes the language, and the run stays', async ({ page }) => {
   await ringside.stepToTheEnd();
   const [digest, clock] = [await ringside.digestText(), await ringside.clock.innerText()];
 
-  // Each change of language reloads the app, which `Ringside.press` does not expect.
-  await ringside.press('Menu');
+  // Each change of language reloads the app, which `Ringside.click` does not expect.
+  await ringside.click('Menu');
   await ringside.button('Deutsch').click();
   await expect(page.getByRole('button', { name: 'Teilen' })).toBeVisible();
   await inMore(page, 'Protokoll');
@@ -63,7 +63,7 @@ test('one button changes the language, and the run stays', async ({ page }) => {
   await expect(page.getByRole('timer')).toHaveText(clock.replace('.', ','));
   await expect(page).toHaveURL(/lang=de/);
 
-  await ringside.press('Menü');
+  await ringside.click('Menü');
   await page.getByRole('button', { name: 'English' }).click();
   await expect(ringside.button('Share')).toBeVisible();
   await show(page, 'Log');
@@ -92,10 +92,10 @@ test('no view, panel or dialog has a text in English that German has', async ({ 
   const left = new Set();
   const ringside = new Ringside(page);
   await page.goto('./#?scenario=chaos&lang=de');
-  const press = (name) => page.getByRole('button', { name, exact: true }).first().click();
+  const click = (name) => page.getByRole('button', { name, exact: true }).first().click();
   await expect(page.getByRole('tab', { name: 'Ring' })).toBeVisible();
   await look(page, left);
-  await press('1000-mal lesen');
+  await click('1000-mal lesen');
   await runUntilText(page.getByRole('contentinfo'), '%', { timeout: 30_000 });
   await runUntil(page, () => ringside.button('Pause').isHidden(), { timeout: 30_000 });
   for (const tab of await viewTabs(page).all()) {
@@ -112,7 +112,7 @@ test('no view, panel or dialog has a text in English that German has', async ({ 
   }
   await page.locator('#run-title').click();
   for (const names of [['Läufe'], ['Export'], ['Menü', 'Tastenkürzel']]) {
-    for (const name of names) await press(name);
+    for (const name of names) await click(name);
     await expect(page.getByRole('dialog')).toBeVisible();
     await look(page, left);
     await page.keyboard.press('Escape');

@@ -19,15 +19,15 @@ async function readWithRepair(ringside) {
   await ringside.ask('Write', { value: 'blue', through: first });
   await ringside.stepToTheEnd();
   await ringside.choose(last);
-  await ringside.press('Partition');
+  await ringside.click('Partition');
   await ringside.ask('Write', { value: 'red', through: first });
   await ringside.stepToTheEnd();
-  await ringside.press('Heal');
+  await ringside.click('Heal');
   await ringside.ask('Read', { through: first });
   await ringside.stepToTheEnd();
   await show(ringside.page, 'Votes');
   const caused = ringside.operation.getByRole('list', { name: 'Hints and repairs it caused' });
-  for (let steps = 0; steps < 60 && (await caused.count()) === 0; steps += 1) await ringside.press('Step');
+  for (let steps = 0; steps < 60 && (await caused.count()) === 0; steps += 1) await ringside.click('Step');
   await expect(caused).toContainText('Repair');
 }
 
@@ -81,7 +81,7 @@ test('nothing moves while counters grow, budgets appear and notices come', async
   // With the clipboard denied, the notice is longer.
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   const ringside = await Ringside.open(page, { quiet: false });
-  await ringside.press('Reset');
+  await ringside.click('Reset');
   await ringside.pause();
   const parts = [
     bar(page),
@@ -92,7 +92,7 @@ test('nothing moves while counters grow, budgets appear and notices come', async
   const places = () => Promise.all(parts.map(box));
   const before = await places();
   await ringside.playUntil(() => ringside.runPast(21, { timeout: 30_000 }));
-  await ringside.press('Share');
+  await ringside.click('Share');
   const notice = page.getByRole('button', { name: 'Dismiss' });
   await expect(notice).toBeVisible();
   expect(await places()).toEqual(before);

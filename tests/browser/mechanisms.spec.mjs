@@ -139,11 +139,11 @@ test('with gossip on, its messages are shown', async ({ page }) => {
   await page.getByRole('tab', { name: /In flight/ }).click();
   const flights = page.getByRole('tabpanel', { name: /In flight/ });
   for (let step = 0; step < 40 && !(await flights.innerText()).includes('gossip'); step += 1) {
-    await ringside.press('Step');
+    await ringside.click('Step');
   }
   await expect(flights).toContainText(/gossip\s*[A-E] → [A-E]/);
   await ringside.look('Messages');
-  await ringside.press('Details');
+  await ringside.click('Details');
   const family = ringside.button('gossip');
   await expect(family).toHaveAttribute('aria-pressed', 'true');
   await family.click();
@@ -153,25 +153,25 @@ test('with gossip on, its messages are shown', async ({ page }) => {
 test('nodes show that they are paused or slow, or that their clock is wrong', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await show(page, 'Nodes and links');
-  await ringside.press('More faults');
+  await ringside.click('More faults');
   await ringside.choose('C');
-  await ringside.press('Pause node');
+  await ringside.click('Pause node');
   await expect(ringside.node('C')).toHaveAccessibleName(/paused/);
   await expect(ringside.ring).toContainText('paused');
-  await ringside.press('Resume');
+  await ringside.click('Resume');
   await expect(ringside.node('C')).not.toHaveAccessibleName(/paused/);
-  await ringside.press('Slow down');
+  await ringside.click('Slow down');
   await expect(ringside.node('C')).toHaveAccessibleName(/slower by 50 ms/);
-  await ringside.press('Full speed');
+  await ringside.click('Full speed');
   await expect(ringside.node('C')).not.toHaveAccessibleName(/slower/);
-  await ringside.press('Set clock');
+  await ringside.click('Set clock');
   await expect(ringside.node('C')).toHaveAccessibleName(/clock 500 ms ahead/);
   await slide(page.getByRole('slider', { name: 'Chaos' }), 'End');
   await show(page, 'Log');
   await expect(ringside.log).toContainText('chaos is at 1');
   await show(page, 'Nodes and links');
   await ringside.choose('A', 'B');
-  await ringside.press('Swizzle');
+  await ringside.click('Swizzle');
   await show(page, 'Log');
   await expect(ringside.log).toContainText('a swizzle begins: A, B');
 });
@@ -180,16 +180,16 @@ test('one-way cuts and clogged links are distinguished, and healed', async ({ pa
   const ringside = await Ringside.open(page);
   const ring = page.getByRole('region', { name: 'The ring' });
   await show(page, 'Nodes and links');
-  await ringside.press('More faults');
+  await ringside.click('More faults');
   await ringside.choose('B', 'D');
-  await ringside.press('Cut');
+  await ringside.click('Cut');
   await expect(ring).toContainText('cut: B ↛ D');
   await page.getByRole('combobox', { name: 'From' }).selectOption('D');
   await page.getByRole('combobox', { name: 'To', exact: true }).selectOption('A');
-  await ringside.press('Clog');
+  await ringside.click('Clog');
   await expect(ring).toContainText('clogged: D → A');
   await expect(ringside.button('Unclog')).toBeEnabled();
-  await ringside.press('Heal');
+  await ringside.click('Heal');
   await expect(ring).not.toContainText(/cut:|clogged:/);
 });
 
@@ -216,10 +216,10 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
 test('axe finds nothing where everything is open', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await show(page, 'Nodes and links');
-  await ringside.press('More faults');
+  await ringside.click('More faults');
   await ringside.choose('A');
-  await ringside.press('Pause node');
-  await ringside.press('Clog');
+  await ringside.click('Pause node');
+  await ringside.click('Clog');
   await expectNoViolations(page);
   for (const name of Object.keys(MECHANISMS)) await ringside.openGroup(name);
   for (const name of ['Clock truncation', 'Gossip']) await ringside.switch(name).click();

@@ -6,24 +6,24 @@ test('a lost write is found level by level, and the details have the key and the
   test.slow();
   const ringside = await Ringside.open(page);
   await page.keyboard.press('h');
-  await ringside.press('Add 200 keys and lose a write');
+  await ringside.click('Add 200 keys and lose a write');
   await runUntilText(ringside.sentence, 'Now both trees have the same root.', { timeout: 90_000 });
   await ringside.pause();
   await expect(ringside.picture).toHaveAccessibleName(/Level 0: both have \w{4}.*This leaf has the key/);
 
   // The clock stands still, so the replay is paused at the very beginning of the exchange.
-  await ringside.press('Watch again');
+  await ringside.click('Watch again');
   await ringside.pause();
   for (const words of ['the roots: different', 'to level 1', 'to level 2']) {
-    await ringside.press('Next comparison');
+    await ringside.click('Next comparison');
     await expect(ringside.sentence).toContainText(words);
   }
-  await ringside.press('Previous');
+  await ringside.click('Previous');
   await expect(ringside.sentence).toContainText('to level 1');
   await expect(ringside.picture).toHaveAccessibleName(/Level 0: \w{4} and \w{4}/);
 
   await page.keyboard.press('End');
-  await ringside.press('Details');
+  await ringside.click('Details');
   const keys = page.getByRole('table', { name: 'Keys that differ' });
   await expect(keys.getByRole('row').nth(1)).toContainText(/delivered to [A-E] at/);
   const messages = page.getByRole('table', { name: 'Messages of the exchange' });

@@ -36,7 +36,7 @@ async function serveCopy() {
 /** Uses the app for a moment, and waits until the browser has kept the site. */
 async function visit(page, site, path = '') {
   await page.goto(site.address + path);
-  await new Ringside(page).press('Keep for offline use');
+  await new Ringside(page).click('Keep for offline use');
   await expect(page.getByText('The app is saved')).toBeVisible({ timeout: 30_000 });
   await page.evaluate(async () => {
     await navigator.serviceWorker.ready;

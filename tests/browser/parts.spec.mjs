@@ -23,7 +23,7 @@ test.describe('on a first visit', () => {
     await runUntilText(ringside.sentence, 'a stale value', { timeout: 40_000 });
     await settle(page);
     expect(names).toEqual([]);
-    await ringside.press('Write');
+    await ringside.click('Write');
     await show(page, 'Votes');
     await expect(ringside.operation).toContainText('write colour');
     await expect.poll(() => names).toContain('operation');
@@ -40,6 +40,6 @@ test('a view that does not arrive says so in its place, and can be asked for aga
   await ringside.ask('Write', { value: 'blue' });
   await expect(ringside.operation).toContainText('write colour');
   await page.unroute('**/split_views.wasm');
-  await ringside.press('Try again');
+  await ringside.click('Try again');
   await expect(ringside.picture).toHaveAccessibleName(/^The Merkle trees of/);
 });

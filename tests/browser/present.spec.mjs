@@ -41,7 +41,7 @@ test('the second window shows the same run, also after commands and in the past'
   await same();
   await show(page, 'Nodes and links');
   await time.node('B').click();
-  await time.press('Crash');
+  await time.click('Crash');
   await screenShows(screen.getByRole('button', { name: /^Node B, down/, disabled: true }));
   await time.scrubTo(1_000_000);
   await same();

@@ -109,26 +109,31 @@ export class Ringside {
     return this.page.getByRole('button', { name: new RegExp(`^Node ${letter},`) });
   }
 
-  /** Presses a button, in the panel or the menu that has it. */
-  async press(name) {
+  /** Clicks a button, in the panel or the menu that has it. */
+  async click(name) {
     const panel = Object.keys(PANELS).find((panel) => PANELS[panel].test(name));
-    const press = async () => {
+    const click = async () => {
       await this.button(name).click();
       await idle(this.page);
     };
     if (IN_MENU.test(name)) await this.button('Menu').click();
     // The dialogs of this panel need it to stay.
     if (panel === 'This run') await show(this.page, panel);
-    await (panel ? within(this.page, panel, press) : press());
+    await (panel ? within(this.page, panel, click) : click());
+  }
+
+  /** Does the same as `click`, under the name that picture/gallery.mjs uses. */
+  press(name) {
+    return this.click(name);
   }
 
   async digestText() {
     return within(this.page, 'Log', () => this.digest.innerText());
   }
 
-  /** Presses "Step" so many times: once as a user does, and then from a script, which waits for nothing. */
+  /** Clicks "Step" so many times: once as a user does, and then from a script, which waits for nothing. */
   async step(times) {
-    await this.press('Step');
+    await this.click('Step');
     await this.page.locator('.line-step').evaluate((button, more) => {
       for (let step = 0; step < more; step += 1) button.click();
     }, times - 1);
@@ -207,9 +212,9 @@ export class Ringside {
   async playUntil(runClock, { faster = 9 } = {}) {
     const before = Number(await within(this.page, 'Speed and steps', () => this.speed.inputValue()));
     await this.#turnTo(before + faster);
-    await this.press('Play');
+    await this.click('Play');
     await runClock();
-    await this.press('Pause');
+    await this.click('Pause');
     await this.#turnTo(before);
   }
 
@@ -227,7 +232,7 @@ export class Ringside {
     await expect(play).toBeVisible();
   }
 
-  /** Fills in a key, a value, a person and a coordinator, and presses a button; the value is optional. */
+  /** Fills in a key, a value, a person and a coordinator, and clicks a button; the value is optional. */
   async ask(what, { key = 'colour', value, as = 'Ann', through } = {}) {
     await within(this.page, 'Another value or key', async () => {
       await this.page.getByRole('textbox', { name: 'Key', exact: true }).fill(key);
@@ -239,7 +244,7 @@ export class Ringside {
         .getByRole('combobox', { name: 'Through' })
         .selectOption({ label: through ?? 'Automatic' });
     });
-    await this.press(what);
+    await this.click(what);
   }
 
   /** The outcome of the selected operation, or undefined while it is in progress. */

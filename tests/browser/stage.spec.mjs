@@ -44,7 +44,7 @@ test('in stage mode all letters are large, and the ring and Write are on one scr
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
-  await ringside.press('Read');
+  await ringside.click('Read');
   await ringside.stepToTheEnd();
   const ring = page.getByRole('img', { name: /^A ring of/ });
   const steppers = ['N', 'R', 'W'].map((name) => page.getByRole('spinbutton', { name, exact: true }));
@@ -70,7 +70,7 @@ test('in stage mode all letters are large, and the ring and Write are on one scr
     expect(await violations(page), theme).toEqual([]);
     await page.keyboard.press('l');
     await expect(page.getByRole('tablist', { name: 'View' })).toBeVisible();
-    if (theme === 'light') await ringside.press('Dark colours');
+    if (theme === 'light') await ringside.click('Dark colours');
   }
 });
 
@@ -78,7 +78,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   await page.setViewportSize({ width: 1280, height: 720 });
   const ringside = await Ringside.open(page, { quiet: false });
   await openRun(page, 'first-look');
-  await ringside.press('Stage');
+  await ringside.click('Stage');
   // A remote's key for the first slide would reload the app otherwise.
   await page.keyboard.press('F5');
   const said = page.getByRole('status', { name: 'What happens' });
@@ -93,7 +93,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   }
   await settle(page);
   expect(await page.evaluate(smallTexts, LEAST_PX)).toEqual([]);
-  await ringside.press('Stage');
+  await ringside.click('Stage');
   await expect(page.getByRole('banner')).toContainText('2 of 5');
 });
 

@@ -20,8 +20,8 @@ const curveDetails = (page) => page.getByRole('region', { name: 'How fresh is a 
 /** Opens one of the three charts of the view, and its details. */
 async function openDetails(ringside, chart) {
   await ringside.look('Staleness');
-  await ringside.press(chart);
-  await ringside.press('Details');
+  await ringside.click(chart);
+  await ringside.click('Details');
   // The charts in sight are painted one after the other, within half a second.
   await settle(ringside.page);
   await runFor(ringside.page, 500);
@@ -31,7 +31,7 @@ async function openDetails(ringside, chart) {
 async function openScenario(page, label) {
   const ringside = await Ringside.open(page, { quiet: false });
   await openRun(page, label);
-  await ringside.press('Reset');
+  await ringside.click('Reset');
   await ringside.pause();
   return ringside;
 }
@@ -40,7 +40,7 @@ async function openScenario(page, label) {
 async function runTo(page, seconds) {
   const ringside = new Ringside(page);
   await ringside.setSpeed('10×');
-  await ringside.press('Play');
+  await ringside.click('Play');
   await ringside.runPast(seconds, { timeout: 45_000 });
   await ringside.pause();
 }
@@ -55,8 +55,8 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   const ringside = await Ringside.open(page);
   await show(page, null);
   await ringside.look('Staleness');
-  await ringside.press('Start traffic');
-  await ringside.press('Partition');
+  await ringside.click('Start traffic');
+  await ringside.click('Partition');
   const chart = figure(page, 'Over time');
   await expect(chart.getByRole('term')).toHaveText(['Stale reads', 'Failed requests', 'Read latency, p99', 'Stale replicas']);
   await ringside.setSpeed('3×');
@@ -106,7 +106,7 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
   await openDetails(ringside, 'Over time');
   for (const name of CHARTS) {
     await expect(figure(page, name).getByRole('img')).toHaveAccessibleName(/: .*\d/);
-    await ringside.press(`Table of ${name}`);
+    await ringside.click(`Table of ${name}`);
     const rows = await cells(figure(page, name).getByRole('table'));
     expect(rows[0][0]).toBe('until');
     expect(rows.length).toBeGreaterThan(10);
@@ -114,12 +114,12 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
   }
   await expect(figure(page, 'Hints')).toContainText('switch hinted handoff on');
 
-  await ringside.press('Share');
+  await ringside.click('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();
   const summary = JSON.parse(await command('run', page.url(), '--json'));
   await show(page, 'Log');
   await expect(ringside.digest).toHaveText(summary.digest);
-  await ringside.press('Details');
+  await ringside.click('Details');
   const { reads, stale } = summary.staleness;
   expect(stale).toBeGreaterThan(0);
   await expect(figure(page, 'Stale reads')).toContainText(`${stale} of ${reads} reads`);
@@ -133,7 +133,7 @@ test('a chart’s table and the name of its picture have the same numbers', asyn
   await openDetails(ringside, 'Over time');
   const chart = figure(page, 'Latency');
   const said = await chart.getByRole('img').getAttribute('aria-label');
-  await ringside.press('Table of Latency');
+  await ringside.click('Table of Latency');
   const [heads, newest] = await cells(chart.getByRole('table'));
   for (const [place, head] of heads.entries()) {
     const value = newest[place];
@@ -149,13 +149,13 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await expect(says).toContainText(/PBS predicts|according to PBS/);
   const before = await says.innerText();
   expect(before).toMatch(/\d%/);
-  await ringside.press('Increase R');
+  await ringside.click('Increase R');
   await expect(says).not.toHaveText(before);
-  await ringside.press('Increase R');
+  await ringside.click('Increase R');
   await expect(says).toContainText('100%');
 
-  await ringside.press('Decrease R');
-  await ringside.press('Decrease R');
+  await ringside.click('Decrease R');
+  await ringside.click('Decrease R');
   await expect(says).toHaveText(before);
   const readOut = page.getByRole('slider', { name: 'Show the values at' });
   await readOut.focus();
@@ -163,7 +163,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await expect(says).toContainText('as soon as a write is acknowledged');
   await show(page, null);
   await runTo(page, 10);
-  await ringside.press('Details');
+  await ringside.click('Details');
   const rows = await cells(curve.getByRole('table'));
   expect(rows[0]).toEqual(['since the write', 'PBS', 'measured', 'interval', 'reads']);
   const seen = rows.slice(1).reduce((sum, row) => sum + Number(row[4]), 0);
@@ -174,13 +174,13 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
 test('a row of Compare is applied, marked, and filled while it is in force', async ({ page }) => {
   const ringside = await openScenario(page, 'Stale reads without any failure');
   await ringside.look('Compare');
-  await ringside.press('Details');
+  await ringside.click('Details');
   const row = (name) =>
     page.getByRole('row').filter({ has: page.getByRole('button', { name, exact: true }) });
   const [first, other] = [row('Apply 3, 1, 1 as N, R, W'), row('Apply 3, 2, 2 as N, R, W')];
   await expect(first).toHaveAttribute('aria-current', 'true');
   await expect(other.getByRole('cell').nth(1)).toHaveText('0%');
-  await ringside.press('Apply 3, 2, 2 as N, R, W');
+  await ringside.click('Apply 3, 2, 2 as N, R, W');
   for (const name of ['R', 'W']) {
     await expect(page.getByRole('spinbutton', { name, exact: true })).toHaveValue('2');
   }
@@ -224,10 +224,10 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
   const ringside = new Ringside(page);
   await ringside.pause();
   await ringside.look('Staleness');
-  await ringside.press('After a write');
+  await ringside.click('After a write');
   const curve = figure(page, 'After a write').getByRole('img');
   await expect(curve).toHaveAccessibleName(/PBS predicts|according to PBS/);
-  await ringside.press('Decrease W');
+  await ringside.click('Decrease W');
   await show(page, 'Network');
   const latency = page.getByRole('combobox', { name: 'Latency' });
   await latency.selectOption({ label: 'PBS: WAN' });
@@ -243,7 +243,7 @@ test('a new seed is drawn', async ({ page }) => {
   await show(page, 'This run');
   const seed = page.getByRole('textbox', { name: 'Seed' });
   const before = await seed.inputValue();
-  await ringside.press('New seed');
+  await ringside.click('New seed');
   await expect(seed).not.toHaveValue(before);
   await expect(seed).toHaveValue(/^\d{1,6}$/);
 });
@@ -252,8 +252,8 @@ test('axe finds nothing about the staleness of a run in trouble', async ({ page 
   const ringside = await openScenario(page, 'Stale reads without any failure');
   await runTo(page, 6);
   await openDetails(ringside, 'After a write');
-  await ringside.press('Table of Latency');
+  await ringside.click('Table of Latency');
   await expectNoViolations(page);
-  await ringside.press('SLOs');
+  await ringside.click('SLOs');
   await expectNoViolations(page);
 });

@@ -25,7 +25,7 @@ test('a term is explained while the pointer is on it or on its explanation', asy
   await page.mouse.move(2, 2);
   await runUntil(page, async () => (await tip(page).count()) === 0);
 
-  // What holds now follows the settings, and a press hides what it may be meant for.
+  // The explanation follows the settings, and Escape hides it.
   await page.getByRole('button', { name: 'Decrease W' }).click();
   await term(page, 'W').hover();
   await runUntilText(tip(page), 'Now 1 of 3. Read and write quorums may not overlap');
@@ -35,7 +35,7 @@ test('a term is explained while the pointer is on it or on its explanation', asy
 
 test('controls explain their terms with the focus, and keys lead to all others', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.press('Write');
+  await ringside.click('Write');
   await ringside.stepToTheEnd();
   const r = page.getByRole('spinbutton', { name: 'R', exact: true });
   await page.getByRole('button', { name: 'Decrease R' }).focus();
@@ -69,7 +69,7 @@ test.describe('on a phone', () => {
 
   test('a tap on a term explains it, and a tap elsewhere hides that', async ({ page }) => {
     const ringside = await Ringside.open(page);
-    await ringside.press('Write');
+    await ringside.click('Write');
     await ringside.stepToTheEnd();
     await ringside.replicas.getByRole('listitem').first().tap();
     await expect(tip(page)).toContainText(/The writer of \w1 had read no version/);

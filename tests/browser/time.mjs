@@ -34,7 +34,7 @@ export class Time extends Ringside {
   async playTo(second, { speed = '10×' } = {}) {
     await this.pause();
     await this.setSpeed(speed);
-    await this.press('Play');
+    await this.click('Play');
     await this.runPast(second, { timeout: 30_000 });
     await this.pause();
   }

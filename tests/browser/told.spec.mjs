@@ -24,7 +24,7 @@ class Told extends Time {
 
   async choose(scenario) {
     await openRun(this.page, scenario);
-    await this.press('Tell the story');
+    await this.click('Tell the story');
   }
 
   /** Waits for a step, and returns its caption. */
@@ -101,7 +101,7 @@ test('axe finds nothing in a story', async ({ page }) => {
   await told.choose('partition');
   await told.caption(1, 6);
   await check('.caption');
-  while (await told.button('Next step').isEnabled()) await told.press('Next step');
+  while (await told.button('Next step').isEnabled()) await told.click('Next step');
   await expect(told.said).toContainText('The end.');
   await check('.caption');
 });

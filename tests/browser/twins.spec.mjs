@@ -5,9 +5,9 @@ import { Ringside, show } from './ringside.mjs';
 test('R = 1 beside R = 2: the details have the figures of both, and lead to the first difference', async ({ page }) => {
   test.slow();
   const ringside = await Ringside.open(page, { quiet: false });
-  await ringside.press('Decrease R');
+  await ringside.click('Decrease R');
   await ringside.look('Twins');
-  await ringside.press('Details');
+  await ringside.click('Details');
   await page.getByRole('combobox', { name: 'Differs in' }).selectOption({ label: 'R' });
   await page.getByRole('combobox', { name: 'In the twin' }).selectOption({ label: '2' });
   await expect(ringside.picture).toHaveAccessibleName(/^R 1: [^]*R 2: /);
@@ -20,7 +20,7 @@ test('R = 1 beside R = 2: the details have the figures of both, and lead to the 
   expect(here).toBeLessThan(there);
 
   const [, key] = (await ringside.details.innerText()).match(/First differen.*: Client \d+: (?:read|write) (\w+)/);
-  await ringside.press('Go there');
+  await ringside.click('Go there');
   await show(page, 'Votes');
   await expect(ringside.operation).toContainText(key);
   await expect(ringside.button('Play')).toBeVisible();

@@ -9,7 +9,7 @@ const SLOWLY = { timeout: 45_000 };
 async function openConflict(page) {
   const ringside = await Ringside.open(page, { fragment: '#?scenario=healthy&speed=1-5', quiet: false });
   await ringside.look('Versions');
-  await ringside.press('Make a conflict');
+  await ringside.click('Make a conflict');
   await runUntilVisible(ringside.picture.and(page.getByRole('img', { name: /sibling[^]*sibling/ })), SLOWLY);
   return ringside;
 }
@@ -26,7 +26,7 @@ test('siblings are merged by the button in the picture', async ({ page }) => {
 
 test('the details list all versions, and merge siblings by hand', async ({ page }) => {
   const ringside = await openConflict(page);
-  await ringside.press('Details');
+  await ringside.click('Details');
   const rows = page.getByRole('table', { name: 'All versions, newest first' }).getByRole('row');
   await runUntilText(ringside.details, 'it would have dropped');
   const field = page.getByRole('textbox', { name: 'Or merge by hand' });

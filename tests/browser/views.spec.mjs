@@ -54,7 +54,7 @@ for (const { name, viewport, letters, isStage } of SCREENS) {
       }
       await openView(page, 'Staleness');
       for (const chart of ['After a write', 'SLOs']) {
-        await ringside.press(chart);
+        await ringside.click(chart);
         await expect.poll(() => legibilityFaults(page, letters), chart).toEqual([]);
       }
     });
@@ -93,21 +93,21 @@ test('axe finds nothing in any view or its details, and nothing sticks out', asy
   await ringside.pause();
   for (const view of OTHER_VIEWS) {
     await openView(page, view);
-    await ringside.press('Details');
+    await ringside.click('Details');
     await expect(page.locator('.side-panel[role=group] > .panel')).toBeVisible();
     await page.setViewportSize(WIDTHS[0]);
     expect(await violationsInBothThemes(page, { part: 'main' }), view).toEqual([]);
     await page.setViewportSize(WIDTHS[1]);
     expect(await violations(page, { part: 'main' }), `${view} on a phone`).toEqual([]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth), view).toBe(WIDTHS[1].width);
-    await ringside.press('Details');
+    await ringside.click('Details');
   }
 });
 
 test('with reduced motion a picture changes in steps, and nothing slides', async ({ page }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   const ringside = await Ringside.open(page);
-  await ringside.press('Write');
+  await ringside.click('Write');
   await ringside.setSpeed('1/100×');
   const picture = await openView(page, 'Messages');
   await picture.evaluate((svg) => {
@@ -115,7 +115,7 @@ test('with reduced motion a picture changes in steps, and nothing slides', async
     const count = () => (globalThis.changes += 1);
     new MutationObserver(count).observe(svg, { attributes: true, childList: true, subtree: true });
   });
-  await ringside.press('Play');
+  await ringside.click('Play');
   await runFor(page, 2_000);
   await ringside.pause();
   const changes = await page.evaluate(() => globalThis.changes);
