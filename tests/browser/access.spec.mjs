@@ -156,25 +156,25 @@ const cutOff = (page) =>
 /** Lists the sections without a name, the panels without a heading, and the headings that leap a level. */
 const disordered = (page) =>
   page.evaluate(() => {
-    const seen = (it) => it.checkVisibility();
+    const seen = (element) => element.checkVisibility();
     const nameless = [...document.querySelectorAll('section')].filter((section) => {
       const named = section.getAttribute('aria-labelledby') ?? '';
       const heading = named && document.getElementById(named);
       return seen(section) && !section.getAttribute('aria-label') && !heading?.textContent.trim();
     });
     const panels = [...document.querySelectorAll('.panel, .lens-body section:not(.copies)')];
-    const headless = panels.filter((it) => seen(it) && !it.querySelector('h2, h3, h4'));
-    const levels = [...document.querySelectorAll('h1, h2, h3, h4, h5')].filter((it) => {
-      return seen(it) && !it.closest('dialog:not([open])');
+    const headless = panels.filter((panel) => seen(panel) && !panel.querySelector('h2, h3, h4'));
+    const levels = [...document.querySelectorAll('h1, h2, h3, h4, h5')].filter((heading) => {
+      return seen(heading) && !heading.closest('dialog:not([open])');
     });
     const leaps = levels.filter((heading, index) => {
-      const level = (it) => Number(it.tagName[1]);
+      const level = (heading) => Number(heading.tagName[1]);
       return index > 0 && level(heading) > level(levels[index - 1]) + 1;
     });
     return [
-      ...nameless.map((it) => `nameless: ${it.outerHTML.slice(0, 100)}`),
-      ...headless.map((it) => `without a heading: ${it.outerHTML.slice(0, 100)}`),
-      ...leaps.map((it) => `leaps a level: ${it.outerHTML.slice(0, 100)}`),
+      ...nameless.map((section) => `nameless: ${section.outerHTML.slice(0, 100)}`),
+      ...headless.map((panel) => `without a heading: ${panel.outerHTML.slice(0, 100)}`),
+      ...leaps.map((heading) => `leaps a level: ${heading.outerHTML.slice(0, 100)}`),
     ];
   });
 
@@ -202,7 +202,7 @@ for (const [words, viewport, questions] of [
     const wrong = usesAxe ? await violationsInBothThemes(page, { rules: EXPERIMENTAL }) : [];
     for await (const screen of screens(ringside)) {
       for (const question of questions) {
-        wrong.push(...(await question(page)).map((it) => `${screen}: ${it}`));
+        wrong.push(...(await question(page)).map((fault) => `${screen}: ${fault}`));
       }
     }
     expect([...new Set(wrong)]).toEqual([]);
@@ -242,7 +242,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   await runFor(page, 600);
   const paused = await announcements();
   await page.evaluate(() => {
-    const step = [...document.querySelectorAll('button')].find((it) => it.textContent === 'Step');
+    const step = [...document.querySelectorAll('button')].find((button) => button.textContent === 'Step');
     for (let clicks = 0; clicks < 8; clicks += 1) step.click();
   });
   await runFor(page, 900);
@@ -253,12 +253,12 @@ test('with reduced motion nothing slides, and time stands still at first', async
   await page.emulateMedia({ reducedMotion: 'reduce' });
   const ringside = await Ringside.open(page);
   const moving = await page.evaluate(() => {
-    const long = (it) => {
-      const { transitionDuration, animationName, animationDuration } = getComputedStyle(it);
+    const long = (element) => {
+      const { transitionDuration, animationName, animationDuration } = getComputedStyle(element);
       const seconds = (text) => Math.max(...text.split(',').map((part) => Number.parseFloat(part)));
       return seconds(transitionDuration) > 0.02 || (animationName !== 'none' && seconds(animationDuration) > 0.02);
     };
-    return [...document.querySelectorAll('body *')].filter(long).map((it) => it.outerHTML.slice(0, 100));
+    return [...document.querySelectorAll('body *')].filter(long).map((element) => element.outerHTML.slice(0, 100));
   });
   expect(moving).toEqual([]);
   // Time stands still until Play is clicked.
@@ -274,7 +274,7 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   await expect(ringside.ring).toHaveAccessibleName(/partitioned/);
 
   // The selected tab differs from the others, in the views and in the lists.
-  const style = (locator, name) => locator.evaluate((it, name) => getComputedStyle(it)[name], name);
+  const style = (locator, name) => locator.evaluate((element, name) => getComputedStyle(element)[name], name);
   const tab = (name) => page.getByRole('tab', { name });
   expect(await style(tab('Ring'), 'borderBottomWidth')).not.toBe(await style(tab('Messages'), 'borderBottomWidth'));
   await show(page, 'Log');
@@ -321,5 +321,5 @@ test('all keys are in sight at once on a laptop', async ({ page }) => {
   await ringside.click('Shortcuts');
   const dialog = page.getByRole('dialog', { name: 'Shortcuts' });
   await expect(dialog).toBeVisible();
-  expect(await dialog.evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);
+  expect(await dialog.evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0);
 });

@@ -33,7 +33,7 @@ async function openLog(page) {
 /** The figures of a row by the names of their columns: the predicted one, and the measured one if there is one. */
 async function figures(page, row) {
   const heads = choices(page).locator('thead button');
-  const names = await heads.evaluateAll((all) => all.map((it) => it.getAttribute('aria-label')));
+  const names = await heads.evaluateAll((all) => all.map((head) => head.getAttribute('aria-label')));
   const cells = await row.getByRole('cell').allInnerTexts();
   return Object.fromEntries(names.map((name, place) => [name, cells[place].trim().split('\n')]));
 }
@@ -88,7 +88,7 @@ test('the choices can be sorted and saved, and axe finds nothing', async ({ page
   await expect(head).toHaveAttribute('aria-sort', 'ascending');
   const rows = await choices(page).locator('tbody tr').all();
   const all = await Promise.all(rows.map((row) => figures(page, row)));
-  const sorted = all.map((it) => upperMs(it['slowest 1% of writes'][0]));
+  const sorted = all.map((row) => upperMs(row['slowest 1% of writes'][0]));
   expect(sorted).toEqual([...sorted].sort((one, other) => one - other));
   expect(await violationsInBothThemes(page)).toEqual([]);
 

@@ -34,7 +34,7 @@ export async function violationsInBothThemes(page, { part, rules } = {}) {
   // Only colours depend on the theme.
   const root = page.locator('html');
   const theme = await root.getAttribute('data-theme');
-  const use = (name) => root.evaluate((it, name) => it.setAttribute('data-theme', name), name);
+  const use = (name) => root.evaluate((html, name) => html.setAttribute('data-theme', name), name);
   await use(theme === 'dark' ? 'light' : 'dark');
   found.push(...(await violations(page, { part, only: ['color-contrast'] })));
   await use(theme);

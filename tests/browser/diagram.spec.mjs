@@ -103,7 +103,7 @@ test('Lamport timestamps and the order of events are in the table', async ({ pag
     rows.slice(1).map((row) => [...row.cells].map((cell) => cell.textContent)),
   );
   const column = async (name) =>
-    (await diagram.table.getByRole('columnheader').allTextContents()).findIndex((it) => it.trim() === name);
+    (await diagram.table.getByRole('columnheader').allTextContents()).findIndex((head) => head.trim() === name);
   const [lamport, order] = [await column('Lamport'), await column('Order')];
   const chosen = cells.find((row) => row[order] === 'selected');
   const before = cells.filter((row) => row[order] === 'before' && row[lamport]);
@@ -217,7 +217,7 @@ test('the picture is saved as an SVG file that stands alone', async ({ page }) =
   const text = Buffer.concat(chunks).toString('utf8');
   const parsed = await page.evaluate((svg) => {
     const root = new DOMParser().parseFromString(svg, 'image/svg+xml').documentElement;
-    const words = [...root.querySelectorAll('text')].map((it) => it.textContent);
+    const words = [...root.querySelectorAll('text')].map((label) => label.textContent);
     return { name: root.nodeName, title: root.querySelector('title').textContent, words };
   }, text);
   expect(parsed.name).toBe('svg');

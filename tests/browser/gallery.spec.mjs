@@ -27,7 +27,7 @@ test('the gallery opens by keyboard, and a card tells the story of its run', asy
   for (const card of await cards.all()) {
     await card.scrollIntoViewIfNeeded();
     const picture = card.locator('img');
-    await expect.poll(() => picture.evaluate((it) => it.naturalWidth)).toBeGreaterThan(100);
+    await expect.poll(() => picture.evaluate((image) => image.naturalWidth)).toBeGreaterThan(100);
   }
 
   await page.keyboard.press('Escape');

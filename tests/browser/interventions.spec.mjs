@@ -84,7 +84,7 @@ test.describe('the scenario editor', () => {
     await expect(text).toHaveValue(/"title": "A healthy cluster"/);
     return { ringside, dialog, text };
   };
-  const line = (text) => text.evaluate((it) => it.value.slice(it.selectionStart, it.selectionEnd));
+  const line = (text) => text.evaluate((field) => field.value.slice(field.selectionStart, field.selectionEnd));
 
   test('opens the edited scenario as the user’s own', async ({ page }) => {
     const { ringside, dialog, text } = await open(page);

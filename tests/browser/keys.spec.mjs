@@ -177,13 +177,13 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
     // move the focus.
     const expected = await page.evaluate(() => {
       const wanted = 'button, input, select, textarea, summary, a[href], [tabindex]';
-      const all = [...document.querySelectorAll(wanted)].filter((it) => {
-        const seen = it.checkVisibility({ visibilityProperty: true }) && !it.closest('dialog, [inert]');
-        const moved = it.matches('[role=tab], [type=radio]') || it.closest('[role=log], [role=grid]');
-        return seen && !it.disabled && !moved && !it.matches('[tabindex="-1"]:not(button, input, select)');
+      const all = [...document.querySelectorAll(wanted)].filter((control) => {
+        const seen = control.checkVisibility({ visibilityProperty: true }) && !control.closest('dialog, [inert]');
+        const moved = control.matches('[role=tab], [type=radio]') || control.closest('[role=log], [role=grid]');
+        return seen && !control.disabled && !moved && !control.matches('[tabindex="-1"]:not(button, input, select)');
       });
-      all.forEach((it, index) => it.setAttribute('data-reach', index));
-      return all.map((it) => it.outerHTML.slice(0, 90));
+      all.forEach((control, index) => control.setAttribute('data-reach', index));
+      return all.map((control) => control.outerHTML.slice(0, 90));
     });
     await page.evaluate(() => {
       document.activeElement?.blur();
@@ -195,15 +195,15 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
     for (let press = 0; press < expected.length + 60 && reached.size < expected.length; press += 1) {
       await page.keyboard.press('Tab');
       const [place, html, shown] = await page.evaluate(() => {
-        const it = document.activeElement;
-        const style = getComputedStyle(it);
-        const label = it.closest('label, .segment, li');
+        const control = document.activeElement;
+        const style = getComputedStyle(control);
+        const label = control.closest('label, .segment, li');
         const around = label ? getComputedStyle(label).outlineStyle : 'none';
-        const frame = getComputedStyle(it.parentElement ?? it, '::after');
+        const frame = getComputedStyle(control.parentElement ?? control, '::after');
         const framed = frame.content !== 'none' && frame.borderTopStyle !== 'none';
         const shown =
           style.outlineStyle !== 'none' || style.boxShadow !== 'none' || around !== 'none' || framed;
-        return [it.getAttribute('data-reach'), it.outerHTML.slice(0, 90), shown];
+        return [control.getAttribute('data-reach'), control.outerHTML.slice(0, 90), shown];
       });
       if (place !== null) reached.add(Number(place));
       if (place !== null && !shown) unseen.push(html);
@@ -212,7 +212,7 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
     expect(missed, `${tab}: not reached by Tab`).toEqual([]);
     expect(unseen, `${tab}: no sign of the focus`).toEqual([]);
     await page.evaluate(() => {
-      document.querySelectorAll('[data-reach]').forEach((it) => it.removeAttribute('data-reach'));
+      document.querySelectorAll('[data-reach]').forEach((control) => control.removeAttribute('data-reach'));
     });
   }
 });

@@ -43,7 +43,7 @@ async function inMore(page, entry) {
 
 /** Collects in `left` what is English in the app although German has it. */
 async function look(page, left) {
-  const isLeft = (text) => whole.has(text) || (ENGLISH.test(text) && patterns.some((it) => it.test(text)));
+  const isLeft = (text) => whole.has(text) || (ENGLISH.test(text) && patterns.some((pattern) => pattern.test(text)));
   for (const text of await texts(page)) if (isLeft(text)) left.add(text);
 }
 
@@ -106,7 +106,7 @@ test('no view, panel or dialog has a text in English that German has', async ({ 
   for (let entry = 0; entry < (await page.locator('#more-menu button').count()); entry += 1) {
     await inMore(page, entry);
     await ringside.viewIsComplete();
-    await page.locator('.side-panel [aria-expanded="false"]').evaluateAll((all) => all.forEach((it) => it.click()));
+    await page.locator('.side-panel [aria-expanded="false"]').evaluateAll((all) => all.forEach((button) => button.click()));
     await ringside.viewIsComplete();
     await look(page, left);
   }
@@ -142,8 +142,10 @@ test('German fits into windows of all sizes', async ({ page }) => {
       await settle(page);
       const beyond = await page.evaluate(() => {
         // The table of N, R and W scrolls by itself.
-        const is = (it) => it.checkVisibility() && !it.closest('.choices') && it.getBoundingClientRect().right > innerWidth + 1;
-        return [...document.querySelectorAll('button, output, select, [role="timer"]')].filter(is).map((it) => it.outerHTML);
+        const sticksOut = (control) =>
+          control.checkVisibility() && !control.closest('.choices') && control.getBoundingClientRect().right > innerWidth + 1;
+        const controls = [...document.querySelectorAll('button, output, select, [role="timer"]')];
+        return controls.filter(sticksOut).map((control) => control.outerHTML);
       });
       const where = `${await tab.innerText()}, ${width} by ${height}`;
       expect(beyond, where).toEqual([]);

@@ -160,7 +160,7 @@ for (const [words, width, height, share] of [
     await page.setViewportSize({ width, height });
     const ringside = await Ringside.open(page, { quiet: false });
     const root = page.locator('html');
-    expect(await root.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+    expect(await root.evaluate((html) => html.scrollWidth - html.clientWidth)).toBe(0);
     for (const tab of await page.getByRole('tablist', { name: 'View' }).getByRole('tab').all()) {
       const { left, right } = await box(tab);
       expect(left).toBeGreaterThanOrEqual(0);
@@ -169,8 +169,8 @@ for (const [words, width, height, share] of [
     const lowest = await box(ringside.button('Play'));
     expect(lowest.bottom).toBeLessThanOrEqual(height);
     const covered = await page.evaluate(() => {
-      const fixed = [...document.querySelectorAll('footer')];
-      const tops = fixed.filter((it) => getComputedStyle(it).position === 'sticky').map((it) => it.getBoundingClientRect().top);
+      const fixed = [...document.querySelectorAll('footer')].filter((footer) => getComputedStyle(footer).position === 'sticky');
+      const tops = fixed.map((footer) => footer.getBoundingClientRect().top);
       return innerHeight - Math.min(...tops);
     });
     expect(covered).toBeGreaterThan(0);

@@ -130,10 +130,10 @@ test('two installations of the app on one host keep their own files', async ({ p
     await visit(page, site);
     await visit(page, site, second);
     // Until then, the worker of the first installation is the only one, also for the folders in it.
-    const ownOf = async (path) => (await kept()).filter((it) => it.startsWith(`${site.address}${path} `));
+    const ownOf = async (path) => (await kept()).filter((file) => file.startsWith(`${site.address}${path} `));
     await expect.poll(async () => (await ownOf(second)).length, { timeout: 20_000 }).toBeGreaterThan(10);
     const inner = ['b/', 'b/old.js'].map((path) => `${old} ${site.address}${path}`);
-    await expect.poll(async () => (await kept()).filter((it) => it.startsWith('ringside-'))).toEqual(inner);
+    await expect.poll(async () => (await kept()).filter((file) => file.startsWith('ringside-'))).toEqual(inner);
     // Only the first installation finds a new build, which replaces the old one when the user leaves the app.
     const worker = join(site.folder, 'offline.js');
     const newer = 'ringside-00000000000000aa';
@@ -146,7 +146,7 @@ test('two installations of the app on one host keep their own files', async ({ p
     site.isDown = true;
     await page.goto(site.address + second);
     await page.getByRole('button', { name: 'Write', exact: true }).click();
-    await expect.poll(async () => (await ownOf('')).every((it) => it.includes(newer))).toBe(true);
+    await expect.poll(async () => (await ownOf('')).every((file) => file.includes(newer))).toBe(true);
     expect((await ownOf('')).length).toBeGreaterThan(10);
   } finally {
     site.close();

@@ -32,7 +32,7 @@ export async function show(page, name) {
   const before = await page.locator('.side').evaluate((side, name) => {
     const before = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
     const buttons = [...document.querySelectorAll('#more-menu button, .picks button, .view-details')];
-    const opener = buttons.find((it) => (it.ariaLabel ?? it.textContent) === name);
+    const opener = buttons.find((button) => (button.ariaLabel ?? button.textContent) === name);
     if (before !== name) (name ? opener : side.querySelector('.panel-close')).click();
     return before;
   }, name);

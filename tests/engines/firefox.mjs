@@ -26,16 +26,16 @@ const SETTINGS = {
 
 /** A function of the document that finds the visible element with a name, or with the beginning of one. */
 const GUESS = `(selector, wanted, isBeginning) => {
-  const text = (it) => {
-    const copy = it?.cloneNode(true);
+  const text = (element) => {
+    const copy = element?.cloneNode(true);
     copy?.querySelectorAll('[aria-hidden="true"]').forEach((hidden) => hidden.remove());
     return copy?.textContent.trim();
   };
-  const nameOf = (it) =>
-    it.ariaLabel ?? text(it.ariaLabelledByElements?.[0]) ?? text(it.labels?.[0]) ?? text(it);
+  const nameOf = (element) =>
+    element.ariaLabel ?? text(element.ariaLabelledByElements?.[0]) ?? text(element.labels?.[0]) ?? text(element);
   const fits = (name) => (isBeginning ? name.startsWith(wanted) : name === wanted);
-  for (const it of document.querySelectorAll(selector)) {
-    if (it.checkVisibility() && fits(nameOf(it))) return [it.parentElement, nameOf(it)];
+  for (const element of document.querySelectorAll(selector)) {
+    if (element.checkVisibility() && fits(nameOf(element))) return [element.parentElement, nameOf(element)];
   }
   return null;
 }`;
@@ -78,7 +78,7 @@ export class Firefox extends WebDriver {
       await this.#command('browsingContext.navigate', { url, wait: 'complete' });
     }
     // The document that is left reports the parts that it was still loading.
-    const others = this.#errors.splice(before).filter((it) => !/^AbortError|^TypeError: NetworkError/.test(it));
+    const others = this.#errors.splice(before).filter((error) => !/^AbortError|^TypeError: NetworkError/.test(error));
     this.#errors.push(...others);
   }
 
@@ -94,7 +94,7 @@ export class Firefox extends WebDriver {
   async text(role, name) {
     const found = await this.find(role, name);
     if (found === undefined) return undefined;
-    return (await this.#apply('(it) => it.innerText', found)).value;
+    return (await this.#apply('(element) => element.innerText', found)).value;
   }
 
   async errors() {
@@ -133,7 +133,7 @@ export class Firefox extends WebDriver {
   }
 
   async #click(element) {
-    await this.#apply("(it) => it.scrollIntoView({ block: 'nearest' })", element);
+    await this.#apply("(element) => element.scrollIntoView({ block: 'nearest' })", element);
     const pointer = [
       { type: 'pointerMove', x: 0, y: 0, origin: { type: 'element', element } },
       { type: 'pointerDown', button: 0 },

@@ -119,7 +119,7 @@ export class WebKit extends WebDriver {
   async #visible(role) {
     // WebDriver's own `displayed` denies a text that can end in an ellipsis, and a hidden element has no label.
     const script = `return [...document.querySelectorAll(arguments[0])]
-      .filter((it) => it.checkVisibility({ visibilityProperty: true }))`;
+      .filter((element) => element.checkVisibility({ visibilityProperty: true }))`;
     try {
       return await this.#run(script, selectorOf(role));
     } catch (error) {
