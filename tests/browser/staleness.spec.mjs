@@ -14,6 +14,9 @@ const CHARTS = [
   'Latency',
 ];
 
+/** The real time in which the worker completes a prediction of a million trials. */
+const PREDICTION = { timeout: 30_000 };
+
 const figure = (page, name) => page.getByRole('figure', { name, exact: true });
 const curveDetails = (page) => page.getByRole('region', { name: 'How fresh is a read?', exact: true }).first();
 
@@ -147,6 +150,8 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   const curve = curveDetails(page);
   const says = curve.locator('.curve-sentence');
   await expect(says).toContainText(/PBS predicts|according to PBS/);
+  // The worker first answers with a rough estimate, which is shown only until the full prediction replaces it.
+  await expect(curve).toContainText(/trials\s*1\s000\s000/, PREDICTION);
   const before = await says.innerText();
   expect(before).toMatch(/\d%/);
   await ringside.click('Increase R');
@@ -156,7 +161,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
 
   await ringside.click('Decrease R');
   await ringside.click('Decrease R');
-  await expect(says).toHaveText(before);
+  await expect(says).toHaveText(before, PREDICTION);
   const readOut = page.getByRole('slider', { name: 'Show the values at' });
   await readOut.focus();
   await readOut.press('Home');
