@@ -1,7 +1,7 @@
 // Accessibility of every view of the app: axe finds nothing, targets are large enough, nothing is cut off at
 // 390 px or at 200%, headings and landmarks are in order, and steps are announced.
 import { violationsInBothThemes } from './axe.mjs';
-import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
+import { expect, runFor, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
 
 /** Opens the app with a key that has versions, a node that is down, and a partition. */
@@ -201,6 +201,7 @@ for (const [words, viewport, questions] of [
     const usesAxe = questions.includes(axeFaults);
     const wrong = usesAxe ? await violationsInBothThemes(page, { rules: EXPERIMENTAL }) : [];
     for await (const screen of screens(ringside)) {
+      await settle(page);
       for (const question of questions) {
         wrong.push(...(await question(page)).map((fault) => `${screen}: ${fault}`));
       }

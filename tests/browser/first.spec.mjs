@@ -1,6 +1,6 @@
 // A first visit: the first ten seconds, the hands on the picture, and the walks of a lecturer, a student and an engineer.
 import { expectNoViolations, violations } from './axe.mjs';
-import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
+import { expect, runFor, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { dropFile } from './files.mjs';
 import { Ringside } from './ringside.mjs';
@@ -120,6 +120,7 @@ test('a line partitions the ring, a second click crashes a node, and a click hol
   await write.first().press('Enter');
   await expect(write.first()).toHaveAttribute('aria-pressed', 'false');
 
+  await settle(page);
   const node = await ringside.node('B').boundingBox();
   const clickNode = () => page.mouse.click(node.x + node.width / 2, node.y + node.height / 2);
   await clickNode();
@@ -136,6 +137,7 @@ test('a line partitions the ring, a second click crashes a node, and a click hol
   await page.mouse.move(x + width - 10, y + 0.65 * height, { steps: 3 });
   await page.mouse.up();
   await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: A, B, E \| C, D\./);
+  await settle(page);
   const line = await page.locator('.severed:not(.is-link)').boundingBox();
   expect(Math.abs(line.y + line.height / 2 - (y + 0.65 * height))).toBeLessThan(3);
 });
