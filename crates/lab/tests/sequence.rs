@@ -1,7 +1,9 @@
 //! Sequences of messages, compared with what the simulator carries.
 
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, Operation, RequestId};
+use ringside_lab::{
+    Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, Operation, RequestId,
+};
 
 fn open(name: &str) -> Timeline {
     let scenario = BuiltIn::find(name).expect("it is built in").scenario().expect("it is right");
@@ -37,13 +39,18 @@ fn a_sequence_foresees_each_message_with_its_contents() {
             assert_eq!(timeline.lab().digest(), digest, "the run does not move");
             while timeline.lab().is_under_way(request) {
                 let flights = timeline.lab().cluster().in_flight_with_contents(None);
-                for (flight, contents, _) in flights.filter(|(flight, ..)| flight.request == request) {
+                for (flight, contents, _) in
+                    flights.filter(|(flight, ..)| flight.request == request)
+                {
                     let is_drawn = foreseen.messages.iter().any(|arrow| {
                         let is_unread = arrow.contents == Contents::Other;
                         (arrow.from, arrow.to, arrow.sent) == (flight.from, flight.to, flight.sent)
                             && (arrow.contents == contents || is_unread)
                     });
-                    assert!(is_drawn, "{name}: {flight:?} with {contents:?} is not in {foreseen:#?}");
+                    assert!(
+                        is_drawn,
+                        "{name}: {flight:?} with {contents:?} is not in {foreseen:#?}"
+                    );
                 }
                 timeline.step();
             }
@@ -62,7 +69,8 @@ fn a_stale_read_comes_with_the_write_that_it_missed() {
         while timeline.lab().cluster().deadline(request).is_some() {
             timeline.step();
         }
-        let operation = timeline.lab().frame(&Focus { key: None, operation: Some(request) }).operation;
+        let operation =
+            timeline.lab().frame(&Focus { key: None, operation: Some(request) }).operation;
         let is_stale = |anomaly: &Anomaly| matches!(anomaly, Anomaly::Stale { .. });
         if let Some(read) = operation.filter(|operation| operation.anomalies.iter().any(is_stale)) {
             break read;
@@ -70,8 +78,18 @@ fn a_stale_read_comes_with_the_write_that_it_missed() {
     };
     let related = timeline.lab().related_operations(&read);
     let sequence = timeline.sequence(&related);
-    let write = sequence.operations.iter().find(|operation| operation.operation == Operation::Put).expect("a write");
+    let write = sequence
+        .operations
+        .iter()
+        .find(|operation| operation.operation == Operation::Put)
+        .expect("a write");
     assert_eq!(write.key, read.key);
     assert!(write.outcome.as_ref().is_some_and(|outcome| outcome.ok && outcome.at <= read.invoked));
-    assert!(read.outcome.expect("it has ended").versions.iter().all(|version| version.value != write.value));
+    assert!(
+        read.outcome
+            .expect("it has ended")
+            .versions
+            .iter()
+            .all(|version| version.value != write.value)
+    );
 }

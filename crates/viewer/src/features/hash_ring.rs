@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ringside_lab::copies::{Join, Sentence};
 use ringside_lab::frame::{Frame, KeyFrame};
-use ringside_lab::ring::{Handover, MemberChange, RingFrame};
+use ringside_lab::hash_ring::{Handover, HashRingData, MemberChange};
 use ringside_lab::scenario::Tokens;
 use ringside_lab::words::list;
 use ringside_lab::{NodeId, Token};
@@ -49,7 +49,7 @@ impl Range {
 #[derive(Clone, Debug, PartialEq)]
 pub struct HashRingFrame {
     /// The keys, the shares of the nodes, and the ranges that are being fetched.
-    pub ring: RingFrame,
+    pub ring: HashRingData,
     /// The ranges, clockwise.
     pub ranges: Vec<Range>,
     /// The ranges on the clockwise walk from the selected key, each with whether its owner becomes a replica.
@@ -141,7 +141,7 @@ impl Feature for HashRing {
         }
         let cluster = &lab.scenario().cluster;
         let frame = HashRingFrame {
-            ring: lab.ring_frame(MOST_KEYS),
+            ring: lab.hash_ring_data(MOST_KEYS),
             walk: key.map(|key| walk(&ranges, key)).unwrap_or_default(),
             ranges,
             last_change,

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::rc::Rc;
 
 use ringside_lab::frame::{KeyFrame, NodeFrame};
-use ringside_lab::ring::Handover;
+use ringside_lab::hash_ring::Handover;
 use ringside_lab::{NodeId, Person};
 use ringside_language::{count, text};
 

@@ -1,7 +1,7 @@
 //! The details of the hash ring: the shares of the nodes, the ranges that are being fetched, and the keys.
 
 use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::ring::{Agreement, FetchFrame, KeyPoint, RingFrame, RingNode};
+use ringside_lab::hash_ring::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
 use ringside_lab::sorted::sort_by_key;
 use ringside_language::{count, text};
 use ringside_viewer::format;
@@ -13,7 +13,7 @@ use crate::components::widgets::text_table;
 /// The most rows of the tables of ranges and of keys.
 const MOST_ROWS: usize = 40;
 
-pub(super) fn details(ring: &RingFrame, frame: &Frame) -> Html {
+pub(super) fn details(ring: &HashRingData, frame: &Frame) -> Html {
     let node_heads = [
         text!("Node"),
         text!("State"),
@@ -40,7 +40,7 @@ pub(super) fn details(ring: &RingFrame, frame: &Frame) -> Html {
     }
 }
 
-fn node_row(node: &NodeFrame, shares: &RingNode) -> Vec<String> {
+fn node_row(node: &NodeFrame, shares: &HashRingNode) -> Vec<String> {
     let otherwise = if shares.share > 0.0 { text!("up") } else { text!("not in the ring") };
     vec![
         node.id.to_string(),

@@ -3,5 +3,5 @@
 mod frame;
 mod handover;
 
-pub use frame::{Agreement, FetchFrame, KeyPoint, RingFrame, RingNode};
+pub use frame::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
 pub use handover::{Handover, MemberChange, Transfer};

@@ -15,7 +15,7 @@ use ringside_sorted::sort_by_key;
 
 /// The data that the Hash ring view needs in addition to a [`Frame`](crate::frame::Frame).
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct RingFrame {
+pub struct HashRingData {
     /// The keys to draw, clockwise from the top. If there are too many, keys whose replicas disagree are preferred, and
     /// then the most requested keys.
     pub keys: Vec<KeyPoint>,
@@ -24,7 +24,7 @@ pub struct RingFrame {
     /// The number of keys whose replicas differ.
     pub disagreeing: u64,
     /// The share and the backlog of each node, in node order.
-    pub nodes: Vec<RingNode>,
+    pub nodes: Vec<HashRingNode>,
     /// The ranges that nodes still have to fetch before they own them.
     pub fetches: Vec<FetchFrame>,
 }
@@ -46,7 +46,7 @@ pub struct KeyPoint {
 
 /// One node's share of the ring, and its repair backlog.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct RingNode {
+pub struct HashRingNode {
     /// The node.
     pub id: NodeId,
     /// The fraction of the ring for which the node is the first replica, from 0 to 1. The fractions of all nodes add up
@@ -100,7 +100,7 @@ impl Lab {
     /// Returns the data for the Hash ring view, with at most the given number of keys.
     ///
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
-    pub fn ring_frame(&self, most: usize) -> RingFrame {
+    pub fn hash_ring_data(&self, most: usize) -> HashRingData {
         let (mut held, mut disagreeing) = (0, 0);
         let mut debts: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut keys = Vec::new();
@@ -128,9 +128,9 @@ impl Lab {
         let node = |id: NodeId| {
             let (debt, overdue) = debts.get(&id).copied().unwrap_or_default();
             let [primary, share] = self.shares.of_node(id);
-            RingNode { id, primary, share, debt, overdue }
+            HashRingNode { id, primary, share, debt, overdue }
         };
-        RingFrame {
+        HashRingData {
             keys: keys.iter().map(|it| key_point(&it.3)).collect(),
             held,
             disagreeing,

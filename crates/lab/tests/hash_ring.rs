@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use ringside_lab::ring::{Agreement, RingFrame};
+use ringside_lab::hash_ring::{Agreement, HashRingData};
 use ringside_lab::settings::Order;
 use ringside_lab::{BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId};
 use ringside_sim::{Entry, EntryKind};
@@ -71,7 +71,7 @@ fn naive(lab: &Lab) -> BTreeMap<String, (Agreement, Vec<NodeId>)> {
     found
 }
 
-fn listed(frame: &RingFrame) -> BTreeMap<String, (Agreement, Vec<NodeId>)> {
+fn listed(frame: &HashRingData) -> BTreeMap<String, (Agreement, Vec<NodeId>)> {
     let keys = frame.keys.iter();
     keys.map(|it| (it.key.clone(), (it.agreement, it.lacking.clone()))).collect()
 }
@@ -92,7 +92,7 @@ proptest! {
         let mut lab = open(SCENARIOS[which], seed);
         for stop in stops {
             lab.advance_to(lab.now() + Duration::from_ms(stop));
-            let frame = lab.ring_frame(usize::MAX);
+            let frame = lab.hash_ring_data(usize::MAX);
             let expected = naive(&lab);
             prop_assert_eq!(&listed(&frame), &expected);
             prop_assert_eq!(frame.held, expected.len() as u64);
@@ -112,7 +112,7 @@ proptest! {
             // A node that is down already cannot crash, but its disk can be wiped.
             let _ = lab.command(Command::Crash(NodeId(node)));
             if lab.command(Command::Wipe(NodeId(node))).is_ok() {
-                prop_assert_eq!(&listed(&lab.ring_frame(usize::MAX)), &naive(&lab));
+                prop_assert_eq!(&listed(&lab.hash_ring_data(usize::MAX)), &naive(&lab));
             }
         }
     }
@@ -125,10 +125,10 @@ proptest! {
     ) {
         let mut lab = open("hints", seed);
         lab.advance_to(ms(until));
-        let (all, some) = (lab.ring_frame(usize::MAX), lab.ring_frame(most));
+        let (all, some) = (lab.hash_ring_data(usize::MAX), lab.hash_ring_data(most));
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
         prop_assert_eq!((some.held, some.disagreeing), (all.held, all.disagreeing));
-        let worth = |it: &ringside_lab::ring::KeyPoint| (it.agreement != Agreement::Full, it.asked);
+        let worth = |it: &ringside_lab::hash_ring::KeyPoint| (it.agreement != Agreement::Full, it.asked);
         let least = some.keys.iter().map(worth).min();
         let left: Vec<_> = all.keys.iter().filter(|it| !some.keys.contains(it)).collect();
         prop_assert_eq!(left.len() + some.keys.len(), all.keys.len());
@@ -141,8 +141,8 @@ fn the_debt_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     let mut lab = open("hints", 3);
     lab.advance_to(ms(11_900));
     // B is down: no message is in flight to it, and hints wait for it.
-    let frame = lab.ring_frame(usize::MAX);
-    let lacks = |frame: &RingFrame, node: u16| {
+    let frame = lab.hash_ring_data(usize::MAX);
+    let lacks = |frame: &HashRingData, node: u16| {
         frame.keys.iter().filter(|it| it.lacking.contains(&NodeId(node))).count() as u32
     };
     let debt = frame.nodes[1].debt;
@@ -151,7 +151,7 @@ fn the_debt_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     assert!(lacks(&frame, 1) >= debt);
     assert!(frame.nodes.iter().all(|node| node.id == NodeId(1) || node.overdue == 0));
     lab.advance_to(ms(25_000));
-    let frame = lab.ring_frame(usize::MAX);
+    let frame = lab.hash_ring_data(usize::MAX);
     assert!(frame.nodes.iter().all(|node| node.debt == 0));
     assert_eq!(frame.disagreeing, 0);
 }
@@ -176,7 +176,7 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
             }
         };
         while !lab.advance_with(ms(step * 100), u64::MAX, &mut take) {}
-        let frame = lab.ring_frame(0);
+        let frame = lab.hash_ring_data(0);
         let listed: Vec<(NodeId, NodeId)> =
             frame.fetches.iter().filter_map(|it| Some((it.to, it.from?))).collect();
         let mut expected: Vec<_> = running.iter().map(|((to, _), from)| (*to, *from)).collect();
@@ -198,7 +198,7 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
         }
     }
     assert!(most > 0 && moved, "the run must include fetches");
-    assert!(lab.ring_frame(0).fetches.is_empty());
+    assert!(lab.hash_ring_data(0).fetches.is_empty());
 }
 
 #[test]
