@@ -105,7 +105,7 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
       await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
     }
     for (const part of ofTheDemo) await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
-    const controls = await page.locator('button:visible:not(.copies *)').count();
+    const controls = await page.locator('button:visible:not(.ring *)').count();
     expect(controls - ofTheDemo.length).toBeLessThanOrEqual(35);
   }
   await expectNoViolations(page);

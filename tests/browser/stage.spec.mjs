@@ -31,7 +31,7 @@ function smallTexts(least) {
 /** The height of the smallest capital among the names of the nodes, in pixels. */
 function capital() {
   const context = document.createElement('canvas').getContext('2d');
-  const heights = [...document.querySelectorAll('.copies .name')].map((name) => {
+  const heights = [...document.querySelectorAll('.ring .name')].map((name) => {
     const { fontWeight, fontSize, fontFamily } = getComputedStyle(name);
     context.font = `${fontWeight} ${fontSize} ${fontFamily}`;
     return context.measureText('E').actualBoundingBoxAscent * name.getScreenCTM().a;

@@ -85,7 +85,7 @@ proptest! {
                     let is_one = keys.clone().all(|key| key == witness.key);
                     prop_assert!(is_one || is_broken, "{}", witness.why);
                     let mut few = History::new();
-                    copy(&history, &mut few, &witness.operations);
+                    append_operations(&history, &mut few, &witness.operations);
                     prop_assert!(is_one || self::is_broken(&few, guarantee), "{}", witness.why);
                 }
                 _ => prop_assert!(!is_broken),
@@ -99,7 +99,7 @@ proptest! {
 }
 
 /// Appends the listed operations of a history to another one.
-fn copy(from: &History<u8, u32>, to: &mut History<u8, u32>, kept: &[OperationId]) {
+fn append_operations(from: &History<u8, u32>, to: &mut History<u8, u32>, kept: &[OperationId]) {
     let mut ids = std::collections::BTreeMap::new();
     for event in from.events().filter(|event| kept.contains(&event.id)) {
         let it = event.operation;

@@ -210,7 +210,7 @@ mod laws {
     use proptest::prelude::*;
     use ringside_checker::{Datum, History, read, to_json_lines};
 
-    use crate::random::{Values, copy, histories};
+    use crate::random::{Values, append_mapped, histories};
 
     /// The tokens of histories, and others that may confuse a reader.
     const PIECES: [&str; 52] = [
@@ -310,7 +310,7 @@ mod laws {
             // The same history with other keys and values.
             let mut expected = History::new();
             let value = |it: u32| values[it as usize % values.len()].clone();
-            copy(&history, &mut expected, |it| value(u32::from(it)), value, |_| true);
+            append_mapped(&history, &mut expected, |it| value(u32::from(it)), value, |_| true);
             let text = to_json_lines(&expected).unwrap();
             let found = read(text.as_bytes()).map(|record| record.history).ok();
             prop_assert_eq!(found, Some(expected).filter(|it| !it.operations().is_empty()));

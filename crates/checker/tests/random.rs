@@ -95,7 +95,7 @@ fn history(values: Values, operations: usize, lies: u8, steps: &[(usize, u8, u8,
 }
 
 /// Appends the operations that `keep` selects of a history to another one, with other keys and values.
-pub(crate) fn copy<K, V>(
+pub(crate) fn append_mapped<K, V>(
     from: &Random,
     to: &mut History<K, V>,
     key: impl Fn(u8) -> K,

@@ -6,7 +6,7 @@ use ringside_checker::register::{
 };
 use ringside_checker::{Call, Completion, History, Operation, OperationId};
 
-use crate::random::{INITIAL, Random, Values, copy, histories};
+use crate::random::{INITIAL, Random, Values, append_mapped, histories};
 
 /// The definition: tries every order of the operations that respects real time, and every outcome of those
 /// of unknown outcome.
@@ -44,7 +44,7 @@ fn by_search(history: &Random) -> Option<bool> {
 /// Returns the part of a history with the operations that `keep` selects.
 fn part(history: &Random, keep: impl Fn(OperationId) -> bool) -> Random {
     let mut part = History::new();
-    copy(history, &mut part, |key| key, |value| value, keep);
+    append_mapped(history, &mut part, |key| key, |value| value, keep);
     part
 }
 
@@ -212,7 +212,7 @@ proptest! {
     ) {
         let mut whole = History::new();
         for (key, history) in histories.iter().enumerate() {
-            copy(history, &mut whole, |_| key, |value| value, |_| true);
+            append_mapped(history, &mut whole, |_| key, |value| value, |_| true);
         }
         let report = register::check(&whole, &INITIAL, SearchLimits::default());
         for key in &report.keys {

@@ -51,18 +51,23 @@ fn naive(lab: &Lab) -> BTreeMap<String, (Agreement, Vec<NodeId>)> {
     let mut found = BTreeMap::new();
     for key in keys {
         let list = cluster.preference_list(&key);
-        let copy = |node: &NodeId| nodes[node.index()].disk.get(&key).cloned().unwrap_or_default();
-        let copies: Vec<Siblings> = list.iter().map(copy).collect();
-        if copies.iter().all(Siblings::is_empty) {
+        let stored_at =
+            |node: &NodeId| nodes[node.index()].disk.get(&key).cloned().unwrap_or_default();
+        let replicas: Vec<Siblings> = list.iter().map(stored_at).collect();
+        if replicas.iter().all(Siblings::is_empty) {
             continue;
         }
-        let lacks = |own: &Siblings| copies.iter().any(|other| !has(own, other, latest_wins));
-        let lacking: Vec<NodeId> =
-            list.iter().zip(&copies).filter(|(_, own)| lacks(own)).map(|(node, _)| *node).collect();
-        let is_full = copies.iter().all(|copy| *copy == copies[0]);
+        let lacks = |own: &Siblings| replicas.iter().any(|other| !has(own, other, latest_wins));
+        let lacking: Vec<NodeId> = list
+            .iter()
+            .zip(&replicas)
+            .filter(|(_, own)| lacks(own))
+            .map(|(node, _)| *node)
+            .collect();
+        let is_full = replicas.iter().all(|replica| *replica == replicas[0]);
         let agreement = match lacking.len() {
             _ if is_full => Agreement::Full,
-            all if all == copies.len() => Agreement::Apart,
+            all if all == replicas.len() => Agreement::Apart,
             _ => Agreement::Behind,
         };
         found

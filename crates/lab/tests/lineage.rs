@@ -188,7 +188,7 @@ fn a_plain_vector_drops_a_write_that_no_client_had_seen() {
 }
 
 #[test]
-fn hints_are_listed_as_copies() {
+fn hints_are_listed_among_the_holders() {
     let mut lab = open(Order::Dotted);
     let mut settings = lab.cluster().settings().clone();
     settings.hints.on = true;

@@ -33,7 +33,7 @@ fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
     while timeline.now() < Instant::ZERO + end {
         match follower.course(timeline.lab(), selection) {
             Course::Search => {
-                let mut preview = follower.preview(timeline.copy_ahead());
+                let mut preview = follower.preview(timeline.snapshot());
                 while !preview.advance(1_000) {}
                 follower.follow(preview);
             }

@@ -224,7 +224,7 @@ fn writes_under_a_weaker_quorum_are_promised_only_once_they_are_repaired() {
     run.command(Command::Heal);
     run.command(Command::Quorum { n: 3, r: 2, w: 2 });
     let promise = run.lab.promise();
-    let [Exception::FewCopies(keys)] = promise.exceptions[..] else { panic!("{promise:?}") };
+    let [Exception::UnderReplicated(keys)] = promise.exceptions[..] else { panic!("{promise:?}") };
     assert!((5..=20).contains(&keys), "{keys} of 20 keys");
     assert_eq!(promise.words(), "A read can miss the last write now, although R + W > N.");
     // Each new write reaches W replicas.

@@ -56,7 +56,7 @@ struct Origin {
 struct Outcome {
     history: u32,
     /// The IDs of the distinct disk contents, each with whether the disk belongs to a replica of the key.
-    copies: SmallVec<[(bool, u32); 4]>,
+    disk_contents: SmallVec<[(bool, u32); 4]>,
     /// Whether the last step ended an operation. Whether a write is lost depends on the disks at that moment.
     is_at_end: bool,
 }
@@ -195,16 +195,19 @@ impl Explorer {
 
     fn note_outcome(&mut self, state: &State, origin: &Origin, is_at_end: bool) {
         let Space { plan, parts, .. } = &self.space;
-        let mut copies = SmallVec::new();
+        let mut disk_contents = SmallVec::new();
         if plan.watches_disks {
             for (id, node) in (0..).map(NodeId).zip(&state.nodes) {
-                let copy = (plan.replicas.contains(&id), parts.copy(*node));
-                if let Err(place) = copies.binary_search(&copy) {
-                    copies.insert(place, copy);
+                let contents = (plan.replicas.contains(&id), parts.disk_id(*node));
+                if let Err(place) = disk_contents.binary_search(&contents) {
+                    disk_contents.insert(place, contents);
                 }
             }
         }
-        if self.outcomes.insert(Outcome { history: state.history, copies, is_at_end }, ()).is_none()
+        if self
+            .outcomes
+            .insert(Outcome { history: state.history, disk_contents, is_at_end }, ())
+            .is_none()
         {
             self.news.push_back((origin.parent as usize, origin.step));
         }

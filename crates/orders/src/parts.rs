@@ -40,7 +40,7 @@ struct Known {
     /// The operations that the node is coordinating, as a bit mask.
     open: u8,
     /// The ID of the disk's contents for the key: its versions and hints.
-    copy: u32,
+    disk_id: u32,
 }
 
 /// A message with its sender and receiver.
@@ -81,7 +81,7 @@ pub(crate) struct Effect {
 pub(crate) struct Parts {
     nodes: HashTable<Fingerprint, Known>,
     letters: HashTable<Fingerprint, Letter>,
-    copies: HashTable<Fingerprint, ()>,
+    disks: HashTable<Fingerprint, ()>,
     effects: HashTable<(u32, Input, u64), Effect>,
 }
 
@@ -99,8 +99,8 @@ impl Parts {
         let mut held = Fingerprint::default();
         node.disk().get(&plan.key).hash(&mut held);
         node.disk().hints().of_key(&plan.key).for_each(|(_, hint, _)| hint.hash(&mut held));
-        let copy = self.copies.insert_full(held, ()).0 as u32;
-        self.nodes.insert_full(print, Known { node, open, copy }).0 as u32
+        let disk_id = self.disks.insert_full(held, ()).0 as u32;
+        self.nodes.insert_full(print, Known { node, open, disk_id }).0 as u32
     }
 
     pub(crate) fn letter(&self, number: u32) -> &Letter {
@@ -108,8 +108,8 @@ impl Parts {
     }
 
     /// Returns the ID of the contents of a node's disk for the key.
-    pub(crate) fn copy(&self, node: u32) -> u32 {
-        self.nodes[node as usize].copy
+    pub(crate) fn disk_id(&self, node: u32) -> u32 {
+        self.nodes[node as usize].disk_id
     }
 
     /// Whether a node coordinates any operation.

@@ -148,8 +148,9 @@ impl Naive {
             |it: &Answer| if let Answer::Versions(it) = it { Some(values(it)) } else { None };
         let answers: Vec<_> = self.answers.iter().map(|it| it.as_ref().map(answer)).collect();
         let disks = self.nodes.iter().filter(|_| plan.watches_disks);
-        let copies: BTreeSet<_> = disks.map(|it| it.disk().get(&plan.key).map(values)).collect();
-        format!("{:?} {answers:?} {copies:?}", self.events)
+        let disk_contents: BTreeSet<_> =
+            disks.map(|it| it.disk().get(&plan.key).map(values)).collect();
+        format!("{:?} {answers:?} {disk_contents:?}", self.events)
     }
 
     fn identity(&self, plan: &Plan) -> u64 {

@@ -192,10 +192,11 @@ fn the_range_of_a_percentile_is_that_of_its_own_bucket() {
 }
 
 #[test]
-fn the_default_objective_keeps_two_copies() {
+fn the_default_slo_requires_two_replicas() {
     let advice = advice(Preset::LnkdSsd.legs(), &Objective::default().to_string(), 4, 1, 4_000);
     assert!(
-        advice.met() > 0 && advice.rows.iter().filter(|it| it.meets()).all(|it| it.copies() >= 2)
+        advice.met() > 0
+            && advice.rows.iter().filter(|it| it.meets()).all(|it| it.guaranteed_replicas() >= 2)
     );
     assert_eq!(row(&advice, (2, 1, 1)).reasons(), ["replicas >= 2: 1"]);
 }

@@ -107,11 +107,11 @@ pub(crate) struct Identity {
     /// endpoints.
     pub(crate) step: u32,
     /// Whether the message is a duplicate that its channel made.
-    pub(crate) copy: bool,
+    pub(crate) is_duplicate: bool,
 }
 
 /// Labels for the child seeds of a message. They start at 2^32, because steps use the labels below that.
-const COPY: u64 = 1 << 32;
+const DUPLICATE: u64 = 1 << 32;
 const DUPLICATION: u64 = 2 << 32;
 const REORDERING: u64 = 3 << 32;
 
@@ -124,8 +124,8 @@ impl Identity {
         if self.step != 0 {
             seed = seed.child(self.step as u64);
         }
-        if self.copy {
-            seed = seed.child(COPY);
+        if self.is_duplicate {
+            seed = seed.child(DUPLICATE);
         }
         seed
     }
@@ -200,7 +200,7 @@ impl Network {
         // A forwarded request travels over a connection like a client's, which never duplicates messages.
         let duplicated = channels.duplication > 0.0
             && message.kind != MessageKind::Request
-            && !message.copy
+            && !message.is_duplicate
             && seed.child(DUPLICATION).draws().happens(channels.duplication);
         Fate { delay: Duration::from_us(us), lost: chance <= loss, duplicated }
     }
@@ -306,7 +306,7 @@ mod tests {
     }
 
     fn message(request: u64, kind: MessageKind, from: Endpoint, to: Endpoint) -> Identity {
-        Identity { request: RequestId(request), kind, from, to, step: 0, copy: false }
+        Identity { request: RequestId(request), kind, from, to, step: 0, is_duplicate: false }
     }
 
     /// Returns the fates of a thousand writes from B to C.
@@ -374,7 +374,7 @@ mod tests {
     }
 
     #[test]
-    fn each_leg_step_and_copy_has_draws_of_its_own() {
+    fn each_leg_step_and_duplicate_has_its_own_draws() {
         let network = network(0.0);
         let fate = |message: Identity| network.fate(&message).delay;
         let write = message(9, MessageKind::Write, node(1), node(2));
@@ -385,8 +385,8 @@ mod tests {
             fate(Identity { to: node(3), ..write }),
             fate(Identity { step: 1, ..write }),
             fate(Identity { step: 2, ..write }),
-            fate(Identity { copy: true, ..write }),
-            fate(Identity { step: 1, copy: true, ..write }),
+            fate(Identity { is_duplicate: true, ..write }),
+            fate(Identity { step: 1, is_duplicate: true, ..write }),
         ];
         for (index, delay) in delays.iter().enumerate() {
             assert!(!delays[..index].contains(delay), "{delays:?}");
@@ -394,12 +394,12 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_is_not_duplicated_again() {
+    fn a_duplicate_is_not_duplicated_again() {
         let mut network = network(0.0);
         network.channels.duplication = 1.0;
         let write = message(1, MessageKind::Write, node(1), node(2));
         assert!(network.fate(&write).duplicated);
-        assert!(!network.fate(&Identity { copy: true, ..write }).duplicated);
+        assert!(!network.fate(&Identity { is_duplicate: true, ..write }).duplicated);
     }
 
     #[test]

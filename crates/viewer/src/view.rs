@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_lab::copies::{CopiesFrame, Sentence};
 use ringside_lab::frame::{Frame, LogLine, Reader};
 use ringside_lab::promises::InvariantStatus;
+use ringside_lab::ring::{RingFrame, Sentence};
 use ringside_lab::slo::Board;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, InFlight, NodeId, Scenario};
@@ -148,7 +148,7 @@ pub struct Snapshot {
     /// The cluster, the selected key and the selected operation.
     pub frame: Frame,
     /// The holders of the selected key and the caption, as the Ring view shows them.
-    pub copies: Rc<CopiesFrame>,
+    pub ring: Rc<RingFrame>,
     /// Whether the cluster holds more than one key.
     pub has_several_keys: bool,
     /// For each node, the number of keys that it lacks and that are not on their way to it.
@@ -258,6 +258,6 @@ impl Snapshot {
         self.leading_sentence
             .as_ref()
             .or(self.lens_sentence.as_ref())
-            .unwrap_or(&self.copies.sentence)
+            .unwrap_or(&self.ring.sentence)
     }
 }

@@ -4,7 +4,7 @@ use std::any::Any;
 use std::rc::Rc;
 
 use ringside_lab::Lab;
-use ringside_lab::copies::ShownMessage;
+use ringside_lab::ring::ShownMessage;
 use ringside_language::text;
 
 use crate::features::navigation::RunMessage;

@@ -97,7 +97,7 @@ fn side(runtime: &Runtime, view: &View) -> Html {
                 { requests(runtime, view) }
             }
             <QuorumPanel quorum={frame.quorum} promise={frame.promise.clone()} levels={frame.levels}
-                centres={frame.centres_promise} copies={snapshot.copies.clone()}
+                centres={frame.centres_promise} ring={snapshot.ring.clone()}
                 nodes={snapshot.members.len().max(1)}>
                 { runtime.render(Part::Proofs, view) }
             </QuorumPanel>

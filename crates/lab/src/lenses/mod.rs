@@ -1,7 +1,6 @@
 //! The data behind the views: the observers' records, as plain data and sentences for display.
 
 pub mod checklist;
-pub mod copies;
 pub mod diagram;
 pub mod explain;
 pub mod faults;
@@ -11,6 +10,7 @@ pub mod hash_ring;
 pub mod instruments;
 pub mod merkle;
 pub mod promises;
+pub mod ring;
 pub mod sequence;
 pub mod verdict;
 pub mod versions;

@@ -45,7 +45,7 @@ pub(crate) enum VersionEvent {
         value: Option<Value>,
     },
     /// A node now holds these siblings.
-    Copy(NodeId, Siblings),
+    Held(NodeId, Siblings),
     /// A read returned siblings.
     Found(Siblings),
     /// A node received a write, but the versions that it holds did not change.
@@ -151,7 +151,7 @@ impl Observer for Lineages {
     fn record(&mut self, observation: &Observation) {
         match &observation.kind {
             ObservationKind::Copy { node, key, siblings } => {
-                self.note(observation.at, key, VersionEvent::Copy(*node, siblings.clone()));
+                self.note(observation.at, key, VersionEvent::Held(*node, siblings.clone()));
             }
             ObservationKind::Wiped(node) => {
                 let (at, what) = (observation.at, VersionEvent::Wiped(*node));

@@ -232,7 +232,7 @@ impl Timeline {
 
     /// Returns a copy of the run at the present moment, which the caller can advance to look ahead. The copy keeps only
     /// the latest journal entries.
-    pub fn copy_ahead(&mut self) -> Lab {
+    pub fn snapshot(&mut self) -> Lab {
         self.lab.checkpoint()
     }
 

@@ -21,7 +21,7 @@ impl Timeline {
             requests.iter().map(|request| self.lab().entries_of(*request)).collect();
         let is_under_way = |lab: &Lab| requests.iter().any(|request| lab.is_under_way(*request));
         if is_under_way(self.lab()) {
-            let mut ahead = self.copy_ahead();
+            let mut ahead = self.snapshot();
             let stop = ahead.written() + MOST_AHEAD;
             while is_under_way(&ahead) && ahead.written() < stop {
                 ahead.advance_with(ahead.now() + STEP_AHEAD, MOST_AHEAD, &mut |entry| {

@@ -76,8 +76,8 @@ impl Companion {
     }
 
     /// Returns a copy of the companion's run, which the caller can advance to look ahead.
-    pub fn copy_ahead(&mut self) -> Lab {
-        self.timeline.copy_ahead()
+    pub fn snapshot(&mut self) -> Lab {
+        self.timeline.snapshot()
     }
 
     /// Returns the setting that is changed in the twin, or `None` if the companion is not a twin.

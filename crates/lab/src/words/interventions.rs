@@ -71,8 +71,8 @@ pub fn intervention_words(intervention: &Intervention) -> String {
         }
         Intervention::Hold(MessageId(id)) => text!("message {id} is held"),
         Intervention::Release(MessageId(id), _) => text!("message {id} is released"),
-        Intervention::Duplicate { message: MessageId(id), copy: MessageId(copy) } => {
-            text!("message {id} is duplicated as message {copy}")
+        Intervention::Duplicate { message: MessageId(id), copy: MessageId(duplicate) } => {
+            text!("message {id} is duplicated as message {copy}", copy = duplicate)
         }
         Intervention::Delay { message: MessageId(id), by, .. } => {
             text!("message {id} takes {by} longer")

@@ -162,7 +162,7 @@ fn each_quorum_for_writes_leaves_no_stale_read_in_the_other_data_centre() {
 }
 
 #[test]
-fn a_write_whose_only_copy_is_gone_is_counted_as_lost() {
+fn a_write_that_no_replica_holds_any_more_is_counted_as_lost() {
     let lost_at = |seconds: u64| {
         let until = Instant::from_us(seconds * 1_000_000);
         run_until(scenario_with("acked-gone", &[]), until).lab.measured().convergence_ms.lost

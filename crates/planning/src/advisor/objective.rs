@@ -10,7 +10,7 @@ use super::Band;
 use ringside_lab::words;
 
 /// Two replicas are the minimum for a write to survive the loss of a disk.
-const TWO_COPIES: Part = Part::Copies { least: 2 };
+const TWO_REPLICAS: Part = Part::Replicas { least: 2 };
 
 /// An SLO for the advisor: one or more requirements, all of which a choice of N, R and W must meet.
 ///
@@ -55,7 +55,7 @@ pub enum Part {
         within: Duration,
     },
     /// A write must be on several replicas when it is acknowledged.
-    Copies {
+    Replicas {
         /// The minimum number of replicas.
         least: u16,
     },
@@ -87,7 +87,7 @@ impl Objective {
                     after: words::duration(target),
                 }),
                 Indicator::StaleReadRate => parts.push(Part::Stale { percent: percent_of(target) }),
-                Indicator::LostWrites => parts.push(TWO_COPIES),
+                Indicator::LostWrites => parts.push(TWO_REPLICAS),
                 Indicator::Convergence { .. } => left_out.push(objective.indicator),
             }
         }
@@ -122,7 +122,7 @@ impl Part {
             | Self::Stale { percent }
             | Self::Read { percentile: percent, .. }
             | Self::Write { percentile: percent, .. } => *percent,
-            Self::Copies { .. } => 100.0,
+            Self::Replicas { .. } => 100.0,
         };
         // Rounded, because 99.9 / 100 is not 0.999.
         (percent * 1e6).round() / 1e8
@@ -134,7 +134,7 @@ impl Part {
             Self::Fresh { .. } => value.low >= self.share(),
             Self::Stale { .. } => value.high <= self.share(),
             Self::Read { within, .. } | Self::Write { within, .. } => value.high <= within.as_ms(),
-            Self::Copies { least } => value.low >= f64::from(*least),
+            Self::Replicas { least } => value.low >= f64::from(*least),
         }
     }
 }
@@ -147,7 +147,7 @@ pub(super) fn percent_of(share: f64) -> f64 {
 impl Default for Objective {
     /// Converts the default SLO of scenarios, which requires two replicas for each acknowledged write.
     fn default() -> Self {
-        Self::of_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_COPIES]))
+        Self::of_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_REPLICAS]))
     }
 }
 
@@ -170,8 +170,8 @@ impl fmt::Display for Part {
             Self::Stale { percent } => write!(f, "stale <= {percent}%"),
             Self::Read { percentile, within } => write!(f, "read p{percentile} <= {within}"),
             Self::Write { percentile, within } => write!(f, "write p{percentile} <= {within}"),
-            Self::Copies { least } if f.alternate() => write!(f, "copies >= {least}"),
-            Self::Copies { least } => write!(f, "replicas >= {least}"),
+            Self::Replicas { least } if f.alternate() => write!(f, "copies >= {least}"),
+            Self::Replicas { least } => write!(f, "replicas >= {least}"),
         }
     }
 }
@@ -198,7 +198,7 @@ mod tests {
         let time = || any::<u32>().prop_map(|us| Duration::from_us(us.into()));
         prop_oneof![
             (percent(), time()).prop_map(|(percent, after)| Part::Fresh { percent, after }),
-            (1..9_u16).prop_map(|least| Part::Copies { least }),
+            (1..9_u16).prop_map(|least| Part::Replicas { least }),
             percent().prop_map(|percent| Part::Stale { percent }),
             (percentile(), time())
                 .prop_map(|(percentile, within)| Part::Read { percentile, within }),

@@ -81,14 +81,14 @@ impl Predictions<'_> {
                 Band { low, high: high.unwrap_or(f64::INFINITY) },
             ))
         };
-        let copies = Band::from([self.choices.first()?.w.into(); 2]);
+        let replicas = Band::from([self.choices.first()?.w.into(); 2]);
         // The range from measured times alone, and the full range, which includes the unmeasured tail.
         let (measured, value) = match part {
             Part::Fresh { after, .. } => of_shares(self.p_fresh(after.as_ms())?),
             Part::Stale { .. } => of_shares(self.p_stale()?),
             Part::Read { .. } => of_time(Time::Read)?,
             Part::Write { .. } => of_time(Time::Write)?,
-            Part::Copies { .. } => (copies, copies),
+            Part::Replicas { .. } => (replicas, replicas),
         };
         let part = part.clone();
         match (part.is_met(measured), part.is_met(value)) {

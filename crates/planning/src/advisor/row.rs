@@ -139,7 +139,7 @@ impl Row {
     }
 
     /// Returns the number of replicas that are guaranteed to have an acknowledged write, which is W.
-    pub const fn copies(&self) -> u16 {
+    pub const fn guaranteed_replicas(&self) -> u16 {
         self.facts.w
     }
 

@@ -121,7 +121,7 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
         words.retain(|word| !wanted.contains(&word.as_str()));
         words.len() < before
     };
-    let [is_fresh, is_stale, of_copies] =
+    let [is_fresh, is_stale, mentions_replicas] =
         [&["fresh", "consistent"][..], &["stale"], &["replicas", "replica", "copies", "copy"]]
             .map(&mut take);
     let [of_reads, of_writes] = [["read", "reads"], ["write", "writes"]].map(|it| take(&it));
@@ -132,7 +132,7 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
         words.push("0s".to_owned());
     }
     let values: Vec<&str> = words.iter().map(String::as_str).collect();
-    Ok(match ([is_fresh, is_stale, of_copies], &values[..]) {
+    Ok(match ([is_fresh, is_stale, mentions_replicas], &values[..]) {
         ([true, false, false], [one, other]) => {
             let (share, after) = if other.ends_with('%') { (other, one) } else { (one, other) };
             let (percent, after) = (percent(share)?, duration(after)?);
@@ -147,7 +147,9 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
         ([false, false, true], [least])
             if !is_most && (text.contains(">=") || !text.contains('>')) =>
         {
-            vec![Part::Copies { least: least.parse().ok().filter(|it| *it > 0).ok_or_else(forms)? }]
+            vec![Part::Replicas {
+                least: least.parse().ok().filter(|it| *it > 0).ok_or_else(forms)?,
+            }]
         }
         ([false, false, false], [name, within])
             if !is_least && (is_most || of_reads || of_writes) =>

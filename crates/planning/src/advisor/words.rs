@@ -67,7 +67,7 @@ impl Row {
     }
 
     fn durability(&self) -> String {
-        match self.copies() - 1 {
+        match self.guaranteed_replicas() - 1 {
             0 => text!(
                 "One failed disk can lose an acknowledged write, until the write reaches the other replicas."
             )
@@ -104,7 +104,7 @@ impl Failure {
                 let value = match part {
                     Part::Fresh { .. } | Part::Stale { .. } => share(*value),
                     Part::Read { .. } | Part::Write { .. } => time(*value),
-                    Part::Copies { .. } => value.low.to_string(),
+                    Part::Replicas { .. } => value.low.to_string(),
                 };
                 let value = match self {
                     Self::Unknown { .. } => text!("not measured, {value}"),

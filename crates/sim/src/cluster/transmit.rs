@@ -22,7 +22,7 @@ pub(super) struct Packet {
     lost: Option<Loss>,
     /// See [`Identity::step`].
     step: u32,
-    copy: bool,
+    is_duplicate: bool,
     pub(super) payload: Payload,
 }
 
@@ -71,13 +71,13 @@ impl Packet {
     pub(super) fn duplicate(&self, id: MessageId, now: Instant) -> Self {
         let envelope = Envelope { id, ..self.envelope };
         let arrives = now + self.arrives.since(self.sent);
-        let (held, clogged, lost, copy) = (None, false, None, true);
-        Self { envelope, sent: now, arrives, held, clogged, lost, copy, ..self.clone() }
+        let (held, clogged, lost, is_duplicate) = (None, false, None, true);
+        Self { envelope, sent: now, arrives, held, clogged, lost, is_duplicate, ..self.clone() }
     }
 
     pub(super) const fn identity(&self) -> Identity {
         let Envelope { kind, request, from, to, .. } = self.envelope;
-        Identity { request, kind, from, to, step: self.step, copy: self.copy }
+        Identity { request, kind, from, to, step: self.step, is_duplicate: self.is_duplicate }
     }
 
     pub(super) const fn in_flight(&self) -> InFlight {
@@ -125,15 +125,16 @@ impl Cluster {
         to: Endpoint,
         payload: Payload,
     ) {
-        let identity = Identity { request, kind: payload.kind(), from, to, step, copy: false };
+        let identity =
+            Identity { request, kind: payload.kind(), from, to, step, is_duplicate: false };
         if let Some(payload) = self.put_on_channel(identity, payload) {
-            self.put_on_channel(Identity { copy: true, ..identity }, payload);
+            self.put_on_channel(Identity { is_duplicate: true, ..identity }, payload);
         }
     }
 
     /// Puts a message on its channel. If the channel duplicates the message, returns the payload for the duplicate.
     fn put_on_channel(&mut self, identity: Identity, payload: Payload) -> Option<Payload> {
-        let Identity { request, kind, from, to, step, copy } = identity;
+        let Identity { request, kind, from, to, step, is_duplicate } = identity;
         let id = MessageId(self.sent);
         self.sent += 1;
         let envelope = Envelope { id, kind, request, from, to };
@@ -154,7 +155,7 @@ impl Cluster {
         let sent = self.now;
         let arrives = sent + delay;
         // A message that the channel duplicates is observed once.
-        if let (Payload::Node(content), false) = (&payload, copy) {
+        if let (Payload::Node(content), false) = (&payload, is_duplicate) {
             self.observe_message(envelope, content);
         }
         self.journal.write(self.now, EntryKind::Sent { message: envelope, arrives });
@@ -164,7 +165,7 @@ impl Cluster {
         }
         let (held, clogged) = (None, false);
         let mut packet =
-            Packet { envelope, sent, arrives, held, clogged, lost, step, copy, payload };
+            Packet { envelope, sent, arrives, held, clogged, lost, step, is_duplicate, payload };
         if is_late {
             packet.hold(self.now, false);
             self.held.insert(id, packet);

@@ -244,15 +244,17 @@ fn a_held_message_stays_held_by_whichever_of_hold_and_clog_ends_last() {
 }
 
 /// Returns the delays of each message and its duplicates, by the message's identity.
-fn copies(cluster: &Cluster) -> BTreeMap<(u64, MessageKind, Endpoint, Endpoint), Vec<Duration>> {
-    let mut copies: BTreeMap<_, Vec<Duration>> = BTreeMap::new();
+fn delays_by_message(
+    cluster: &Cluster,
+) -> BTreeMap<(u64, MessageKind, Endpoint, Endpoint), Vec<Duration>> {
+    let mut delays: BTreeMap<_, Vec<Duration>> = BTreeMap::new();
     for entry in cluster.journal().since(0) {
         if let EntryKind::Sent { message, arrives } = &entry.kind {
             let identity = (message.request.0, message.kind, message.from, message.to);
-            copies.entry(identity).or_default().push(arrives.since(entry.at));
+            delays.entry(identity).or_default().push(arrives.since(entry.at));
         }
     }
-    copies
+    delays
 }
 
 #[test]
@@ -262,15 +264,17 @@ fn a_duplicated_message_arrives_twice_and_counts_once() {
     let mut cluster = start(Config { channels, ..config() });
     let id = put(&mut cluster, "colour", "blue", None);
     run_for(&mut cluster, 200);
-    let copies = copies(&cluster);
-    let writes: Vec<_> =
-        copies.iter().filter(|((_, kind, ..), _)| *kind == MessageKind::Write).collect();
+    let delays_by_identity = delays_by_message(&cluster);
+    let writes: Vec<_> = delays_by_identity
+        .iter()
+        .filter(|((_, kind, ..), _)| *kind == MessageKind::Write)
+        .collect();
     assert_eq!(writes.len(), 2);
     for (_, delays) in writes {
         assert_eq!(delays.len(), 2);
         assert_ne!(delays[0], delays[1], "the copy has draws of its own");
     }
-    let of_clients = copies
+    let of_clients = delays_by_identity
         .iter()
         .filter(|((_, kind, ..), _)| matches!(kind, MessageKind::Request | MessageKind::Reply));
     assert!(of_clients.clone().count() > 1);
@@ -324,7 +328,8 @@ fn reordering_lets_later_messages_overtake_at_a_constant_latency() {
 fn shares_can_be_changed_during_a_run() {
     let mut cluster = busy();
     run_for(&mut cluster, 200);
-    let duplicated = |cluster: &Cluster| copies(cluster).values().filter(|d| d.len() > 1).count();
+    let duplicated =
+        |cluster: &Cluster| delays_by_message(cluster).values().filter(|d| d.len() > 1).count();
     assert_eq!(duplicated(&cluster), 0);
     cluster.set_duplication(0.5);
     cluster.set_reordering(0.5);

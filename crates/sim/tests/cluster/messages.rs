@@ -84,7 +84,7 @@ proptest! {
     }
 
     #[test]
-    fn a_copy_is_sent_after_its_message_and_takes_as_long(
+    fn a_duplicate_is_sent_after_its_message_and_takes_as_long(
         seed in 0_u64..1_000, after in 20_u64..200, which: prop::sample::Index, held: bool,
     ) {
         let mut cluster = busy(seed);
@@ -137,7 +137,7 @@ fn a_duplicated_acknowledgement_counts_once() {
 }
 
 #[test]
-fn messages_not_in_flight_and_copies_of_clients_messages_are_refused() {
+fn messages_not_in_flight_and_duplicates_of_client_messages_are_refused() {
     let mut cluster = start(config());
     let gone = MessageId(1_000);
     assert_eq!(cluster.duplicate(gone), Err(ClusterError::NotInFlight(gone)));
@@ -150,7 +150,7 @@ fn messages_not_in_flight_and_copies_of_clients_messages_are_refused() {
 }
 
 #[test]
-fn a_copy_is_lost_on_a_cut_link_and_waits_on_a_clogged_one() {
+fn a_duplicate_is_lost_on_a_cut_link_and_waits_on_a_clogged_link() {
     let between = |cluster: &Cluster| in_flight(cluster).into_iter().find(is_between_nodes);
     let mut cluster = start(config());
     put(&mut cluster, "colour", "blue", None);

@@ -16,7 +16,7 @@ const PAIR: (NodeId, NodeId) = (NodeId(1), NodeId(0));
 /// The state of the cluster as it follows from the observations alone.
 #[derive(Default)]
 struct Model {
-    copies: BTreeMap<(NodeId, Key), Siblings>,
+    replicas: BTreeMap<(NodeId, Key), Siblings>,
     hinted: BTreeSet<(NodeId, Key)>,
     hints: BTreeMap<NodeId, (u32, u64, Option<Instant>)>,
     ring: Vec<NodeId>,
@@ -33,14 +33,14 @@ impl Model {
             self.last = (observation.before, observation.at);
             match observation.kind {
                 ObservationKind::Copy { node, key, siblings } if siblings.is_empty() => {
-                    prop_assert!(self.copies.remove(&(node, key)).is_some(), "it was held");
+                    prop_assert!(self.replicas.remove(&(node, key)).is_some(), "it was held");
                 }
                 ObservationKind::Copy { node, key, siblings } => {
-                    let old = self.copies.insert((node, key), siblings.clone());
+                    let old = self.replicas.insert((node, key), siblings.clone());
                     prop_assert_ne!(old, Some(siblings), "it has changed");
                 }
                 ObservationKind::Wiped(node) => {
-                    self.copies.retain(|(holder, _), _| *holder != node);
+                    self.replicas.retain(|(holder, _), _| *holder != node);
                     self.hints.remove(&node);
                     self.hinted.retain(|(holder, _)| *holder != node);
                 }
@@ -66,10 +66,10 @@ impl Model {
                 | ObservationKind::KeyDiffers(_) => {}
             }
         }
-        let mut copies = BTreeMap::new();
+        let mut replicas = BTreeMap::new();
         for node in cluster.nodes() {
             let held = node.disk.iter();
-            copies.extend(held.map(|(key, it)| ((node.id, key.clone()), it.clone())));
+            replicas.extend(held.map(|(key, it)| ((node.id, key.clone()), it.clone())));
             let hints = node.disk.hints();
             let hinted = self.hinted.iter().filter(|(holder, _)| *holder == node.id);
             let counts: Vec<usize> = hinted.map(|(_, key)| hints.of_key(key).count()).collect();
@@ -78,7 +78,7 @@ impl Model {
             let seen = self.hints.get(&node.id).copied().unwrap_or_default();
             prop_assert_eq!(seen, (hints.len(), hints.bytes(), hints.oldest()));
         }
-        prop_assert_eq!(&self.copies, &copies);
+        prop_assert_eq!(&self.replicas, &replicas);
         prop_assert_eq!(self.ring.as_slice(), cluster.ring().nodes());
         prop_assert_eq!(self.n, cluster.quorum().n());
         prop_assert_eq!(self.stats, cluster.heartbeat_stats(PAIR));

@@ -19,7 +19,7 @@ struct FrontierWrite<S: StoreModel> {
     write: S::Write,
     request: u64,
     /// A version set with only this write's version, which shows which writes it follows.
-    copy: S::Copy,
+    versions: S::Copy,
     vanishes: u64,
 }
 
@@ -34,24 +34,24 @@ impl<S: StoreModel> Frontier<S> {
         &mut self,
         request: u64,
         write: S::Write,
-        copy: &S::Copy,
+        versions: &S::Copy,
         vanishes: u64,
     ) -> u64 {
-        let mut following = self.writes.iter().filter(|it| S::has(&it.copy, write)).peekable();
+        let mut following = self.writes.iter().filter(|it| S::has(&it.versions, write)).peekable();
         if following.peek().is_some() {
             return following.map(|it| it.vanishes).fold(vanishes, u64::min);
         }
-        self.writes.retain(|it| !S::has(copy, it.write));
+        self.writes.retain(|it| !S::has(versions, it.write));
         if self.writes.len() == WRITES_MAX {
             self.writes.remove(0);
         }
-        self.writes.push(FrontierWrite { write, request, copy: copy.clone(), vanishes });
+        self.writes.push(FrontierWrite { write, request, versions: versions.clone(), vanishes });
         vanishes
     }
 
-    /// Records that the writes that `copy` has are deleted from time `at` on.
-    pub(super) fn vanish(&mut self, copy: &S::Copy, at: u64) {
-        for it in self.writes.iter_mut().filter(|it| S::has(copy, it.write)) {
+    /// Records that the writes that `versions` has are deleted from time `at` on.
+    pub(super) fn vanish(&mut self, versions: &S::Copy, at: u64) {
+        for it in self.writes.iter_mut().filter(|it| S::has(versions, it.write)) {
             it.vanishes = it.vanishes.min(at);
         }
     }
@@ -87,11 +87,11 @@ impl<S: StoreModel> Frontier<S> {
     }
 
     /// Whether a version set lacks a write of the frontier. An empty set does not lack a write that has vanished.
-    pub(super) fn is_lacked_by(&self, copy: &S::Copy, at: u64) -> bool {
-        if is_empty::<S>(copy) {
+    pub(super) fn is_lacked_by(&self, versions: &S::Copy, at: u64) -> bool {
+        if is_empty::<S>(versions) {
             return self.writes.iter().any(|it| it.vanishes > at);
         }
-        self.writes.iter().any(|it| !S::has(copy, it.write))
+        self.writes.iter().any(|it| !S::has(versions, it.write))
     }
 
     /// Returns the next instant after `at` at which one of the writes vanishes.

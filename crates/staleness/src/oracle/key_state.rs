@@ -22,7 +22,7 @@ pub(super) struct KeyState<S: StoreModel> {
     index: u32,
     pub(super) history: WriteHistory<S>,
     /// The intended replicas in ring order, followed by all other nodes that hold versions of the key.
-    nodes: SmallVec<[NodeCopy<S>; 4]>,
+    nodes: SmallVec<[Holder<S>; 4]>,
     /// The number of intended replicas.
     n: usize,
     /// The versions that nodes keep as hints.
@@ -43,9 +43,9 @@ pub(super) struct KeyState<S: StoreModel> {
 
 /// The versions of a key that one node holds.
 #[derive(Clone, Debug)]
-struct NodeCopy<S: StoreModel> {
+struct Holder<S: StoreModel> {
     node: S::Node,
-    copy: S::Copy,
+    versions: S::Copy,
     /// The time since which the node has been an intended replica that lacks a write of the frontier, or `None`.
     diverges: Option<u64>,
 }
@@ -53,7 +53,7 @@ struct NodeCopy<S: StoreModel> {
 impl<S: StoreModel> KeyState<S> {
     pub(super) fn new(index: u32, replicas: &[S::Node]) -> Self {
         let hold =
-            |node: &S::Node| NodeCopy { node: *node, copy: S::Copy::default(), diverges: None };
+            |node: &S::Node| Holder { node: *node, versions: S::Copy::default(), diverges: None };
         Self {
             index,
             history: WriteHistory::new(),
@@ -73,21 +73,21 @@ impl<S: StoreModel> KeyState<S> {
     /// Lists the intended replicas in ring order, each with its versions and the time since which it has diverged, if
     /// it has.
     pub(super) fn replicas(&self) -> impl Iterator<Item = (S::Node, &S::Copy, Option<u64>)> {
-        self.nodes[..self.n].iter().map(|held| (held.node, &held.copy, held.diverges))
+        self.nodes[..self.n].iter().map(|held| (held.node, &held.versions, held.diverges))
     }
 
     /// Records the versions that a node now holds.
-    pub(super) fn hold(&mut self, at: u64, node: S::Node, copy: &S::Copy, ledger: &mut Ledger) {
-        let branches = S::branches(copy);
+    pub(super) fn hold(&mut self, at: u64, node: S::Node, versions: &S::Copy, ledger: &mut Ledger) {
+        let branches = S::branches(versions);
         let slot = match self.nodes.iter().position(|it| it.node == node) {
             Some(slot) => slot,
             None if branches == 0 => return,
             None => {
-                self.nodes.push(NodeCopy { node, copy: S::Copy::default(), diverges: None });
+                self.nodes.push(Holder { node, versions: S::Copy::default(), diverges: None });
                 self.nodes.len() - 1
             }
         };
-        let dropped = std::mem::replace(&mut self.nodes[slot].copy, copy.clone());
+        let dropped = std::mem::replace(&mut self.nodes[slot].versions, versions.clone());
         let before = S::branches(&dropped);
         if branches >= 2 && branches > before {
             ledger.findings.push(Finding::Merged { branches });
@@ -103,7 +103,7 @@ impl<S: StoreModel> KeyState<S> {
         if changed.is_some()
             && branches > 0
             && self.is_settled()
-            && !self.frontier.is_lacked_by(copy, at)
+            && !self.frontier.is_lacked_by(versions, at)
         {
             return;
         }
@@ -123,10 +123,10 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Records the versions that a node keeps as hints now.
-    pub(super) fn hint(&mut self, at: u64, node: S::Node, copy: &S::Copy, ledger: &mut Ledger) {
+    pub(super) fn hint(&mut self, at: u64, node: S::Node, versions: &S::Copy, ledger: &mut Ledger) {
         self.hints.retain(|(holder, _)| *holder != node);
-        if !is_empty::<S>(copy) {
-            self.hints.push((node, copy.clone()));
+        if !is_empty::<S>(versions) {
+            self.hints.push((node, versions.clone()));
         }
         if self.pop_overwritten(at, ledger) {
             self.settle_all(at, ledger);
@@ -140,38 +140,39 @@ impl<S: StoreModel> KeyState<S> {
         let nothing = S::Copy::default();
         let had_hints = self.hints.iter().any(|(holder, _)| *holder == node);
         let held = self.nodes.iter_mut().find(|held| held.node == node);
-        let had_copy = held.is_some_and(|held| !is_empty::<S>(&std::mem::take(&mut held.copy)));
-        if had_copy {
+        let had_versions =
+            held.is_some_and(|held| !is_empty::<S>(&std::mem::take(&mut held.versions)));
+        if had_versions {
             self.hints.retain(|(holder, _)| *holder != node);
             self.hold(at, node, &nothing, ledger);
         } else if had_hints {
             self.hint(at, node, &nothing, ledger);
         }
-        had_copy || had_hints
+        had_versions || had_hints
     }
 
-    /// Records an acknowledged write. `copy` contains only that write's version.
+    /// Records an acknowledged write. `versions` contains only that write's version.
     pub(super) fn acknowledge(
         &mut self,
         request: S::Request,
         write: AcknowledgedWrite<S::Write>,
         committed: u64,
-        copy: &S::Copy,
+        versions: &S::Copy,
         ledger: &mut Ledger,
     ) {
         let number = self.history.append(write, committed);
-        let gone = self.frontier.add(request.into(), write.write, copy, write.vanishes);
+        let gone = self.frontier.add(request.into(), write.write, versions, write.vanishes);
         self.is_lost = false;
         let AcknowledgedWrite { at, vanishes, .. } = write;
         let request = request.into();
         let guarded = GuardedWrite { write: write.write, number, request, vanishes };
-        self.overwrites.acknowledge(guarded, copy);
+        self.overwrites.acknowledge(guarded, versions);
         if gone == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
             self.overwrites.leave_pending(write.write);
             ledger.converged_at_once();
             return;
         }
-        let chain = self.chain_for(copy, ledger);
+        let chain = self.chain_for(versions, ledger);
         let list_slot = ledger.follow(PendingEntry { key: self.index, number, at, request });
         self.chains[chain].push(PendingWrite {
             number,
@@ -180,7 +181,7 @@ impl<S: StoreModel> KeyState<S> {
             dropped: false,
         });
         if gone != NEVER {
-            self.chains.iter_mut().for_each(|chain| chain.vanish(copy, gone));
+            self.chains.iter_mut().for_each(|chain| chain.vanish(versions, gone));
         }
         self.pop_overwritten(at, ledger);
         self.settle_all(at, ledger);
@@ -199,17 +200,17 @@ impl<S: StoreModel> KeyState<S> {
     /// Whether all intended replicas have a write that was just acknowledged, and every other write of the frontier.
     /// The key must be settled.
     fn is_everywhere(&self, write: S::Write, at: u64) -> bool {
-        let has = |held: &NodeCopy<S>| {
-            contains::<S>(&held.copy, write) && !self.frontier.is_lacked_by(&held.copy, at)
+        let has = |held: &Holder<S>| {
+            contains::<S>(&held.versions, write) && !self.frontier.is_lacked_by(&held.versions, at)
         };
         self.n > 0 && self.nodes[..self.n].iter().all(has)
     }
 
     /// Returns the index of the chain to append a write to. Of the chains that the write follows, this is the chain
     /// with the newest tail. If the write follows no chain, a new chain is started.
-    fn chain_for(&mut self, copy: &S::Copy, ledger: &mut Ledger) -> usize {
+    fn chain_for(&mut self, versions: &S::Copy, ledger: &mut Ledger) -> usize {
         let chains = self.chains.iter().enumerate();
-        let following = chains.filter(|(_, chain)| chain.precedes(copy));
+        let following = chains.filter(|(_, chain)| chain.precedes(versions));
         if let Some((index, _)) = following.max_by_key(|(_, chain)| chain.tail()) {
             return index;
         }
@@ -234,14 +235,14 @@ impl<S: StoreModel> KeyState<S> {
         let mut before = std::mem::take(&mut self.nodes);
         for &node in replicas {
             let known = before.iter().position(|it| it.node == node);
-            let unknown = || NodeCopy { node, copy: S::Copy::default(), diverges: None };
+            let unknown = || Holder { node, versions: S::Copy::default(), diverges: None };
             self.nodes.push(known.map_or_else(unknown, |index| before.remove(index)));
         }
         for mut held in before {
             if held.diverges.take().is_some() {
                 ledger.write_off();
             }
-            if !is_empty::<S>(&held.copy) {
+            if !is_empty::<S>(&held.versions) {
                 self.nodes.push(held);
             }
         }
@@ -253,7 +254,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Advances to a wake-up time, at which a value vanishes.
     pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger) {
         for slot in 0..self.n {
-            if is_empty::<S>(&self.nodes[slot].copy) {
+            if is_empty::<S>(&self.nodes[slot].versions) {
                 self.compare_chains(slot, at, false);
                 self.compare_frontier(slot, at, ledger, false);
             }
@@ -263,7 +264,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Returns the next time at which a vanishing value can change the key's state, or `NEVER`.
     pub(super) fn next_wake(&self, at: u64) -> u64 {
-        if !self.nodes[..self.n].iter().any(|it| is_empty::<S>(&it.copy)) {
+        if !self.nodes[..self.n].iter().any(|it| is_empty::<S>(&it.versions)) {
             return NEVER;
         }
         let chains = self.chains.iter().map(WriteChain::next_vanishing);
@@ -282,20 +283,20 @@ impl<S: StoreModel> KeyState<S> {
     /// Compares an intended replica's versions with the pending writes. `merged` is whether they replaced other
     /// versions.
     fn compare_chains(&mut self, slot: usize, at: u64, merged: bool) {
-        let copy = &self.nodes[slot].copy;
-        self.chains.iter_mut().for_each(|chain| chain.compare(slot, copy, at, merged));
+        let versions = &self.nodes[slot].versions;
+        self.chains.iter_mut().for_each(|chain| chain.compare(slot, versions, at, merged));
     }
 
     /// Compares an intended replica's versions with the frontier, and updates the backlog. `is_new` is whether the
     /// replica has just received the versions.
     fn compare_frontier(&mut self, slot: usize, at: u64, ledger: &mut Ledger, is_new: bool) {
         let held = &mut self.nodes[slot];
-        let diverges = self.frontier.is_lacked_by(&held.copy, at);
+        let diverges = self.frontier.is_lacked_by(&held.versions, at);
         if diverges == held.diverges.is_some() {
             return;
         }
         held.diverges = diverges.then_some(at);
-        match (diverges, is_new && !is_empty::<S>(&held.copy)) {
+        match (diverges, is_new && !is_empty::<S>(&held.versions)) {
             (true, _) => ledger.accrue(),
             (false, true) => ledger.pay(),
             (false, false) => ledger.write_off(),
@@ -306,7 +307,7 @@ impl<S: StoreModel> KeyState<S> {
     fn settle_all(&mut self, at: u64, ledger: &mut Ledger) {
         (0..self.n).for_each(|slot| self.compare_chains(slot, at, false));
         self.pop_ended(at, ledger);
-        if self.nodes[..self.n].iter().any(|held| self.frontier.is_lacked_by(&held.copy, at)) {
+        if self.nodes[..self.n].iter().any(|held| self.frontier.is_lacked_by(&held.versions, at)) {
             self.forget_gone(at, ledger);
         }
         (0..self.n).for_each(|slot| self.compare_frontier(slot, at, ledger, false));
@@ -322,7 +323,7 @@ impl<S: StoreModel> KeyState<S> {
             if is_known {
                 held.diverges.is_some()
             } else {
-                self.frontier.is_lacked_by(&held.copy, at)
+                self.frontier.is_lacked_by(&held.versions, at)
             }
         });
         let gone = diverges && self.forget_gone(at, ledger);
@@ -345,21 +346,31 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Whether all intended replicas hold the same versions.
     fn agree(&self) -> bool {
-        let mut copies = self.nodes[..self.n].iter().map(|held| &held.copy);
-        copies.next().is_none_or(|first| copies.all(|copy| S::same_versions(first, copy)))
+        let mut version_sets = self.nodes[..self.n].iter().map(|held| &held.versions);
+        version_sets
+            .next()
+            .is_none_or(|first| version_sets.all(|versions| S::same_versions(first, versions)))
     }
 
     /// Removes the pending writes that all intended replicas have. A write counts as lost instead of converged if the
     /// store replaced it against the rule of its `WriteOrder`.
     fn pop_converged(&mut self, at: u64, ledger: &mut Ledger) {
         let Self { nodes, n, chains, overwrites, history, .. } = self;
-        let copies = nodes[..*n].iter().map(|held| &held.copy).filter(|copy| !is_empty::<S>(copy));
+        let version_sets = nodes[..*n]
+            .iter()
+            .map(|held| &held.versions)
+            .filter(|versions| !is_empty::<S>(versions));
         let mut pasts = Vec::new();
         for chain in chains {
             while let Some(pending) = chain.pop_converged() {
                 let began = history.began(pending.number);
-                if overwrites.is_dropped(pending.write, began, history, copies.clone(), &mut pasts)
-                {
+                if overwrites.is_dropped(
+                    pending.write,
+                    began,
+                    history,
+                    version_sets.clone(),
+                    &mut pasts,
+                ) {
                     ledger.lost(&pending);
                 } else {
                     ledger.converged(at, &pending);
@@ -373,10 +384,10 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes the writes that a store with siblings has wrongly replaced, by a write whose writer had not seen them.
     /// Returns whether there were any.
     fn pop_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
-        let hints = self.hints.iter().map(|(_, copy)| copy);
-        let copies = self.nodes.iter().map(|held| &held.copy).chain(hints);
+        let hints = self.hints.iter().map(|(_, versions)| versions);
+        let version_sets = self.nodes.iter().map(|held| &held.versions).chain(hints);
         let mut is_any = false;
-        while let Some(lost) = self.overwrites.pop_overwritten(at, &copies) {
+        while let Some(lost) = self.overwrites.pop_overwritten(at, &version_sets) {
             match self.chains.iter_mut().find_map(|chain| chain.remove(lost.number)) {
                 Some(pending) => ledger.lost(&pending),
                 None => ledger.gone(lost.request),
@@ -392,7 +403,7 @@ impl<S: StoreModel> KeyState<S> {
     fn pop_lost(&mut self, ledger: &mut Ledger) -> bool {
         let others = &self.nodes[self.n..];
         let is_lost = |write: &PendingWrite<S::Write>| {
-            let nowhere = || !others.iter().any(|other| S::has(&other.copy, write.write));
+            let nowhere = || !others.iter().any(|other| S::has(&other.versions, write.write));
             (write.dropped || !is_hinted::<S>(&self.hints, write.write)) && nowhere()
         };
         let mut lost = false;
@@ -415,7 +426,7 @@ impl<S: StoreModel> KeyState<S> {
         let Self { nodes, hints, frontier, is_lost, .. } = self;
         let is_gone = |write, has_vanished| {
             (has_vanished || !is_hinted::<S>(hints, write))
-                && !nodes.iter().any(|it| S::has(&it.copy, write))
+                && !nodes.iter().any(|it| S::has(&it.versions, write))
         };
         frontier.remove_gone(at, is_gone, |request| {
             *is_lost = true;
@@ -436,5 +447,5 @@ impl<S: StoreModel> KeyState<S> {
 
 /// Whether a hint can restore a write.
 fn is_hinted<S: StoreModel>(hints: &[(S::Node, S::Copy)], write: S::Write) -> bool {
-    hints.iter().any(|(_, copy)| S::has(copy, write))
+    hints.iter().any(|(_, versions)| S::has(versions, write))
 }

@@ -35,15 +35,15 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
 
     /// Whether any intended replica holds a version of it.
     pub fn is_held(&self) -> bool {
-        self.state.replicas().any(|(_, copy, _)| !is_empty::<S>(copy))
+        self.state.replicas().any(|(_, versions, _)| !is_empty::<S>(versions))
     }
 
     /// Whether the intended replicas all hold the same versions. Cheaper than
     /// [`agreement`](Self::agreement).
     pub fn is_full(&self) -> bool {
-        let mut copies = self.state.replicas().map(|(_, copy, _)| copy);
-        let Some(first) = copies.next() else { return true };
-        copies.all(|copy| S::same_versions(first, copy))
+        let mut version_sets = self.state.replicas().map(|(_, versions, _)| versions);
+        let Some(first) = version_sets.next() else { return true };
+        version_sets.all(|versions| S::same_versions(first, versions))
     }
 
     /// Returns how far the intended replicas agree.
@@ -51,14 +51,15 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         if self.is_full() {
             return Agreement::Full;
         }
-        let whole = self.state.replicas().any(|(_, copy, _)| self.is_whole(copy));
+        let whole = self.state.replicas().any(|(_, versions, _)| self.is_whole(versions));
         if whole { Agreement::Behind } else { Agreement::Apart }
     }
 
     /// Lists the intended replicas that lack something that another one has, in the ring's order.
     pub fn lacking(&self) -> impl Iterator<Item = S::Node> {
-        let lacks =
-            |(node, copy, _): (S::Node, &S::Copy, _)| (!self.is_whole(copy)).then_some(node);
+        let lacks = |(node, versions, _): (S::Node, &S::Copy, _)| {
+            (!self.is_whole(versions)).then_some(node)
+        };
         self.state.replicas().filter_map(lacks)
     }
 
@@ -72,7 +73,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     pub fn debtors_by_write(&self) -> impl Iterator<Item = impl Iterator<Item = S::Node>> {
         self.state.frontier.writes().map(|write| {
             let debtors = self.state.replicas().filter(|(_, _, since)| since.is_some());
-            debtors.filter(move |(_, copy, _)| !S::has(copy, write)).map(|(node, ..)| node)
+            debtors.filter(move |(_, versions, _)| !S::has(versions, write)).map(|(node, ..)| node)
         })
     }
 
@@ -82,8 +83,8 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     }
 
     /// Whether a version set has everything that any intended replica has.
-    fn is_whole(&self, copy: &S::Copy) -> bool {
+    fn is_whole(&self, versions: &S::Copy) -> bool {
         let all = self.state.replicas().map(|(_, other, _)| other);
-        all.flat_map(S::writes).all(|write| S::has(copy, write))
+        all.flat_map(S::writes).all(|write| S::has(versions, write))
     }
 }

@@ -154,21 +154,21 @@ impl<S: StoreModel> Oracle<S> {
     }
 
     /// Records the versions of a key that a node now holds. An empty set means that the node has dropped the key.
-    pub fn holds(&mut self, at: u64, node: S::Node, key: &S::Key, copy: &S::Copy) {
+    pub fn holds(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
         self.advance(at);
         let key_index = self.key(key);
         let state = &mut self.keys[key_index as usize];
-        state.hold(at, node, copy, &mut self.ledger);
+        state.hold(at, node, versions, &mut self.ledger);
         schedule(state, key_index, at, &mut self.wakes);
         self.close();
     }
 
-    /// Records the versions of a key that a node now keeps as hints. `copy` combines the hints for all replicas.
-    pub fn hinted(&mut self, at: u64, node: S::Node, key: &S::Key, copy: &S::Copy) {
+    /// Records the versions of a key that a node now keeps as hints. `versions` combines the hints for all replicas.
+    pub fn hinted(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
         self.advance(at);
         let key_index = self.key(key);
         let state = &mut self.keys[key_index as usize];
-        state.hint(at, node, copy, &mut self.ledger);
+        state.hint(at, node, versions, &mut self.ledger);
         schedule(state, key_index, at, &mut self.wakes);
         self.close();
     }
@@ -280,14 +280,14 @@ impl<S: StoreModel> Oracle<S> {
         self.close();
     }
 
-    /// Records that a client has learned that its write succeeded. `copy` contains only that write's version.
+    /// Records that a client has learned that its write succeeded. `versions` contains only that write's version.
     /// `vanishes` is the time of the call for a delete, and the expiry time for a value that expires.
     pub fn wrote(
         &mut self,
         at: u64,
         request: S::Request,
         write: S::Write,
-        copy: &S::Copy,
+        versions: &S::Copy,
         vanishes: Option<u64>,
     ) {
         self.advance(at);
@@ -301,9 +301,9 @@ impl<S: StoreModel> Oracle<S> {
                 updates.acknowledge(client.into(), update, at, self.operations.next_place());
             }
             state.overwrites.causality.name(request.into(), S::announced(write));
-            state.overwrites.causality.receive(client, copy);
+            state.overwrites.causality.receive(client, versions);
             match vanishes {
-                Some(_) if S::has_value(copy) => state.history.nothing.stay(),
+                Some(_) if S::has_value(versions) => state.history.nothing.stay(),
                 Some(_) => state.history.nothing.delete(at),
                 None if operation.vanishes => state.history.nothing.undo(),
                 None => {}
@@ -311,7 +311,7 @@ impl<S: StoreModel> Oracle<S> {
             let vanishes = vanishes.unwrap_or(NEVER);
             let acknowledged = AcknowledgedWrite { write, at, began: start, known: at, vanishes };
             let ledger = &mut self.ledger;
-            state.acknowledge(request, acknowledged, committed, copy, ledger);
+            state.acknowledge(request, acknowledged, committed, versions, ledger);
             schedule(state, key, at, &mut self.wakes);
             let session = self.sessions.find(session, key, client);
             let session = self.sessions.get_mut(session);

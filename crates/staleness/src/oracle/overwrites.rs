@@ -44,13 +44,14 @@ impl<S: StoreModel> Overwrites<S> {
         Self { causality: Causality::new(), guarded: SmallVec::new() }
     }
 
-    /// Records an acknowledged write. `copy` contains only that write's version.
-    pub(super) fn acknowledge(&mut self, new: GuardedWrite<S::Write>, copy: &S::Copy) {
+    /// Records an acknowledged write. `versions` contains only that write's version.
+    pub(super) fn acknowledge(&mut self, new: GuardedWrite<S::Write>, versions: &S::Copy) {
         let Self { causality, guarded } = self;
         guarded.retain(|old| {
             // Ask the store's order first. It is cheaper, and avoids a graph search for a write that the store keeps
             // anyway.
-            let is_replaced = S::has(copy, old.write) && has_seen(causality, copy, old.write);
+            let is_replaced =
+                S::has(versions, old.write) && has_seen(causality, versions, old.write);
             if is_replaced {
                 causality.close(old.write);
             }
@@ -78,19 +79,19 @@ impl<S: StoreModel> Overwrites<S> {
     }
 
     /// Removes and returns a guarded write that was overwritten: some node's clock claims to follow the write, but no
-    /// node holds the write or a version whose writer had seen it. `copies` are the version sets and hints of all
+    /// node holds the write or a version whose writer had seen it. `version_sets` are the version sets and hints of all
     /// nodes.
     pub(super) fn pop_overwritten<'a>(
         &mut self,
         at: u64,
-        copies: &(impl Iterator<Item = &'a S::Copy> + Clone),
+        version_sets: &(impl Iterator<Item = &'a S::Copy> + Clone),
     ) -> Option<GuardedWrite<S::Write>>
     where
         S::Copy: 'a,
     {
         for index in (0..self.guarded.len()).rev() {
             let guarded = self.guarded[index];
-            match self.fate(&guarded, at, copies) {
+            match self.fate(&guarded, at, version_sets) {
                 Fate::Kept => {}
                 Fate::Released => self.release(guarded.write),
                 Fate::Overwritten => {
@@ -106,24 +107,26 @@ impl<S: StoreModel> Overwrites<S> {
         &self,
         guarded: &GuardedWrite<S::Write>,
         at: u64,
-        copies: &(impl Iterator<Item = &'a S::Copy> + Clone),
+        version_sets: &(impl Iterator<Item = &'a S::Copy> + Clone),
     ) -> Fate
     where
         S::Copy: 'a,
     {
         let write = guarded.write;
-        if copies.clone().any(|copy| contains::<S>(copy, write)) {
+        if version_sets.clone().any(|versions| contains::<S>(versions, write)) {
             return Fate::Kept;
         }
-        let is_causal = |copy| S::writes(copy).all(|other| S::order(other) == WriteOrder::Causal);
-        let is_claimed = copies.clone().any(|copy| S::has(copy, write) && is_causal(copy));
+        let is_causal =
+            |versions| S::writes(versions).all(|other| S::order(other) == WriteOrder::Causal);
+        let is_claimed =
+            version_sets.clone().any(|versions| S::has(versions, write) && is_causal(versions));
         if !is_claimed || guarded.vanishes <= at {
             return Fate::Released;
         }
         let mut unseen = 0;
         let mut seen = 0;
-        for copy in copies.clone().filter(|copy| !is_empty::<S>(copy)) {
-            if has_seen(&self.causality, copy, write) {
+        for versions in version_sets.clone().filter(|versions| !is_empty::<S>(versions)) {
+            if has_seen(&self.causality, versions, write) {
                 seen += 1;
             } else {
                 unseen += 1;
@@ -137,14 +140,14 @@ impl<S: StoreModel> Overwrites<S> {
     }
 
     /// Whether the store replaced a pending write against the rule of its `WriteOrder`. By the store's order, all
-    /// intended replicas must already have the write. `pasts` caches the causal pasts of `copies` between calls, and
+    /// intended replicas must already have the write. `pasts` caches the causal pasts of `version_sets` between calls, and
     /// starts empty.
     pub(super) fn is_dropped<'a>(
         &self,
         write: S::Write,
         began: Option<u64>,
         history: &WriteHistory<S>,
-        mut copies: impl Iterator<Item = &'a S::Copy> + Clone,
+        mut version_sets: impl Iterator<Item = &'a S::Copy> + Clone,
         pasts: &mut Vec<Past>,
     ) -> bool
     where
@@ -154,15 +157,17 @@ impl<S: StoreModel> Overwrites<S> {
             // A causal write is checked by `pop_overwritten` instead, because it may come back as a sibling while any
             // node has it.
             WriteOrder::Causal | WriteOrder::Merged => false,
-            _ if copies.clone().all(|copy| contains::<S>(copy, write)) => false,
+            _ if version_sets.clone().all(|versions| contains::<S>(versions, write)) => false,
             WriteOrder::Linearized => {
                 let is_earlier = |other| history.known(other).is_some_and(|at| Some(at) < began);
-                copies.any(|copy| S::writes(copy).all(is_earlier))
+                version_sets.any(|versions| S::writes(versions).all(is_earlier))
             }
             WriteOrder::LastWriteWins => {
                 let Some(number) = self.causality.number(write) else { return false };
                 if pasts.first().is_none_or(|past| past.has(number).is_none()) {
-                    *pasts = copies.map(|copy| self.causality.past(copy, number)).collect();
+                    *pasts = version_sets
+                        .map(|versions| self.causality.past(versions, number))
+                        .collect();
                 }
                 pasts.iter().any(|past| past.has(number) == Some(false))
             }
@@ -170,8 +175,8 @@ impl<S: StoreModel> Overwrites<S> {
     }
 }
 
-/// Whether `copy` contains the write, or a version whose writer had seen it. A forgotten write counts as seen.
-fn has_seen<S: StoreModel>(causality: &Causality<S>, copy: &S::Copy, write: S::Write) -> bool {
+/// Whether `versions` contains the write, or a version whose writer had seen it. A forgotten write counts as seen.
+fn has_seen<S: StoreModel>(causality: &Causality<S>, versions: &S::Copy, write: S::Write) -> bool {
     let number = causality.number(write);
-    number.is_none_or(|number| causality.past(copy, number).has(number) == Some(true))
+    number.is_none_or(|number| causality.past(versions, number).has(number) == Some(true))
 }

@@ -145,7 +145,7 @@ pub(super) struct Session<S: StoreModel> {
 
 /// The answer to a read, with the context that is needed to check it against a session.
 pub(super) struct ReadAnswer<'a, S: StoreModel> {
-    copy: &'a S::Copy,
+    versions: &'a S::Copy,
     history: &'a WriteHistory<S>,
     /// For an empty answer, the highest write number that had vanished when the read began. Otherwise `None`.
     vanished: Option<u64>,
@@ -160,7 +160,7 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
 
 impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     pub(super) fn new(
-        copy: &'a S::Copy,
+        versions: &'a S::Copy,
         history: &'a WriteHistory<S>,
         newest: Option<&NewestWrite<S::Write>>,
         start: u64,
@@ -172,8 +172,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             (0, _) => u64::MAX,
             (base, newest) => newest.map_or(0, |newest| base.min(newest.number - 1)),
         };
-        let vanished = is_empty::<S>(copy).then(vanished);
-        Self { copy, history, vanished, forgotten, start, known }
+        let vanished = is_empty::<S>(versions).then(vanished);
+        Self { versions, history, vanished, forgotten, start, known }
     }
 
     fn has_seen(&self, seen: &SeenVersion<S::Write>) -> bool {
@@ -185,11 +185,11 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
                 let number = number.unwrap_or(seen.upto.min(self.forgotten));
                 number <= vanished && !self.history.announced_after(seen.write, self.known)
             }
-            None if S::writes(self.copy).any(|write| write == seen.write) => true,
+            None if S::writes(self.versions).any(|write| write == seen.write) => true,
             // The store's order may rely on timestamps. An answer that was known before the write began is older,
             // whatever its timestamp.
             None => {
-                S::has(self.copy, seen.write)
+                S::has(self.versions, seen.write)
                     && self.history.invoked(seen.write) <= Some(self.known)
             }
         }
@@ -198,7 +198,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// Whether the answer lacks a version that its client had read before, which violates monotonic reads. A client
     /// that gets no value twice cannot tell one delete from another.
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
-        let has_value = S::has_value(self.copy);
+        let has_value = S::has_value(self.versions);
         let mut seen = state.seen.iter().filter(|seen| has_value || seen.had_value());
         // The write of a read-modify-write begins at the instant of its read's answer.
         let is_later = |seen: &SeenVersion<S::Write>| {
@@ -219,13 +219,13 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
                 seen.is_left || matches!(seen.value, SeenValue::Gone(at) if self.known < at)
             })
         };
-        S::has_value(self.copy) && S::writes(self.copy).all(is_left)
+        S::has_value(self.versions) && S::writes(self.versions).all(is_left)
     }
 
     /// Whether the answer violates read-your-writes, because it was already known before its client's latest write
     /// began.
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
-        state.wrote.is_some_and(|began| self.known < begun::<S>(self.copy, began))
+        state.wrote.is_some_and(|began| self.known < begun::<S>(self.versions, began))
     }
 }
 
@@ -234,14 +234,14 @@ impl<S: StoreModel> SessionState<S> {
     /// not mark earlier versions as superseded.
     pub(super) fn learn(&mut self, answer: &ReadAnswer<'_, S>, known: &Self, went_back: bool) {
         let (upto, began) = (answer.history.len(), answer.start);
-        let had_value = S::has_value(answer.copy);
+        let had_value = S::has_value(answer.versions);
         let seen = |write, value| SeenVersion { write, upto, began, value, is_left: false };
         let shown: SmallVec<[SeenVersion<S::Write>; 1]> = if had_value {
-            S::values(answer.copy).map(|write| seen(write, SeenValue::There)).collect()
+            S::values(answer.versions).map(|write| seen(write, SeenValue::There)).collect()
         } else {
             let before = |write| self.seen.iter().find(|it| it.write == write).map(|it| it.value);
             let value = |write| before(write).unwrap_or(SeenValue::Never).emptied(began);
-            S::writes(answer.copy).map(|write| seen(write, value(write))).collect()
+            S::writes(answer.versions).map(|write| seen(write, value(write))).collect()
         };
         // An empty answer confirms a delete, but is not a newer version, so the versions that it covers are only marked
         // as gone. If the history has forgotten writes, they may have been newer, so the covered values are dropped.

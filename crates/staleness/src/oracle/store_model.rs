@@ -38,19 +38,19 @@ pub trait StoreModel: Clone + Debug {
     /// Returns the name under which a write was announced.
     fn announced(write: Self::Write) -> Self::Announced;
     /// Whether a version set has the write or a version after it, by the store's order.
-    fn has(copy: &Self::Copy, write: Self::Write) -> bool;
+    fn has(versions: &Self::Copy, write: Self::Write) -> bool;
     /// Returns the rule by which the store may replace a write.
     fn order(write: Self::Write) -> WriteOrder;
     /// Whether a client that reads a version set gets a value: the set is neither empty nor all tombstones.
-    fn has_value(copy: &Self::Copy) -> bool {
-        Self::values(copy).next().is_some()
+    fn has_value(versions: &Self::Copy) -> bool {
+        Self::values(versions).next().is_some()
     }
     /// Returns the number of versions in a version set.
-    fn branches(copy: &Self::Copy) -> u16;
+    fn branches(versions: &Self::Copy) -> u16;
     /// Lists the writes whose versions are in a version set.
-    fn writes(copy: &Self::Copy) -> impl Iterator<Item = Self::Write>;
+    fn writes(versions: &Self::Copy) -> impl Iterator<Item = Self::Write>;
     /// Lists the writes in a version set that have a value, which excludes deletes.
-    fn values(copy: &Self::Copy) -> impl Iterator<Item = Self::Write>;
+    fn values(versions: &Self::Copy) -> impl Iterator<Item = Self::Write>;
     /// Whether two version sets are equal.
     fn same_versions(a: &Self::Copy, b: &Self::Copy) -> bool;
     /// Whether a key is a counter or a set, whose states merge.
@@ -62,7 +62,7 @@ pub trait StoreModel: Clone + Debug {
         None
     }
     /// Lists the latest update of each origin that a state has. It has all earlier ones of these origins too.
-    fn updates(_copy: &Self::Copy) -> Vec<UpdateId> {
+    fn updates(_versions: &Self::Copy) -> Vec<UpdateId> {
         Vec::new()
     }
     /// Lists the N intended replicas of a key, each once.
@@ -83,13 +83,13 @@ pub enum WriteOrder {
 }
 
 /// Whether a version set contains the write's own version.
-pub(super) fn contains<S: StoreModel>(copy: &S::Copy, write: S::Write) -> bool {
-    S::writes(copy).any(|version| S::announced(version) == S::announced(write))
+pub(super) fn contains<S: StoreModel>(versions: &S::Copy, write: S::Write) -> bool {
+    S::writes(versions).any(|version| S::announced(version) == S::announced(write))
 }
 
 /// Whether a version set is empty.
-pub(super) fn is_empty<S: StoreModel>(copy: &S::Copy) -> bool {
-    S::branches(copy) == 0
+pub(super) fn is_empty<S: StoreModel>(versions: &S::Copy) -> bool {
+    S::branches(versions) == 0
 }
 
 /// Returns an operation's start time, adjusted for comparison with the time at which `answer` became known. For an

@@ -71,10 +71,10 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.front().map(|it| it.number)
     }
 
-    /// Whether a new write can be appended: the chain is empty, or the write follows the chain's newest write. `copy`
+    /// Whether a new write can be appended: the chain is empty, or the write follows the chain's newest write. `versions`
     /// contains only the new write's version.
-    pub(super) fn precedes(&self, copy: &S::Copy) -> bool {
-        self.writes.back().is_none_or(|it| S::has(copy, it.write))
+    pub(super) fn precedes(&self, versions: &S::Copy) -> bool {
+        self.writes.back().is_none_or(|it| S::has(versions, it.write))
     }
 
     /// Appends a write that the chain precedes.
@@ -82,9 +82,9 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.push_back(write);
     }
 
-    /// Records that from time `at` on, an empty replica counts as having every write of the chain that `copy` has.
-    pub(super) fn vanish(&mut self, copy: &S::Copy, at: u64) {
-        let follows = self.writes.partition_point(|it| S::has(copy, it.write));
+    /// Records that from time `at` on, an empty replica counts as having every write of the chain that `versions` has.
+    pub(super) fn vanish(&mut self, versions: &S::Copy, at: u64) {
+        let follows = self.writes.partition_point(|it| S::has(versions, it.write));
         let Some(last) = follows.checked_sub(1) else { return };
         let number = self.writes[last].number;
         if number <= self.vanished {
@@ -117,13 +117,13 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Updates the number of writes that one intended replica has. If the number has fallen and `merged` is true, the
     /// replica has merged away the writes that it now lacks.
-    pub(super) fn compare(&mut self, slot: usize, copy: &S::Copy, at: u64, merged: bool) {
+    pub(super) fn compare(&mut self, slot: usize, versions: &S::Copy, at: u64, merged: bool) {
         let before = self.had[slot] as usize;
-        let has = if is_empty::<S>(copy) {
+        let has = if is_empty::<S>(versions) {
             self.advance_to(at);
             self.writes.partition_point(|it| it.number <= self.vanished)
         } else {
-            self.prefix_len(copy, before)
+            self.prefix_len(versions, before)
         };
         if merged {
             self.writes.range_mut(has.min(before)..before).for_each(|it| it.dropped = true);
@@ -131,10 +131,10 @@ impl<S: StoreModel> WriteChain<S> {
         self.had[slot] = has as u32;
     }
 
-    /// Counts the writes that `copy` has, starting the search from `guess`.
-    fn prefix_len(&self, copy: &S::Copy, guess: usize) -> usize {
+    /// Counts the writes that `versions` has, starting the search from `guess`.
+    fn prefix_len(&self, versions: &S::Copy, guess: usize) -> usize {
         let (writes, len) = (&self.writes, self.writes.len());
-        let has = |index: usize| S::has(copy, writes[index].write);
+        let has = |index: usize| S::has(versions, writes[index].write);
         if guess < len && has(guess) {
             // The replica nearly always has all the remaining writes.
             if guess + 1 == len || has(len - 1) {

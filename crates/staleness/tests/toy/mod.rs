@@ -63,8 +63,8 @@ impl StoreModel for Toy {
         write
     }
 
-    fn has(copy: &Versions, write: u32) -> bool {
-        copy.0.values().any(|past| past.contains(&write))
+    fn has(versions: &Versions, write: u32) -> bool {
+        versions.0.values().any(|past| past.contains(&write))
     }
 
     fn order(write: u32) -> WriteOrder {
@@ -76,16 +76,16 @@ impl StoreModel for Toy {
         }
     }
 
-    fn values(copy: &Versions) -> impl Iterator<Item = u32> {
-        copy.0.keys().copied().filter(|write| !is_delete(*write))
+    fn values(versions: &Versions) -> impl Iterator<Item = u32> {
+        versions.0.keys().copied().filter(|write| !is_delete(*write))
     }
 
-    fn branches(copy: &Versions) -> u16 {
-        copy.0.len() as u16
+    fn branches(versions: &Versions) -> u16 {
+        versions.0.len() as u16
     }
 
-    fn writes(copy: &Versions) -> impl Iterator<Item = u32> {
-        copy.0.keys().copied()
+    fn writes(versions: &Versions) -> impl Iterator<Item = u32> {
+        versions.0.keys().copied()
     }
 
     fn same_versions(a: &Versions, b: &Versions) -> bool {
@@ -129,18 +129,18 @@ macro_rules! calls {
     ($call:expr, $at:expr, $to:expr) => {
         match $call {
             Call::Assigned(ring) => $to.assigned($at, ring.clone()),
-            Call::Holds { node, key, copy } => $to.holds($at, *node, key, copy),
+            Call::Holds { node, key, versions } => $to.holds($at, *node, key, versions),
             Call::Wiped(node) => $to.wiped($at, *node),
             Call::Invoked { request, client, key, sort, vanishes } => {
                 $to.invoked($at, *request, *client, key, *sort, *vanishes);
             }
             Call::Coordinated { request, write } => $to.coordinated($at, *request, *write),
-            Call::Hinted { node, key, copy } => $to.hinted($at, *node, key, copy),
+            Call::Hinted { node, key, versions } => $to.hinted($at, *node, key, versions),
             Call::Committed { request, acknowledgements, n } => {
                 $to.committed($at, *request, *acknowledgements, *n);
             }
-            Call::Wrote { request, write, copy, vanishes } => {
-                $to.wrote($at, *request, *write, copy, *vanishes);
+            Call::Wrote { request, write, versions, vanishes } => {
+                $to.wrote($at, *request, *write, versions, *vanishes);
             }
             Call::Read { request, answer } => $to.read($at, *request, answer),
             Call::Ended { request, undone } => $to.ended($at, *request, *undone),
@@ -155,13 +155,13 @@ macro_rules! calls {
 #[derive(Clone, Debug)]
 pub(crate) enum Call {
     Assigned(Ring),
-    Holds { node: u8, key: u8, copy: Versions },
+    Holds { node: u8, key: u8, versions: Versions },
     Wiped(u8),
     Invoked { request: u32, client: u8, key: u8, sort: OperationKind, vanishes: bool },
-    Hinted { node: u8, key: u8, copy: Versions },
+    Hinted { node: u8, key: u8, versions: Versions },
     Coordinated { request: u32, write: Option<u32> },
     Committed { request: u32, acknowledgements: u16, n: u16 },
-    Wrote { request: u32, write: u32, copy: Versions, vanishes: Option<u64> },
+    Wrote { request: u32, write: u32, versions: Versions, vanishes: Option<u64> },
     Read { request: u32, answer: Versions },
     Ended { request: u32, undone: bool },
     Hints { node: u8, held: u32, bytes: u64, oldest: Option<u64> },

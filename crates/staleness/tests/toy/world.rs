@@ -141,7 +141,7 @@ struct Operation {
 #[derive(Default)]
 struct World {
     last_write_wins: bool,
-    copies: BTreeMap<(u8, u8), Versions>,
+    stored: BTreeMap<(u8, u8), Versions>,
     operations: Vec<Operation>,
     /// The timestamp of each write, for the order of last writes.
     stamps: BTreeMap<u32, u8>,
@@ -185,16 +185,17 @@ impl World {
                 Some(Call::Ended { request: request as u32, undone })
             }
             Step::Sync { from, to, key } => {
-                let theirs = self.copy(from % NODES, key % KEYS);
+                let theirs = self.versions_at(from % NODES, key % KEYS);
                 Some(self.merge(to % NODES, key % KEYS, &theirs))
             }
             Step::Replace { from, to, key } => {
-                let theirs =
-                    from.map_or_else(Versions::default, |from| self.copy(from % NODES, key % KEYS));
+                let theirs = from.map_or_else(Versions::default, |from| {
+                    self.versions_at(from % NODES, key % KEYS)
+                });
                 Some(self.hold(to % NODES, key % KEYS, theirs))
             }
             Step::Wipe(node) => {
-                self.copies.retain(|(holder, _), _| *holder != node % NODES);
+                self.stored.retain(|(holder, _), _| *holder != node % NODES);
                 Some(Call::Wiped(node % NODES))
             }
             Step::Ring { from, n } => {
@@ -206,7 +207,7 @@ impl World {
                 let Operation { client_key: (_, key), write, .. } =
                     &self.operations[self.pick(operation)?];
                 let copy = if keeps { write.clone()? } else { Versions::default() };
-                Some(Call::Hinted { node: node % NODES, key: *key, copy })
+                Some(Call::Hinted { node: node % NODES, key: *key, versions: copy })
             }
             Step::Hints { node, held } => {
                 let (held, bytes) = (u32::from(held), u64::from(held) * 10);
@@ -233,17 +234,17 @@ impl World {
         live.get(usize::from(operation).checked_rem(live.len())?).copied()
     }
 
-    fn copy(&self, node: u8, key: u8) -> Versions {
-        self.copies.get(&(node, key)).cloned().unwrap_or_default()
+    fn versions_at(&self, node: u8, key: u8) -> Versions {
+        self.stored.get(&(node, key)).cloned().unwrap_or_default()
     }
 
     fn hold(&mut self, node: u8, key: u8, copy: Versions) -> Call {
-        self.copies.insert((node, key), copy.clone());
-        Call::Holds { node, key, copy }
+        self.stored.insert((node, key), copy.clone());
+        Call::Holds { node, key, versions: copy }
     }
 
     fn merge(&mut self, node: u8, key: u8, other: &Versions) -> Call {
-        let copy = self.join(&self.copy(node, key), other);
+        let copy = self.join(&self.versions_at(node, key), other);
         self.hold(node, key, copy)
     }
 
@@ -281,8 +282,9 @@ impl World {
             let deletes = if kind == Kind::Delete { DELETES } else { 0 };
             let write = self.stamps.len() as u32 + deletes;
             self.stamps.insert(write, stamp);
-            let past =
-                sees.map_or_else(Versions::default, |node| self.copy(node % NODES, key)).past();
+            let past = sees
+                .map_or_else(Versions::default, |node| self.versions_at(node % NODES, key))
+                .past();
             self.operations[operation].write = Some(Versions::of(write, past));
         }
     }
@@ -296,7 +298,7 @@ impl World {
         let call = if kind == Kind::Read {
             let asked = (0..NODES).filter(|node| nodes >> node & 1 == 1);
             let answer = asked.fold(Versions::default(), |answer, node| {
-                self.join(&answer, &self.copy(node, key))
+                self.join(&answer, &self.versions_at(node, key))
             });
             Call::Read { request, answer }
         } else {
@@ -307,7 +309,7 @@ impl World {
                 Kind::Delete => Some(at),
                 Kind::Expiring(after) => Some(at + u64::from(after)),
             };
-            Call::Wrote { request, write, copy, vanishes }
+            Call::Wrote { request, write, versions: copy, vanishes }
         };
         self.operations[index].over = true;
         Some(call)

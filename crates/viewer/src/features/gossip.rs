@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::copies::Sentence;
 use ringside_lab::gossip::{Belief, Beliefs, PhiTrace};
+use ringside_lab::ring::Sentence;
 use ringside_lab::words::list;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::answers::Holdings;
-use ringside_lab::copies::Sentence;
 use ringside_lab::frame::OperationFrame;
+use ringside_lab::ring::Sentence;
 use ringside_lab::sequence::Sequence;
 use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
@@ -120,7 +120,7 @@ impl Feature for Messages {
             session.mark_values(snapshot, &values(&sequence));
         }
         // If the ring's caption is about an operation, it is the better explanation, so it is kept.
-        if snapshot.copies.answer.is_none() {
+        if snapshot.ring.answer.is_none() {
             snapshot.lens_sentence = Some(caption(operation.as_ref()));
         }
         if operation.is_none() && key.is_some() {

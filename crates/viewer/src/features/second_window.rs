@@ -146,7 +146,7 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     if let Some(slide) = &session.slide {
         return slide.clone();
     }
-    let sentence = snapshot.leading_sentence.as_ref().unwrap_or(&snapshot.copies.sentence);
+    let sentence = snapshot.leading_sentence.as_ref().unwrap_or(&snapshot.ring.sentence);
     Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
         Some(step) => step.step.caption.clone(),
         None => format!("{} {}", sentence.point, sentence.detail),

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_lab::copies::{CopiesFrame, Narration, Sentence};
 use ringside_lab::frame::Frame;
 use ringside_lab::instruments::Measured;
+use ringside_lab::ring::{Narration, RingFrame, Sentence};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Answered, Companion, Difference, Knob, Twins as Pair, Unpaired};
 use ringside_lab::{Duration, Instant, NodeId, Quorum};
@@ -68,7 +68,7 @@ pub struct Side {
     /// The measurements of the operations that both runs have answered.
     pub answered: Answered,
     /// The replicas of the selected key, with the selected operation.
-    pub copies: CopiesFrame,
+    pub ring: RingFrame,
     /// The members in clockwise order, each with the index of its partition side, or else of its data centre.
     pub places: Vec<(NodeId, usize)>,
     /// Whether the run's network is partitioned.
@@ -207,7 +207,7 @@ impl Twins {
             let lab = timeline.lab();
             let frame = lab.frame(&session.selection.focus());
             Side {
-                copies: lab.copies(&frame, Narration::WithoutRepairs),
+                ring: lab.ring_frame(&frame, Narration::WithoutRepairs),
                 places: grouped_places(lab, &frame),
                 is_partitioned: !lab.sides().is_empty(),
                 frame,
@@ -237,7 +237,7 @@ impl Twins {
         session.complete_seek();
         let Some(Comparison { other: Ok(companion), .. }) = &mut self.comparison else { return };
         while !companion.follow(&session.run.timeline) {}
-        let mut pair = Pair::of(session.run.timeline.copy_ahead(), companion.copy_ahead());
+        let mut pair = Pair::of(session.run.timeline.snapshot(), companion.snapshot());
         let until = session.lab().now() + SEARCHED;
         let stop = session.lab().written() + MOST_SEARCHED_ENTRIES;
         // Both runs advance in short steps, so that neither gets far ahead of the other.
@@ -351,7 +351,7 @@ fn caption(frame: &TwinsFrame) -> Sentence {
     };
     let setting = knob.title();
     let same = text!("Both runs get the same requests and the same delays.");
-    let answers = frame.sides.iter().flatten().filter_map(|side| side.copies.answer.as_ref());
+    let answers = frame.sides.iter().flatten().filter_map(|side| side.ring.answer.as_ref());
     let answers: Vec<_> =
         answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();
     match answers[..] {

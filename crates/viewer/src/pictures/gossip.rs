@@ -21,7 +21,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
     let is_partitioned = !snapshot.sides.is_empty();
     let plan = Plan {
         places: &snapshot.places,
-        copies: if members.len() > MANY_NODES { &[] } else { &members },
+        holders: if members.len() > MANY_NODES { &[] } else { &members },
         is_partitioned,
         drawn_line: snapshot.drawn_line,
     };

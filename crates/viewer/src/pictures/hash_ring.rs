@@ -10,7 +10,7 @@ use ringside_lab::{NodeId, Person};
 use ringside_language::{count, text};
 
 use super::Point;
-use super::ring::{COPY, Plan, RING, pair};
+use super::ring::{HOLDER_RADIUS, Plan, RING, pair};
 use super::scene::{Align, InnerRing, Letters, Paint, Rect, Scene, Size, Text};
 use crate::features::hash_ring::{HashRingFrame, Range};
 use crate::{Snapshot, format};
@@ -144,7 +144,7 @@ fn inner_ring(
 ) -> InnerRing {
     let plan = Plan {
         places: &snapshot.places,
-        copies: large,
+        holders: large,
         is_partitioned: !snapshot.sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     };
@@ -157,7 +157,7 @@ fn inner_ring(
         snapshot.places.iter().map(|(node, _)| at_token(*node)).collect();
     let have_room = |places: &Vec<Point>| {
         let is_apart = |(index, one): (usize, &Point)| {
-            places[..index].iter().all(|other| one.distance(*other) > 1.7 * COPY)
+            places[..index].iter().all(|other| one.distance(*other) > 1.7 * HOLDER_RADIUS)
         };
         !plan.is_partitioned && places.iter().enumerate().all(is_apart)
     };

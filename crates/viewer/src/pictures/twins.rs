@@ -1,7 +1,7 @@
 //! The picture of Twins: the ring of each run with the selected operation, and its count of stale reads.
 
 use ringside_lab::NodeId;
-use ringside_lab::copies::{Answer, CopyFrame};
+use ringside_lab::ring::{Answer, HolderFrame};
 use ringside_language::text;
 
 use super::Point;
@@ -53,11 +53,11 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
 }
 
 fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, reach: f64) {
-    let copies = &side.copies.copies;
-    let holders: Vec<NodeId> = copies.iter().map(|copy| copy.node).collect();
+    let holder_frames = &side.ring.holders;
+    let holders: Vec<NodeId> = holder_frames.iter().map(|holder| holder.node).collect();
     let plan = Plan {
         places: &side.places,
-        copies: &holders,
+        holders: &holders,
         is_partitioned: side.is_partitioned,
         drawn_line: None,
     };
@@ -70,14 +70,14 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         ring.scale = ring.scale.min(largest_scale);
     }
     ring.draw_track(scene, side.is_partitioned);
-    let answer = side.copies.answer.as_ref();
+    let answer = side.ring.answer.as_ref();
     let seat = answer
         .and_then(|answer| answer.coordinator)
         .map_or(0, |node| ring.arrangement.seat_of(node));
     let seat = ring.arrangement.seats[seat];
     let client = ring.place(seat.centre);
-    for copy in copies.iter().filter(|copy| copy.is_read && answer.is_some()) {
-        if let Some(replica) = ring.node(copy.node) {
+    for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
+        if let Some(replica) = ring.node(holder.node) {
             scene.line(Paint::Line, client, replica);
         }
     }
@@ -85,23 +85,30 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         let at = ring.place(spot.centre);
         let radius = spot.radius * ring.scale;
         let node = &side.frame.nodes[spot.node.index()];
-        let copy = copies.iter().find(|copy| copy.node == spot.node).filter(|_| spot.is_large);
-        let paint = match copy {
+        let holder =
+            holder_frames.iter().find(|holder| holder.node == spot.node).filter(|_| spot.is_large);
+        let paint = match holder {
             _ if !node.up || node.paused => Paint::Absent,
             Some(_) => Paint::Card,
             None => Paint::Plain,
         };
         scene.disc(paint, at, radius);
-        if let Some(copy) = copy {
-            draw_replica(scene, copy, marks, at, radius);
+        if let Some(holder) = holder {
+            draw_replica(scene, holder, marks, at, radius);
         }
     }
     draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(MIN_CLIENT_RADIUS));
 }
 
-fn draw_replica(scene: &mut Scene, copy: &CopyFrame, marks: &ValueMarks, at: Point, radius: f64) {
+fn draw_replica(
+    scene: &mut Scene,
+    holder: &HolderFrame,
+    marks: &ValueMarks,
+    at: Point,
+    radius: f64,
+) {
     let values: Vec<Option<&str>> =
-        copy.versions.iter().map(|version| version.value.as_deref()).collect();
+        holder.versions.iter().map(|version| version.value.as_deref()).collect();
     scene.values(marks, &values, at, 0.85 * radius);
     let outer = 1.22 * radius;
     let half = |sweep: u8| {
@@ -111,13 +118,13 @@ fn draw_replica(scene: &mut Scene, copy: &CopyFrame, marks: &ValueMarks, at: Poi
             2.0 * outer
         )
     };
-    if copy.is_written {
+    if holder.is_written {
         scene.path(Paint::Written, half(0));
     }
-    if copy.is_read {
+    if holder.is_read {
         scene.path(Paint::Read, half(1));
     }
-    scene.describe(&text!("{node} has {value}.", node = copy.node, value = names(&values)));
+    scene.describe(&text!("{node} has {value}.", node = holder.node, value = names(&values)));
 }
 
 fn draw_answer(

@@ -250,7 +250,7 @@ impl Session {
         let Pacing { follower, preview, .. } = &mut self.pacing;
         let mut search = match preview.take() {
             Some(search) => search,
-            None => Box::new(follower.preview(self.run.timeline.copy_ahead())),
+            None => Box::new(follower.preview(self.run.timeline.snapshot())),
         };
         let is_done = deadline.repeat(&mut || search.advance(1));
         if is_done {

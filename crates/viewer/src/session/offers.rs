@@ -1,7 +1,7 @@
 //! The actions that the caption offers, which depend on the state of the run or on the tour.
 
-use ringside_lab::copies::{Answer, CopiesFrame, Topic};
 use ringside_lab::frame::Frame;
+use ringside_lab::ring::{Answer, RingFrame, Topic};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, Operation, Person};
 
@@ -23,7 +23,7 @@ const MERGED: &str = "+";
 
 impl Session {
     /// Lists the actions that the caption offers now, the likeliest first.
-    pub(super) fn offers(&self, frame: &Frame, copies: &CopiesFrame) -> Vec<Offer> {
+    pub(super) fn offers(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
         if !self.may_offer() {
             return Vec::new();
         }
@@ -39,7 +39,7 @@ impl Session {
             _ => return Vec::new(),
         }
         if let Some(stage) = self.opening_stage() {
-            let is_stale = copies.answer.as_ref().is_some_and(|answer| answer.is_warning);
+            let is_stale = ring.answer.as_ref().is_some_and(|answer| answer.is_warning);
             let r = frame.quorum.r();
             let is_offered = stage == OpeningStage::Answered && is_stale;
             return Vec::from_iter(is_offered.then_some(Offer::ChangeR(r, r + 1)));
@@ -47,11 +47,11 @@ impl Session {
         if frame.promise.is_sloppy && self.lab().is_fault_unnoticed() && !self.skips_idle_time() {
             return vec![Offer::SkipToSuspicion];
         }
-        match copies.topic {
+        match ring.topic {
             // The selection would move to another key before the user could click.
             _ if self.follows() && self.lab().acts_by_itself() => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
-            _ if self.is_at_rest(frame) => self.offers_at_rest(frame, copies),
+            _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
             _ => Vec::new(),
         }
     }
@@ -95,8 +95,8 @@ impl Session {
             .is_none()
     }
 
-    fn offers_at_rest(&self, frame: &Frame, copies: &CopiesFrame) -> Vec<Offer> {
-        let own = copies.answer.as_ref().filter(|answer| answer.person.is_some());
+    fn offers_at_rest(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
+        let own = ring.answer.as_ref().filter(|answer| answer.person.is_some());
         let is_read =
             frame.operation.as_ref().is_some_and(|operation| operation.operation == Operation::Get);
         if own.is_some_and(has_siblings) {
@@ -105,14 +105,14 @@ impl Session {
         if !self.lab().sides().is_empty() {
             return match own.and_then(|answer| answer.person) {
                 Some(Person::FIRST) if !is_read => vec![Offer::WriteAcross],
-                None if copies.stale.is_empty() => vec![Offer::Write],
+                None if ring.stale.is_empty() => vec![Offer::Write],
                 _ => vec![Offer::Heal],
             };
         }
-        if let Some(down) = copies.stale.iter().find(|node| !frame.nodes[node.index()].up) {
+        if let Some(down) = ring.stale.iter().find(|node| !frame.nodes[node.index()].up) {
             return vec![Offer::Restart(*down)];
         }
-        if copies.has_conflict {
+        if ring.has_conflict {
             let n = frame.quorum.n();
             let r = frame.quorum.r();
             return match own.filter(|_| is_read) {
@@ -121,7 +121,7 @@ impl Session {
                 None => vec![Offer::Read],
             };
         }
-        match copies.stale.first() {
+        match ring.stale.first() {
             Some(stale) => vec![Offer::ReadFrom(*stale), Offer::CompareTrees],
             None => Vec::new(),
         }
@@ -199,7 +199,7 @@ impl Session {
     }
 
     fn compare_trees(&mut self) {
-        if let Topic::Repair(repair) = self.snapshot().copies.topic
+        if let Topic::Repair(repair) = self.snapshot().ring.topic
             && repair.kind.is_anti_entropy()
         {
             self.follow_exchange(repair.task);

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use ringside_lab::copies::{CopiesFrame, Narration, ShownMessage, Topic};
 use ringside_lab::frame::Frame;
+use ringside_lab::ring::{Narration, RingFrame, ShownMessage, Topic};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{InFlight, Instant, Lab, Refusal, RequestId};
 use ringside_language::text;
@@ -54,7 +54,7 @@ impl Session {
     pub(crate) fn mark_values(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
         let Some(key) = &snapshot.frame.key else { return };
         if !self.shown.marks.has_all(&key.key, values) {
-            let mut all = shown_values(&snapshot.frame, &snapshot.copies);
+            let mut all = shown_values(&snapshot.frame, &snapshot.ring);
             all.extend(values);
             Rc::make_mut(&mut self.shown.marks).assign(&key.key, &all);
             snapshot.marks = self.shown.marks.clone();
@@ -84,8 +84,8 @@ impl Session {
         self.offered_by_view = None;
         let frame = self.selected_frame();
         let opening = self.opening_stage();
-        let copies = self.copies(&frame);
-        self.note_shown(&frame, &copies);
+        let ring = self.ring_frame(&frame);
+        self.note_shown(&frame, &ring);
         let position = self.timeline_position();
         let lab = self.lab();
         let reader = match self.selection.shown_key() {
@@ -96,8 +96,8 @@ impl Session {
         };
         let sides = lab.sides();
         Snapshot {
-            offers: self.offers(&frame, &copies),
-            copies: Rc::new(copies),
+            offers: self.offers(&frame, &ring),
+            ring: Rc::new(ring),
             marks: self.shown.marks.clone(),
             has_several_keys: lab.holds_several_keys(),
             overdue_keys: lab.overdue_keys(),
@@ -141,19 +141,19 @@ impl Session {
     }
 
     /// Builds the frame of the Ring view: the holders of the selected key, and the caption.
-    fn copies(&self, frame: &Frame) -> CopiesFrame {
+    fn ring_frame(&self, frame: &Frame) -> RingFrame {
         let is_scripted = self.opening_stage().is_some();
         let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
-        let mut copies = self.lab().copies(frame, narration);
-        if copies.topic == Topic::UnnoticedFault && self.skips_idle_time() {
+        let mut ring = self.lab().ring_frame(frame, narration);
+        if ring.topic == Topic::UnnoticedFault && self.skips_idle_time() {
             let skips = if frame.cuts.is_empty() {
                 text!("Time skips ahead until the other nodes suspect the failed node.")
             } else {
                 text!("Time skips ahead until the nodes suspect each other.")
             };
-            skips.clone_into(&mut copies.sentence.detail);
+            skips.clone_into(&mut ring.sentence.detail);
         }
-        copies
+        ring
     }
 
     pub(crate) fn view(&self, snapshot: Rc<Snapshot>) -> View {
@@ -184,9 +184,9 @@ impl Session {
         }
     }
 
-    fn note_shown(&mut self, frame: &Frame, copies: &CopiesFrame) {
+    fn note_shown(&mut self, frame: &Frame, ring: &RingFrame) {
         if let Some(key) = &frame.key {
-            let values = shown_values(frame, copies);
+            let values = shown_values(frame, ring);
             if !self.shown.marks.has_all(&key.key, &values) {
                 Rc::make_mut(&mut self.shown.marks).assign(&key.key, &values);
             }
@@ -260,10 +260,10 @@ impl Session {
 }
 
 /// Lists the values of the selected key that the ring shows.
-fn shown_values<'view>(frame: &'view Frame, copies: &'view CopiesFrame) -> Vec<&'view str> {
-    let held = copies.copies.iter().flat_map(|copy| &copy.versions);
+fn shown_values<'view>(frame: &'view Frame, ring: &'view RingFrame) -> Vec<&'view str> {
+    let held = ring.holders.iter().flat_map(|holder| &holder.versions);
     let mut values: Vec<&str> = held.filter_map(|version| version.value.as_deref()).collect();
-    if let Some(answer) = &copies.answer {
+    if let Some(answer) = &ring.answer {
         let answered = answer.values.iter().flatten().chain(&answer.missed).chain([&answer.parent]);
         values.extend(answered.filter_map(Option::as_deref));
         values.extend(frame.operation.as_ref().and_then(|operation| operation.value.as_deref()));

@@ -1,6 +1,6 @@
 //! The live demo: each test is one part of it, as a teacher clicks it after Reset, for three seeds.
 
-use ringside_lab::copies::{Topic, Votes};
+use ringside_lab::ring::{Topic, Votes};
 use ringside_lab::{Command, Contents, Endpoint, NodeId, Person};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lens::Lens;
@@ -70,7 +70,7 @@ fn click(tab: &mut Tab, message: impl Into<Message>) -> Seen {
             _ => seen.captions.push((caption, LOOK_MS)),
         }
         let view = tab.view();
-        seen.votes.extend(view.snapshot.copies.answer.as_ref().and_then(|answer| answer.votes));
+        seen.votes.extend(view.snapshot.ring.answer.as_ref().and_then(|answer| answer.votes));
         for message in tab.viewer.moving_messages() {
             seen.payloads.extend(message.contents.map(|contents| (contents, message.flight.to)));
         }
@@ -159,7 +159,7 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     take(tab, Offer::ChangeR(1, 3));
     take(tab, Offer::Read)
         .assert_read(&["The read gets siblings", &format!("Each writer replaced {parent}")]);
-    let answer = tab.view().snapshot.copies.answer.clone().expect("an answer");
+    let answer = tab.view().snapshot.ring.answer.clone().expect("an answer");
     let mut siblings: Vec<String> = answer.values.into_iter().flatten().flatten().collect();
     let merged = siblings.join("+");
     siblings.sort_by_key(|value| *value != anns);
@@ -288,9 +288,7 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
 fn a_new_node_takes_over_some_of_forty_keys_and_a_link_repeats_that() {
     for mut tab in after_reset() {
         let seen = click(&mut tab, Message::AddNode);
-        let Topic::Join(join) = tab.view().snapshot.copies.topic else {
-            panic!("{}", tab.caption())
-        };
+        let Topic::Join(join) = tab.view().snapshot.ring.topic else { panic!("{}", tab.caption()) };
         let point = format!("F takes over {} of 40 keys.", join.taken);
         assert!(
             seen.captions.iter().all(|(caption, _)| caption.starts_with(&point)),

@@ -29,7 +29,7 @@ fn a_greater_r_cures_the_stale_read() {
     let mut tab = at_first_answer();
     tab.send(Shortcut::Stride { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
-    tab.wait_until(|view| view.snapshot.copies.sentence.point == "The read gets green.");
+    tab.wait_until(|view| view.snapshot.ring.sentence.point == "The read gets green.");
     assert_eq!(tab.view().snapshot.reads, (0, 1));
 }
 

@@ -149,7 +149,7 @@ fn messages_shows_a_stale_read_with_the_write_that_it_missed() {
     let mut tab = Tab::first_visit();
     tab.look(Lens::Messages);
     tab.wait_until(|view| {
-        view.snapshot.copies.answer.as_ref().is_some_and(|answer| answer.is_warning)
+        view.snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning)
     });
     let scene = tab.scene();
     assert_eq!(words(&scene)[..5], ["writer", "A", "C", "E", "reader"], "B and D take no part");

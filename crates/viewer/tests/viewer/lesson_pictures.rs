@@ -34,7 +34,7 @@ fn shown_values(view: &View) -> Option<Vec<String>> {
         return Some(sorted(current.filter_map(|version| version.value.clone())));
     }
     let operation = view.snapshot.frame.operation.as_ref()?;
-    let values = view.snapshot.copies.answer.as_ref()?.values.clone()?;
+    let values = view.snapshot.ring.answer.as_ref()?.values.clone()?;
     (operation.operation == ringside_lab::Operation::Get)
         .then(|| sorted(values.into_iter().flatten()))
 }

@@ -22,7 +22,7 @@ fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
         assert_eq!(tab.operation().coordinator, Some(E));
     }
     assert_eq!(tab.values_at(C).len(), 1);
-    assert_eq!(tab.view().snapshot.copies.stale, [C]);
+    assert_eq!(tab.view().snapshot.ring.stale, [C]);
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn a_read_on_the_other_side_is_stale_with_r_and_w_1() {
     assert!(tab.write_at(A, "two").ok);
     assert_says(tab.read_at(C).words, "ok: 1 of 3 replicas answered");
     assert!(
-        tab.view().snapshot.copies.answer.as_ref().is_some_and(|answer| !answer.missed.is_empty())
+        tab.view().snapshot.ring.answer.as_ref().is_some_and(|answer| !answer.missed.is_empty())
     );
     assert_says(tab.log(), "the value is one");
     assert_says(tab.log(), "stale by 1 write");

@@ -60,7 +60,7 @@ fn a_request_starts_time_only_at_the_automatic_pace() {
 fn another_key_has_its_own_replicas() {
     let mut tab = Tab::quiet();
     let replicas = |tab: &Tab| -> Vec<NodeId> {
-        tab.view().snapshot.copies.copies.iter().map(|copy| copy.node).collect()
+        tab.view().snapshot.ring.holders.iter().map(|holder| holder.node).collect()
     };
     assert_eq!(replicas(&tab), [A, C, E]);
     tab.type_key("basket");

@@ -129,10 +129,10 @@ fn only_a_change_of_the_quorum_lets_the_opening_go_on() {
 fn an_answer_ends_with_a_change_of_the_cluster_or_a_measurement() {
     for message in [Message::from(Command::Crash(D)), TimeMessage::Measure.into()] {
         let mut tab = at_first_answer();
-        assert!(tab.view().snapshot.copies.answer.is_some());
+        assert!(tab.view().snapshot.ring.answer.is_some());
         tab.send(message);
         tab.wait_ms(500);
-        assert_eq!(tab.view().snapshot.copies.answer, None);
+        assert_eq!(tab.view().snapshot.ring.answer, None);
     }
 }
 

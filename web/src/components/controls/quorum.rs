@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::copies::CopiesFrame;
 use ringside_lab::promises::{CentresPromise, Promise, Strength};
+use ringside_lab::ring::RingFrame;
 use ringside_lab::{Command, Level, Levels, Quorum};
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
@@ -27,7 +27,7 @@ pub(crate) struct Props {
     /// The read guarantee across data centres, or `None` if the cluster has no data centres.
     pub(crate) centres: Option<CentresPromise>,
     /// The replicas and fallbacks of the selected key.
-    pub(crate) copies: Rc<CopiesFrame>,
+    pub(crate) ring: Rc<RingFrame>,
     /// The number of nodes, which N cannot exceed.
     pub(crate) nodes: usize,
     /// The result of model checking the guarantee.
@@ -63,7 +63,7 @@ pub(crate) fn QuorumPanel(props: &Props) -> Html {
             if centres.is_some() {
                 { level_choices(&runtime, props.levels) }
             }
-            { seats(&props.copies) }
+            { seats(&props.ring) }
             { promised(&runtime, promise, *centres, props.children.clone()) }
         </section>
     }

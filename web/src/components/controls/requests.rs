@@ -1,8 +1,8 @@
 //! The card with Write, Read and the answer.
 
 use ringside_lab::Person;
-use ringside_lab::copies::Answer;
 use ringside_lab::crdt::DataType;
+use ringside_lab::ring::Answer;
 use ringside_lab::story::opening::VALUES;
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
@@ -64,7 +64,7 @@ pub(crate) fn requests(runtime: &Runtime, view: &View) -> Html {
                     { across(runtime, form) }
                 }
                 <div class="answer">
-                    if let Some(answer) = &view.snapshot.copies.answer {
+                    if let Some(answer) = &view.snapshot.ring.answer {
                         { answered(runtime, answer) }
                     } else if !is_partitioned {
                         <strong>{ text!("Try it yourself.") }</strong>

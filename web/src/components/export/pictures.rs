@@ -105,7 +105,7 @@ struct Subject {
 fn shown(lens: Lens) -> Vec<Subject> {
     let document = gloo::utils::document();
     let find = |selector: &str| document.query_selector(selector).ok().flatten();
-    let room = find(&format!("#{LENS_BODY} .copies-box")).filter(|_| lens == Lens::Ring);
+    let room = find(&format!("#{LENS_BODY} .ring-box")).filter(|_| lens == Lens::Ring);
     let whole = room.or_else(|| find(&format!("#{LENS_BODY}")));
     let whole = whole.map(|element| Subject {
         name: lens.name().to_owned(),

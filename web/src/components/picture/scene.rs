@@ -73,8 +73,8 @@ fn messages(ring: &InnerRing, unit_px: f64, playing: bool) -> Html {
         ring.scale * unit_px
     );
     html! {
-        <div class="copies scene-messages" {style}>
-            <div class="copies-box"><Messages ring={ring.arrangement.clone()} {playing} /></div>
+        <div class="ring scene-messages" {style}>
+            <div class="ring-box"><Messages ring={ring.arrangement.clone()} {playing} /></div>
         </div>
     }
 }

@@ -1,7 +1,7 @@
 //! A person on the ring: her name, the votes that her request has, and then her answer.
 
 use ringside_lab::Person;
-use ringside_lab::copies::{Answer, Votes};
+use ringside_lab::ring::{Answer, Votes};
 use ringside_lab::words::shortened;
 use ringside_language::text;
 use ringside_viewer::format;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::copies::{CopiesFrame, CopyFrame};
+use ringside_lab::ring::{HolderFrame, RingFrame};
 use ringside_lab::words::shortened;
 use ringside_lab::{Endpoint, NodeId, Person};
 use ringside_language::text;
@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::client::client;
 use super::node_look::NodeLook;
 use crate::components::widgets::{Picture, mark_of};
-use ringside_viewer::pictures::ring::{Arrangement, COPY, HEIGHT, Spot, WIDTH, pair};
+use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, HOLDER_RADIUS, Spot, WIDTH, pair};
 
 /// The maximum number of characters of a value that fit inside a node's disc.
 const LETTERS_MAX: usize = 7;
@@ -26,9 +26,9 @@ const NAMED_MAX: usize = 30;
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     /// The positions of the nodes and the clients.
-    pub(super) ring: Rc<Arrangement>,
+    pub(super) arrangement: Rc<Arrangement>,
     /// The selected key's replicas and fallbacks, and the answer that the client shows.
-    pub(super) copies: Rc<CopiesFrame>,
+    pub(super) ring: Rc<RingFrame>,
     pub(super) nodes: Vec<NodeLook>,
     /// A description of the partition for screen readers, or `None` if the network is not partitioned.
     pub(super) cut: Option<String>,
@@ -49,38 +49,39 @@ pub(super) fn view_box() -> String {
 /// The ring with its nodes, and the client.
 #[component]
 pub(super) fn Drawing(props: &Props) -> Html {
-    let Props { ring, copies, nodes, cut, links, link_words, key_name, .. } = props;
-    let asked = copies.answer.as_ref().and_then(|answer| answer.coordinator);
+    let Props { arrangement, ring, nodes, cut, links, link_words, key_name, .. } = props;
+    let asked = ring.answer.as_ref().and_then(|answer| answer.coordinator);
     let way = |(from, to): &(NodeId, NodeId)| {
-        Some(ring.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
+        Some(arrangement.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
     };
     // A node that is drawn away from its position on the ring gets a line to that position.
-    let inside = ring.spots.iter().filter(|it| it.anchor != it.centre);
+    let inside = arrangement.spots.iter().filter(|it| it.anchor != it.centre);
     let tethers: Vec<String> =
         inside.map(|it| format!("M{}L{}", pair(it.anchor), pair(it.centre))).collect();
-    let node =
-        |look: &NodeLook| Some(node(props, ring.spot(look.id)?, look, asked == Some(look.id)));
+    let node = |look: &NodeLook| {
+        Some(node(props, arrangement.spot(look.id)?, look, asked == Some(look.id)))
+    };
     let link_line = |(words, line): (&String, u8)| {
         label("soft", -320.0, 246.0 - 22.0 * f64::from(line), shortened(words, 28))
     };
     let name = text!(
         "A ring of {nodes} nodes. {cut}",
-        nodes = ring.spots.len(),
+        nodes = arrangement.spots.len(),
         cut = cut.iter().chain(link_words).map(String::as_str).collect::<Vec<_>>().join(" ")
     );
     html! {
-        <svg class={classes!("copies-drawing", copies.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
+        <svg class={classes!("ring-drawing", ring.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
             role="img" aria-label={name}>
-            { path("wire", ring.track.clone() + &tethers.concat()) }
+            { path("wire", arrangement.track.clone() + &tethers.concat()) }
             if cut.is_some() {
-                { path("severed", ring.gaps.clone()) }
+                { path("severed", arrangement.gaps.clone()) }
             }
             { path("severed is-link", links.iter().filter_map(way).collect()) }
-            if let Some(spot) = asked.and_then(|it| ring.spot(it)) {
-                { path("wire is-used", format!("M{}L{}", pair(ring.seats[ring.seat_of(spot.node)].centre), pair(spot.centre))) }
+            if let Some(spot) = asked.and_then(|it| arrangement.spot(it)) {
+                { path("wire is-used", format!("M{}L{}", pair(arrangement.seats[arrangement.seat_of(spot.node)].centre), pair(spot.centre))) }
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
-            <g>{ for (0..ring.seats.len()).map(|seat| client(ring, seat, copies.answer.as_ref(), props.person)) }</g>
+            <g>{ for (0..arrangement.seats.len()).map(|seat| client(arrangement, seat, ring.answer.as_ref(), props.person)) }</g>
             <g class="is-right">{ for link_words.iter().zip(0..).map(link_line) }</g>
             if let Some(key) = key_name {
                 <g class="is-right key-name">
@@ -100,32 +101,32 @@ pub(super) fn label(class: &'static str, x: f64, y: f64, words: String) -> Html 
 }
 
 fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
-    let copy = props.copies.copies.iter().find(|it| it.node == look.id).filter(|_| spot.is_large);
+    let holder = props.ring.holders.iter().find(|it| it.node == look.id).filter(|_| spot.is_large);
     let class = classes!(
         "spot",
         look.is_silent.then_some("is-silent"),
         look.is_marked.then_some("is-marked"),
         is_asked.then_some("is-asked"),
-        copy.and_then(|it| it.stands_in_for).map(|_| "is-stand-in"),
+        holder.and_then(|it| it.stands_in_for).map(|_| "is-stand-in"),
     );
     html! {
         <g key={look.id.0} {class} transform={format!("translate({})", pair(spot.centre))}>
-            if let Some(copy) = copy {
-                <g transform={format!("scale({:.2})", spot.radius / COPY)}>
-                    if copy.is_written {
+            if let Some(holder) = holder {
+                <g transform={format!("scale({:.2})", spot.radius / HOLDER_RADIUS)}>
+                    if holder.is_written {
                         { path("half", "M0-53A53 53 0 0 0 0 53".to_owned()) }
                     }
-                    if copy.is_read {
+                    if holder.is_read {
                         <path class="half is-read" pathLength="18.02" d="M0-53A53 53 0 0 1 0 53" />
                     }
-                    <circle class="disc is-large" r={COPY.to_string()} />
-                    { held(copy) }
+                    <circle class="disc is-large" r={HOLDER_RADIUS.to_string()} />
+                    { held(holder) }
                 </g>
             } else {
                 <circle class="disc" r={format!("{:.1}", spot.radius)} />
             }
-            if copy.is_some() || props.nodes.len() <= NAMED_MAX {
-                { beside(spot, &notes(props, look, copy, is_asked)) }
+            if holder.is_some() || props.nodes.len() <= NAMED_MAX {
+                { beside(spot, &notes(props, look, holder, is_asked)) }
             }
         </g>
     }
@@ -133,13 +134,13 @@ fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
 
 /// Renders the values that a replica or fallback holds. A long value shows only its mark here, and its text goes below
 /// the node's name.
-fn held(copy: &CopyFrame) -> Html {
-    match long_value(copy) {
+fn held(holder: &HolderFrame) -> Html {
+    match long_value(holder) {
         Some(value) => {
             html! { <g><g key={value} class="held">{ mark(Some(value), 0.0, 0.0, 36.0) }</g></g> }
         }
         None => values(
-            &copy.versions.iter().map(|it| it.value.clone()).collect::<Vec<_>>(),
+            &holder.versions.iter().map(|it| it.value.clone()).collect::<Vec<_>>(),
             -10.0,
             LETTERS_MAX,
         ),
@@ -147,22 +148,27 @@ fn held(copy: &CopyFrame) -> Html {
 }
 
 /// Returns the node's value if it has exactly one, and that value is too long for the disc.
-fn long_value(copy: &CopyFrame) -> Option<&str> {
-    let [only] = copy.versions.as_slice() else { return None };
+fn long_value(holder: &HolderFrame) -> Option<&str> {
+    let [only] = holder.versions.as_slice() else { return None };
     only.value.as_deref().filter(|it| it.chars().count() > LETTERS_MAX)
 }
 
 /// Lists the notes to show below a node's name.
-fn notes(props: &Props, look: &NodeLook, copy: Option<&CopyFrame>, is_asked: bool) -> Vec<String> {
+fn notes(
+    props: &Props,
+    look: &NodeLook,
+    holder: Option<&HolderFrame>,
+    is_asked: bool,
+) -> Vec<String> {
     let mut notes = Vec::from_iter(look.word.clone());
-    let Some(copy) = copy else {
+    let Some(holder) = holder else {
         notes.extend(is_asked.then(|| text!("forwards it").to_owned()));
         return notes;
     };
-    notes.extend(long_value(copy).map(|it| shortened(&format::client_text(it), 14)));
-    if props.copies.copies.len() <= WORDED_MAX && !props.copies.is_forecast {
-        notes.extend(copy.is_written.then(|| text!("written").to_owned()));
-        notes.extend(copy.is_read.then(|| text!("read" in "a copy").to_owned()));
+    notes.extend(long_value(holder).map(|it| shortened(&format::client_text(it), 14)));
+    if props.ring.holders.len() <= WORDED_MAX && !props.ring.is_forecast {
+        notes.extend(holder.is_written.then(|| text!("written").to_owned()));
+        notes.extend(holder.is_read.then(|| text!("read" in "a copy").to_owned()));
     }
     notes
 }

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use ringside_lab::copies::ShownMessage;
+use ringside_lab::ring::ShownMessage;
 use ringside_lab::{Command, Contents};
 use ringside_language::{count, text};
 use ringside_viewer::{SelectionMessage, Viewer, format};
@@ -38,7 +38,7 @@ pub(crate) fn Messages(Props { ring, playing }: &Props) -> Html {
     let wires = placed().filter(|(it, _)| it.contents.is_some()).map(|(_, way)| way.path());
     html! {
         <>
-            <svg class="copies-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires.collect()) }</svg>
+            <svg class="ring-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires.collect()) }</svg>
             <div>{ for placed().map(|(it, way)| message(&runtime, it, over(way.at(it.part), 13.0), *playing)) }</div>
         </>
     }

@@ -1,7 +1,7 @@
 //! The nodes as the main picture shows them.
 
-use ringside_lab::copies::Topic;
 use ringside_lab::frame::NodeFrame;
+use ringside_lab::ring::Topic;
 use ringside_lab::{NodeId, Person};
 use ringside_language::{count, text};
 use ringside_viewer::{Snapshot, View};
@@ -26,7 +26,7 @@ pub(super) struct NodeLook {
 pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeLook {
     let frame = &view.snapshot.frame;
     let behind = view.snapshot.overdue_keys[node.id.index()];
-    let shows_keys = matches!(view.snapshot.copies.topic, Topic::Join(_)) && node.up;
+    let shows_keys = matches!(view.snapshot.ring.topic, Topic::Join(_)) && node.up;
     let word = match (node_state(node), node.hints.first()) {
         _ if shows_keys => Some(count!(u64::from(node.keys), "# key", "# keys")),
         (Some(word), _) => Some(word.to_owned()),

@@ -32,10 +32,10 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
     let snapshot = &view.snapshot;
     let frame = &snapshot.frame;
     let sides = &snapshot.sides;
-    let holders: Vec<_> = snapshot.copies.copies.iter().map(|copy| copy.node).collect();
+    let holders: Vec<_> = snapshot.ring.holders.iter().map(|holder| holder.node).collect();
     let ring = Rc::new(Arrangement::new(Plan {
         places: &snapshot.places,
-        copies: &holders,
+        holders: &holders,
         is_partitioned: !sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     }));
@@ -59,7 +59,7 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
         None
     };
     let is_watched = matches!(view.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
-    let answer = snapshot.copies.answer.as_ref().filter(|_| view.embedding.is_none());
+    let answer = snapshot.ring.answer.as_ref().filter(|_| view.embedding.is_none());
     let asked = answer.map(|answer| (answer.request, ring.seats[seat_of(&ring, answer)]));
     let menu = view
         .selection
@@ -67,15 +67,15 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
         .and_then(|id| Some((frame.nodes.get(id.index())?, ring.spot(id)?.centre)));
     let invites = view.embedding.is_none() && view.story.is_none() && view.lesson.is_none();
     html! {
-        <section class="copies" aria-label={text!("The ring")}>
+        <section class="ring" aria-label={text!("The ring")}>
             if !is_watched {
                 <Ground ring={ring.clone()} />
             }
             if invites && frame.cuts.is_empty() && link_words.is_empty() {
-                <small class="copies-hint">{ text!("Drag a line across the ring to partition it.") }</small>
+                <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
             }
-            <div class="copies-box">
-                <Drawing ring={ring.clone()} copies={snapshot.copies.clone()} {nodes} {cut} {links} {link_words}
+            <div class="ring-box">
+                <Drawing arrangement={ring.clone()} ring={snapshot.ring.clone()} {nodes} {cut} {links} {link_words}
                     {key_name} person={view.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, view, &ring, node, is_watched)) }</div>
                 if let Some((request, seat)) = asked {
@@ -168,7 +168,7 @@ fn Ground(Props { ring }: &Props) -> Html {
         })
     };
     html! {
-        <svg class="copies-ground" viewBox={view_box()} aria-hidden="true" onpointerdown={&on_pointer}
+        <svg class="ring-ground" viewBox={view_box()} aria-hidden="true" onpointerdown={&on_pointer}
             onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}>
             if let Some((from, to)) = line.filter(|(from, to)| from != to) {
                 { path("severed is-link", format!("M{}L{}", pair(from), pair(to))) }

@@ -1,6 +1,6 @@
 //! The sentence above the picture: a question, a caption, or what the picture shows.
 
-use ringside_lab::copies::Sentence;
+use ringside_lab::ring::Sentence;
 use ringside_language::{text, translated};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;

@@ -65,9 +65,9 @@ fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration
         let _ = copy.set_attribute("style", &declared.join(";"));
         let _ = copy.remove_attribute("class");
     }
-    let (children, copies) = (element.children(), copy.children());
+    let (children, copied_children) = (element.children(), copy.children());
     for place in 0..children.length() {
-        if let (Some(child), Some(copy)) = (children.item(place), copies.item(place)) {
+        if let (Some(child), Some(copy)) = (children.item(place), copied_children.item(place)) {
             inline(&child, &copy, style.as_ref());
         }
     }

@@ -43,9 +43,9 @@ impl Lab {
         {
             found.push(Exception::Tombstones(grace));
         }
-        let keys = self.keys_with_few_copies(quorum, reads);
+        let keys = self.under_replicated_keys(quorum, reads);
         if keys > 0 {
-            found.push(Exception::FewCopies(keys));
+            found.push(Exception::UnderReplicated(keys));
         }
         found
     }
@@ -73,7 +73,7 @@ impl Lab {
     }
 
     /// Counts the keys for which so many replicas lack an acknowledged write that a read can miss the write.
-    fn keys_with_few_copies(&self, quorum: Quorum, reads: &[Needed]) -> u64 {
+    fn under_replicated_keys(&self, quorum: Quorum, reads: &[Needed]) -> u64 {
         let (ring, n) = (self.run.cluster.ring(), self.run.cluster.quorum().n());
         // Replicas that N newly includes have no copy yet.
         let newcomers = quorum.n().min(ring.nodes().len() as u16).saturating_sub(n);

@@ -62,7 +62,7 @@ pub enum Exception {
     StandIns(Vec<NodeId>),
     /// This many keys have an acknowledged write on so few replicas that a read can miss it. The write was made under
     /// other settings, is only kept as a hint, or was lost with a disk.
-    FewCopies(u64),
+    UnderReplicated(u64),
     /// A node was removed, but not all nodes know that yet, so their rings differ.
     TwoRings,
     /// Last write wins compares wall clocks, and the clocks of these nodes are wrong.
@@ -89,7 +89,7 @@ impl Exception {
             Self::StandIns(down) => {
                 text!("Sloppy quorum: fallbacks vote in place of {nodes}.", nodes = list(down))
             }
-            Self::FewCopies(keys) => count!(
+            Self::UnderReplicated(keys) => count!(
                 *keys,
                 "# key has its last write on too few replicas.",
                 "# keys have their last write on too few replicas."
@@ -140,7 +140,7 @@ impl Promise {
 
     /// Like [`Self::strength`], but only for future writes: it ignores earlier writes that are on too few replicas.
     pub fn strength_for_new_writes(&self) -> Strength {
-        let is_of_the_past = |exception| matches!(exception, &Exception::FewCopies(_));
+        let is_of_the_past = |exception| matches!(exception, &Exception::UnderReplicated(_));
         match self.strength() {
             Strength::Broken if self.exceptions.iter().all(is_of_the_past) => Strength::Kept,
             strength => strength,

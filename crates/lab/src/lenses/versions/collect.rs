@@ -77,7 +77,7 @@ impl All {
                 known.writer.get_or_insert(writer);
                 known.value = value.as_ref().map(|value| value.as_str().to_owned());
             }
-            VersionEvent::Copy(_, siblings) | VersionEvent::Found(siblings) => {
+            VersionEvent::Held(_, siblings) | VersionEvent::Found(siblings) => {
                 self.see(siblings, false);
             }
             VersionEvent::Unmoved(_, dot) => _ = self.get(*dot),

@@ -118,7 +118,7 @@ fn replaced_unseen(all: &All, happened: &[&TimedEvent]) -> BTreeMap<Dot, Dot> {
     };
     for it in happened {
         match &it.what {
-            VersionEvent::Copy(node, now) => {
+            VersionEvent::Held(node, now) => {
                 let before = held.insert(*node, now.clone()).unwrap_or_default();
                 for gone in before.iter().filter(|it| now.iter().all(|other| other.dot != it.dot)) {
                     if let Some(winner) = now.iter().max_by_key(|version| version.last_write_rank())

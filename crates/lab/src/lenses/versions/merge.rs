@@ -120,7 +120,7 @@ impl Lab {
         let mut earlier = States::default();
         let mut recent_adds = SortedSet::new();
         for event in self.observers.lineages.of(&key).1 {
-            let VersionEvent::Copy(node, held) = &event.what else { continue };
+            let VersionEvent::Held(node, held) = &event.what else { continue };
             if let Some(State::Set(set)) = held.state() {
                 set.adds().iter().for_each(|add| _ = recent_adds.insert(add.clone()));
             }

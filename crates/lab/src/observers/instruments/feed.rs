@@ -13,18 +13,18 @@ impl Instruments {
         let at = observation.at;
         match observation.kind {
             ObservationKind::Copy { node, key, siblings } => {
-                let copy = self.rules.copy(siblings);
-                self.feed(at, |oracle, at| oracle.holds(at, node, &key, &copy));
+                let version_set = self.rules.version_set(siblings);
+                self.feed(at, |oracle, at| oracle.holds(at, node, &key, &version_set));
             }
             ObservationKind::Hinted { node, key, siblings } => {
-                let copy = self.rules.copy(siblings);
-                self.feed(at, |oracle, at| oracle.hinted(at, node, &key, &copy));
+                let version_set = self.rules.version_set(siblings);
+                self.feed(at, |oracle, at| oracle.hinted(at, node, &key, &version_set));
             }
             ObservationKind::Named { request, key, dot } => {
                 self.feed(at, |oracle, _| oracle.named(request, &key, dot));
             }
             ObservationKind::Basis { request, siblings } => {
-                let versions = self.rules.copy(siblings);
+                let versions = self.rules.version_set(siblings);
                 self.feed(at, |oracle, _| oracle.based_on(request, &versions));
             }
             ObservationKind::Told { client, key, writes } => {

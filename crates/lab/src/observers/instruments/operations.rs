@@ -9,7 +9,7 @@ use ringside_store::settings::{Order, Settings};
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{Instant, Operation, RequestId, Response};
 
-use super::store_adapter::{Copy, RingsideStore, Write};
+use super::store_adapter::{RingsideStore, VersionSet, Write};
 use crate::observers::verdict::is_undone;
 
 /// The store's settings that affect the oracle's findings.
@@ -40,8 +40,8 @@ impl Rules {
     }
 
     /// Converts siblings to the form that the oracle uses.
-    pub(super) const fn copy(self, versions: Siblings) -> Copy {
-        Copy::new(versions, self.latest_wins)
+    pub(super) const fn version_set(self, versions: Siblings) -> VersionSet {
+        VersionSet::new(versions, self.latest_wins)
     }
 
     /// Passes the beginning or the end of an operation to an oracle. Any other entry is ignored.
@@ -74,12 +74,12 @@ impl Rules {
     ) {
         match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
-                oracle.read(at, request, &self.copy(siblings.clone()));
+                oracle.read(at, request, &self.version_set(siblings.clone()));
             }
             Outcome::Answered(Response::Stored { version }) => {
-                let copy = self.copy(Siblings::of(Arc::clone(version)));
+                let version_set = self.version_set(Siblings::of(Arc::clone(version)));
                 let write = Write::new(version, self.latest_wins);
-                oracle.wrote(at, request, write, &copy, vanishes(at, version));
+                oracle.wrote(at, request, write, &version_set, vanishes(at, version));
             }
             Outcome::Answered(Response::Unavailable { .. })
             | Outcome::Silence

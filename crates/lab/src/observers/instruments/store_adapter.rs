@@ -21,13 +21,13 @@ pub(crate) struct RingsideStore;
 
 /// The versions that a node holds or a read returned.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Copy {
+pub(crate) struct VersionSet {
     versions: Siblings,
     /// Whether the last write won at that time.
     latest_wins: bool,
 }
 
-impl Copy {
+impl VersionSet {
     pub(crate) const fn new(versions: Siblings, latest_wins: bool) -> Self {
         Self { versions, latest_wins }
     }
@@ -72,7 +72,7 @@ impl StoreModel for RingsideStore {
     type Request = RequestId;
     type Write = Write;
     type Announced = Dot;
-    type Copy = Copy;
+    type Copy = VersionSet;
     type Ring = Replicas;
 
     fn hash(key: &Key) -> u64 {
@@ -83,10 +83,10 @@ impl StoreModel for RingsideStore {
         write.dot
     }
 
-    fn has(copy: &Copy, write: Write) -> bool {
+    fn has(version_set: &VersionSet, write: Write) -> bool {
         // Among many siblings, the search for the write itself is much quicker.
-        (copy.versions.len() > 1 && copy.versions.contains(write.dot))
-            || copy.versions.iter().any(|version| write.is_replaced_by(version))
+        (version_set.versions.len() > 1 && version_set.versions.contains(write.dot))
+            || version_set.versions.iter().any(|version| write.is_replaced_by(version))
     }
 
     fn order(write: Write) -> WriteOrder {
@@ -102,20 +102,20 @@ impl StoreModel for RingsideStore {
         }
     }
 
-    fn values(copy: &Copy) -> impl Iterator<Item = Write> {
-        let live = copy.versions.iter().filter(|version| !version.is_tombstone());
-        live.map(|version| Write::new(version, copy.latest_wins))
+    fn values(version_set: &VersionSet) -> impl Iterator<Item = Write> {
+        let live = version_set.versions.iter().filter(|version| !version.is_tombstone());
+        live.map(|version| Write::new(version, version_set.latest_wins))
     }
 
-    fn branches(copy: &Copy) -> u16 {
-        copy.versions.len() as u16
+    fn branches(version_set: &VersionSet) -> u16 {
+        version_set.versions.len() as u16
     }
 
-    fn writes(copy: &Copy) -> impl Iterator<Item = Write> {
-        copy.versions.iter().map(|version| Write::new(version, copy.latest_wins))
+    fn writes(version_set: &VersionSet) -> impl Iterator<Item = Write> {
+        version_set.versions.iter().map(|version| Write::new(version, version_set.latest_wins))
     }
 
-    fn same_versions(a: &Copy, b: &Copy) -> bool {
+    fn same_versions(a: &VersionSet, b: &VersionSet) -> bool {
         a.versions == b.versions
     }
 
@@ -127,8 +127,8 @@ impl StoreModel for RingsideStore {
         write.is_update.then(|| update_id((write.dot.actor, write.dot.counter)))
     }
 
-    fn updates(copy: &Copy) -> Vec<UpdateId> {
-        copy.versions.clock().iter().map(update_id).collect()
+    fn updates(version_set: &VersionSet) -> Vec<UpdateId> {
+        version_set.versions.clock().iter().map(update_id).collect()
     }
 
     fn replicas(ring: &Replicas, key: &Key) -> SmallVec<[NodeId; 4]> {

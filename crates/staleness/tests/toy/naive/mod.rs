@@ -13,7 +13,7 @@ use super::{Call, Ring, Toy, Versions};
 pub(crate) struct Naive {
     events: Vec<(u64, Call)>,
     ring: Ring,
-    copies: BTreeMap<(u8, u8), Versions>,
+    stored: BTreeMap<(u8, u8), Versions>,
     hinted: BTreeMap<(u8, u8), Versions>,
     hints: BTreeMap<u8, (u32, u64, Option<u64>)>,
     pub(crate) writes: Vec<Acknowledged>,
@@ -31,7 +31,7 @@ pub(crate) struct Acknowledged {
     request: u32,
     key: u8,
     write: u32,
-    copy: Versions,
+    versions: Versions,
     at: u64,
     vanishes: u64,
     /// The time from which an empty replica counts as having the write.
@@ -61,7 +61,7 @@ impl Naive {
         Self {
             events: Vec::new(),
             ring,
-            copies: BTreeMap::new(),
+            stored: BTreeMap::new(),
             hinted: BTreeMap::new(),
             hints: BTreeMap::new(),
             refuted: BTreeSet::new(),
@@ -82,7 +82,7 @@ impl Naive {
         self.converge(at, false, &mut found);
         self.lose(at, &touched, &mut found);
         let receives = match call {
-            Call::Holds { node, key, copy } if !copy.0.is_empty() => Some((*key, *node)),
+            Call::Holds { node, key, versions } if !versions.0.is_empty() => Some((*key, *node)),
             _ => None,
         };
         self.diverge(at, receives, &mut pairs);
@@ -136,29 +136,30 @@ impl Naive {
                 self.ring = ring.clone();
                 return (0..=u8::MAX).collect();
             }
-            Call::Holds { node, key, copy } => return self.hold(*node, *key, copy, found),
+            Call::Holds { node, key, versions } => return self.hold(*node, *key, versions, found),
             Call::Wiped(node) => {
                 self.hints.remove(node);
-                let held = self.copies.iter().chain(&self.hinted);
-                let keys = held.filter(|((holder, _), copy)| holder == node && !copy.0.is_empty());
+                let held = self.stored.iter().chain(&self.hinted);
+                let keys =
+                    held.filter(|((holder, _), versions)| holder == node && !versions.0.is_empty());
                 let keys = keys.map(|((_, key), _)| *key).collect();
-                self.copies.retain(|(holder, _), _| holder != node);
+                self.stored.retain(|(holder, _), _| holder != node);
                 self.hinted.retain(|(holder, _), _| holder != node);
                 return keys;
             }
-            Call::Hinted { node, key, copy } => {
-                self.hinted.insert((*node, *key), copy.clone());
+            Call::Hinted { node, key, versions } => {
+                self.hinted.insert((*node, *key), versions.clone());
                 return vec![*key];
             }
             Call::Hints { node, held, bytes, oldest } => {
                 self.hints.insert(*node, (*held, *bytes, *oldest));
             }
-            Call::Wrote { request, write, copy, vanishes } => {
+            Call::Wrote { request, write, versions, vanishes } => {
                 return vec![self.acknowledge(
                     at,
                     *request,
                     *write,
-                    copy,
+                    versions,
                     vanishes.unwrap_or(u64::MAX),
                     found,
                 )];
@@ -177,9 +178,15 @@ impl Naive {
         Vec::new()
     }
 
-    fn hold(&mut self, node: u8, key: u8, copy: &Versions, found: &mut Vec<Finding>) -> Vec<u8> {
-        let before = self.copies.insert((node, key), copy.clone()).unwrap_or_default();
-        let (had, has) = (before.0.len(), copy.0.len());
+    fn hold(
+        &mut self,
+        node: u8,
+        key: u8,
+        versions: &Versions,
+        found: &mut Vec<Finding>,
+    ) -> Vec<u8> {
+        let before = self.stored.insert((node, key), versions.clone()).unwrap_or_default();
+        let (had, has) = (before.0.len(), versions.0.len());
         if has >= 2 && has > had {
             found.push(Finding::Merged { branches: has as u16 });
         }
@@ -194,7 +201,7 @@ impl Naive {
         let intended = Toy::replicas(&self.ring, &key).contains(&node);
         if intended && had > 0 && has > 0 {
             for it in self.writes.iter_mut().filter(|it| it.key == key) {
-                it.dropped |= Toy::has(&before, it.write) && !Toy::has(copy, it.write);
+                it.dropped |= Toy::has(&before, it.write) && !Toy::has(versions, it.write);
             }
         }
         if intended || had > 0 || has > 0 { vec![key] } else { Vec::new() }
@@ -205,7 +212,7 @@ impl Naive {
         at: u64,
         request: u32,
         write: u32,
-        copy: &Versions,
+        versions: &Versions,
         vanishes: u64,
         found: &mut Vec<Finding>,
     ) -> u8 {
@@ -223,20 +230,21 @@ impl Naive {
         let following = self
             .writes
             .iter()
-            .filter(|it| it.key == key && it.is_in_frontier() && Toy::has(&it.copy, write));
+            .filter(|it| it.key == key && it.is_in_frontier() && Toy::has(&it.versions, write));
         let followed = following.clone().count() > 0;
         let gone = following.map(|it| it.vanishes).fold(vanishes, u64::min);
-        for earlier in self.writes.iter_mut().filter(|it| it.key == key && Toy::has(copy, it.write))
+        for earlier in
+            self.writes.iter_mut().filter(|it| it.key == key && Toy::has(versions, it.write))
         {
             earlier.followed = true;
             earlier.gone = earlier.gone.min(vanishes);
         }
-        let (copy, pending, dropped, gone_for_good) = (copy.clone(), true, false, false);
+        let (versions, pending, dropped, gone_for_good) = (versions.clone(), true, false, false);
         self.writes.push(Acknowledged {
             request,
             key,
             write,
-            copy,
+            versions,
             at,
             vanishes,
             gone,
@@ -248,20 +256,23 @@ impl Naive {
         key
     }
 
-    fn copy(&self, node: u8, key: u8) -> Versions {
-        self.copies.get(&(node, key)).cloned().unwrap_or_default()
+    fn versions_at(&self, node: u8, key: u8) -> Versions {
+        self.stored.get(&(node, key)).cloned().unwrap_or_default()
     }
 
     fn replicas(&self, key: u8) -> Vec<Versions> {
-        Toy::replicas(&self.ring, &key).into_iter().map(|node| self.copy(node, key)).collect()
+        Toy::replicas(&self.ring, &key)
+            .into_iter()
+            .map(|node| self.versions_at(node, key))
+            .collect()
     }
 
     /// Ends the writes that all intended replicas have; if only time has passed, at the instant of vanishing.
     fn converge(&mut self, at: u64, by_time: bool, found: &mut Vec<Finding>) {
         for index in 0..self.writes.len() {
             let it = &self.writes[index];
-            let has = |copy: &Versions| {
-                if copy.0.is_empty() { it.gone <= at } else { Toy::has(copy, it.write) }
+            let has = |versions: &Versions| {
+                if versions.0.is_empty() { it.gone <= at } else { Toy::has(versions, it.write) }
             };
             if it.pending && self.replicas(it.key).iter().all(has) {
                 let until = if by_time { it.gone } else { at };
@@ -272,7 +283,9 @@ impl Naive {
     }
 
     fn is_hinted(&self, write: &Acknowledged) -> bool {
-        self.hinted.iter().any(|((_, key), copy)| *key == write.key && Toy::has(copy, write.write))
+        self.hinted
+            .iter()
+            .any(|((_, key), versions)| *key == write.key && Toy::has(versions, write.write))
     }
 
     /// Compares the divergent pairs with the previous pairs. `receives` is the pair whose replica has new versions.
@@ -280,7 +293,7 @@ impl Naive {
         let mut now = BTreeSet::new();
         for it in self.writes.iter().filter(|it| it.is_in_frontier()) {
             for node in Toy::replicas(&self.ring, &it.key) {
-                if it.is_lacked_by(&self.copy(node, it.key), at) {
+                if it.is_lacked_by(&self.versions_at(node, it.key), at) {
                     now.insert((it.key, node));
                 }
             }
@@ -296,7 +309,7 @@ impl Naive {
     fn lose(&mut self, at: u64, touched: &[u8], found: &mut Vec<Finding>) {
         for index in 0..self.writes.len() {
             let it = &self.writes[index];
-            let counts = |copy: &Versions| copy.0.is_empty() && it.gone <= at;
+            let counts = |versions: &Versions| versions.0.is_empty() && it.gone <= at;
             if it.pending
                 && touched.contains(&it.key)
                 && self.is_nowhere(it)
@@ -310,7 +323,8 @@ impl Naive {
         // The others are owed by nobody, which matters once a replica lacks something.
         let owed = |key: u8| {
             let mut frontier = self.writes.iter().filter(|it| it.key == key && it.is_in_frontier());
-            frontier.any(|it| self.replicas(key).iter().any(|copy| it.is_lacked_by(copy, at)))
+            frontier
+                .any(|it| self.replicas(key).iter().any(|versions| it.is_lacked_by(versions, at)))
         };
         let gone = self.writes.iter().map(|it| {
             let for_good = it.is_in_frontier() && (it.vanishes <= at || !self.is_hinted(it));
@@ -326,8 +340,8 @@ impl Naive {
     }
 
     fn is_nowhere(&self, it: &Acknowledged) -> bool {
-        let mut copies = self.copies.iter().filter(|((_, key), _)| *key == it.key);
-        !copies.any(|(_, copy)| Toy::has(copy, it.write))
+        let mut stored = self.stored.iter().filter(|((_, key), _)| *key == it.key);
+        !stored.any(|(_, versions)| Toy::has(versions, it.write))
     }
 
     /// Returns the index in the log of an operation's invocation, its instant, its client and key, and its kind.
@@ -373,7 +387,7 @@ impl Acknowledged {
     }
 
     /// Whether a replica lacks the write. An empty replica does not lack a write that has vanished.
-    fn is_lacked_by(&self, copy: &Versions, at: u64) -> bool {
-        if copy.0.is_empty() { self.vanishes > at } else { !Toy::has(copy, self.write) }
+    fn is_lacked_by(&self, versions: &Versions, at: u64) -> bool {
+        if versions.0.is_empty() { self.vanishes > at } else { !Toy::has(versions, self.write) }
     }
 }

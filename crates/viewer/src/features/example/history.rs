@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::checker::ordering::{Explanation, Model, Verdict, check};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{OperationId, RecordedHistory};
-use ringside_lab::copies::Sentence;
+use ringside_lab::ring::Sentence;
 use ringside_language::text;
 use ringside_teaching::example::TextbookHistory;
 use ringside_teaching::ordering::{headline, notation, sentences};

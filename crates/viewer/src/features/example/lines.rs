@@ -1,7 +1,7 @@
 //! Playback of a typed example: which line is shown, which answers are hidden, and how a line is played.
 
 use ringside_lab::answers::{Answer, Status, answers_of};
-use ringside_lab::copies::Sentence;
+use ringside_lab::ring::Sentence;
 use ringside_lab::words::capital;
 use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation, RequestId};
 use ringside_language::text;
@@ -320,10 +320,10 @@ impl Lines {
             );
         };
         // The ring's caption counts the votes of the selected request.
-        let is_counted = snapshot.copies.answer.as_ref().map(|counted| counted.request)
+        let is_counted = snapshot.ring.answer.as_ref().map(|counted| counted.request)
             == answer.request().map(|requested| requested.request);
         let votes = if is_counted && answer.request().is_some() {
-            snapshot.copies.sentence.detail.as_str()
+            snapshot.ring.sentence.detail.as_str()
         } else {
             ""
         };

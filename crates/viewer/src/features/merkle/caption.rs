@@ -1,7 +1,7 @@
 //! The captions of the Merkle trees.
 
-use ringside_lab::copies::Sentence;
 use ringside_lab::merkle::{Ending, ExchangeFrame, ExchangeLine, TreesFrame};
+use ringside_lab::ring::Sentence;
 use ringside_lab::settings::AntiEntropy;
 use ringside_language::{count, text};
 

@@ -5,12 +5,12 @@ mod predictions;
 
 use std::rc::Rc;
 
-use ringside_lab::copies::Sentence;
 use ringside_lab::frame::Frame;
 use ringside_lab::instruments::{
     CurvePoint, Measured, ModelParameters, QuorumFigures, Timescale, Window,
 };
 use ringside_lab::promises::{Promise, Strength};
+use ringside_lab::ring::Sentence;
 use ringside_lab::slo::Board;
 use ringside_lab::{Instant, Lab, Quorum};
 use ringside_language::text;

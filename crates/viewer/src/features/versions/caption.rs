@@ -1,7 +1,7 @@
 //! The captions of Versions.
 
 use ringside_lab::Person;
-use ringside_lab::copies::Sentence;
+use ringside_lab::ring::Sentence;
 use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
 use ringside_lab::words::list;

@@ -9,7 +9,7 @@ mod states;
 
 use std::rc::Rc;
 
-use ringside_lab::copies::Sentence;
+use ringside_lab::ring::Sentence;
 use ringside_lab::versions::Lineage;
 use ringside_lab::{ClientId, Command, Dot, NodeId, Operation, Person, RequestId};
 

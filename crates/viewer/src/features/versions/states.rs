@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::copies::Sentence;
 use ringside_lab::crdt::{DataType, State};
+use ringside_lab::ring::Sentence;
 use ringside_lab::sorted::SortedSet;
 use ringside_lab::versions::{HeldState, Merge, Relation};
 use ringside_lab::{Actor, Dot};

@@ -3,7 +3,7 @@
 use crate::pictures::Point;
 use ringside_lab::NodeId;
 
-use super::{APART, COPY, HEIGHT, RING, WIDTH, arc, pair};
+use super::{APART, HEIGHT, HOLDER_RADIUS, RING, WIDTH, arc, pair};
 
 /// The distance that the line keeps from the edge of the picture.
 const MARGIN: f64 = 24.0;
@@ -44,7 +44,7 @@ impl Boundary {
         let mut line = facing(gaps).unwrap_or_else(|| Self::through(gaps[0], gaps[1]));
         let depths =
             (0..places.len()).map(|index| line.depth(Point::polar(index as f64 * step, RING)));
-        let room = depths.map(f64::abs).fold(RING, f64::min) - COPY;
+        let room = depths.map(f64::abs).fold(RING, f64::min) - HOLDER_RADIUS;
         // The person on the smaller side gets more room.
         line.offset -= line.offset.abs().min(room.max(0.0)).copysign(line.offset);
         line

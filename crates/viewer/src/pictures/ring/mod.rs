@@ -21,7 +21,7 @@ pub const HEIGHT: f64 = 520.0;
 /// The radius of the client's circle.
 pub const CLIENT: f64 = 58.0;
 /// The radius of a node that holds the key.
-pub const COPY: f64 = 44.0;
+pub const HOLDER_RADIUS: f64 = 44.0;
 /// The radius of the ring.
 pub(super) const RING: f64 = 180.0;
 /// The distance by which a partition moves a piece of the ring outwards.
@@ -72,7 +72,7 @@ pub struct Plan<'view> {
     /// The nodes, clockwise from the top, each with the index of its group.
     pub places: &'view [(NodeId, usize)],
     /// The nodes that hold the key.
-    pub copies: &'view [NodeId],
+    pub holders: &'view [NodeId],
     /// Whether the groups are the sides of a partition, with Ann on the first and Ben on the second.
     pub is_partitioned: bool,
     /// Two points on the line along which the user has drawn the partition, if she has.
@@ -121,21 +121,21 @@ impl Arrangement {
         ring
     }
 
-    fn place_nodes(&mut self, Plan { places, copies, .. }: Plan<'_>, shifts: &[Point]) {
+    fn place_nodes(&mut self, Plan { places, holders, .. }: Plan<'_>, shifts: &[Point]) {
         let step = 1.0 / places.len().max(1) as f64;
         let is_crowded = places.len() > ON_RING_MAX;
         let small = (0.85 * PI * RING * step).min(16.0);
         let mut inside = 0.0;
         for (index, &(node, group)) in places.iter().enumerate() {
             let anchor = sum(Point::polar(index as f64 * step, RING), shifts[index]);
-            let is_large = copies.contains(&node) && (!is_crowded || copies.len() <= INSIDE_MAX);
+            let is_large = holders.contains(&node) && (!is_crowded || holders.len() <= INSIDE_MAX);
             let (centre, radius) = if !is_large {
                 (anchor, small)
             } else if is_crowded {
                 inside += 1.0;
-                (Point::polar((inside - 0.5) / copies.len() as f64, 116.0), 28.0)
+                (Point::polar((inside - 0.5) / holders.len() as f64, 116.0), 28.0)
             } else {
-                (anchor, COPY)
+                (anchor, HOLDER_RADIUS)
             };
             self.spots.push(Spot { node, anchor, centre, radius, is_large, is_crowded, group });
         }
@@ -263,17 +263,17 @@ mod tests {
     fn arranged(
         count: u16,
         bens: &[NodeId],
-        copies: u16,
+        holder_count: u16,
         drawn_line: Option<[Point; 2]>,
     ) -> Arrangement {
         let places: Vec<_> = nodes(0..count)
             .into_iter()
             .map(|node| (node, usize::from(bens.contains(&node))))
             .collect();
-        let copies = nodes(0..copies);
+        let holders = nodes(0..holder_count);
         Arrangement::new(Plan {
             places: &places,
-            copies: &copies,
+            holders: &holders,
             is_partitioned: !bens.is_empty(),
             drawn_line,
         })

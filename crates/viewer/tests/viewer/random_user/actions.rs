@@ -81,7 +81,7 @@ impl Action {
                 Some(TimeMessage::ToColumn(pick(*index, &snapshot.position.line)).into())
             }
             Self::ClickWhy => {
-                snapshot.copies.answer.as_ref().map(|answer| Message::Explain(answer.request))
+                snapshot.ring.answer.as_ref().map(|answer| Message::Explain(answer.request))
             }
             Self::HoldMessage(index) => {
                 pick(*index, &snapshot.flights).map(|flight| Command::Hold(flight.id).into())

@@ -6,7 +6,7 @@ use ringside_viewer::{Mechanism, View};
 
 pub(super) fn every_caption_agrees_with_the_run(view: &View) {
     let snapshot = &view.snapshot;
-    let sentence = &snapshot.copies.sentence;
+    let sentence = &snapshot.ring.sentence;
     let claims = Claims { frame: &snapshot.frame, sides: &snapshot.sides };
     let point = claims.of_request(&sentence.point).or_else(|| claims.of_cluster(&sentence.point));
     assert_eq!(point, Some(true), "{sentence:?} is unknown or untrue");

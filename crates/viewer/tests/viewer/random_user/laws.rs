@@ -211,7 +211,7 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
             "the key"
         );
     }
-    let Some(answer) = &shown.copies.answer else { return };
+    let Some(answer) = &shown.ring.answer else { return };
     // While time runs, the view may be a few frames behind, but an answer that it shows is final.
     if view.seeking.is_some() || (!is_paused(&view) && answer.verb.is_none()) {
         return;

@@ -89,11 +89,11 @@ impl Lab {
         {
             return Some(Exception::Tombstones(grace).words());
         }
-        let (disks, copies) = (self.lost_disks(), u64::from(self.least_w()));
-        (disks >= copies).then(|| {
+        let (disks, min_replicas) = (self.lost_disks(), u64::from(self.least_w()));
+        (disks >= min_replicas).then(|| {
             let lost = count!(disks, "# disk was lost", "# disks were lost");
             let sure = count!(
-                copies,
+                min_replicas,
                 "an acknowledged write may be on only # replica",
                 "an acknowledged write may be on only # replicas"
             );

@@ -7,7 +7,7 @@ use ringside_sim::Endpoint;
 use ringside_store::version::Version;
 use ringside_store::{NodeId, Operation};
 
-use super::CopyFrame;
+use super::HolderFrame;
 use super::caption::{Sentence, names, short, values, values_of};
 use super::history::History;
 use super::repairs::Repair;
@@ -20,7 +20,7 @@ use crate::words::{Person, capital, update_clause};
 pub(super) struct Request<'run> {
     pub(super) operation: &'run OperationFrame,
     pub(super) history: &'run History,
-    pub(super) copies: &'run [CopyFrame],
+    pub(super) holders: &'run [HolderFrame],
 }
 
 impl Request<'_> {
@@ -119,7 +119,8 @@ impl Request<'_> {
             None if is_read => text!("The read fails.").to_owned(),
             None => text!("The write fails.").to_owned(),
         };
-        let keepers = self.copies.iter().filter(|copy| copy.is_written).map(|copy| copy.node);
+        let keepers =
+            self.holders.iter().filter(|holder| holder.is_written).map(|holder| holder.node);
         let keepers: Vec<NodeId> = keepers.collect();
         let detail = match (operation.lamps.len(), usize::from(operation.needed)) {
             (_, 0) if operation.operation.is_update() => {
@@ -187,7 +188,7 @@ impl Request<'_> {
     fn siblings_of_write(&self) -> Vec<&str> {
         let Some(written) = &self.history.written else { return Vec::new() };
         let dot = written.dot.to_string();
-        let mut held = self.copies.iter().map(|copy| &copy.versions);
+        let mut held = self.holders.iter().map(|holder| &holder.versions);
         let beside =
             held.find(|held| held.len() > 1 && held.iter().any(|version| version.dot == dot));
         let others = beside.into_iter().flatten().filter(|version| version.dot != dot);
@@ -253,7 +254,8 @@ impl Request<'_> {
                 text!("A failed write is not undone where it was stored."),
             );
         }
-        let shared = self.copies.iter().filter(|copy| copy.is_shared()).map(|copy| copy.node);
+        let shared =
+            self.holders.iter().filter(|holder| holder.is_shared()).map(|holder| holder.node);
         let shared: Vec<NodeId> = shared.collect();
         let detail = if !self.operation.anomalies.is_empty() {
             format!("{}.", capital(&joined_words(&self.operation.anomalies)))

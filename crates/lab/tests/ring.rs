@@ -1,7 +1,7 @@
 //! The main view: the opening, the replicas of the W and R quorums, and the operations on the timeline.
 
-use ringside_lab::copies::{CopiesFrame, CopyFrame, Narration};
 use ringside_lab::pace::Stride;
+use ringside_lab::ring::{HolderFrame, Narration, RingFrame};
 use ringside_lab::scenario::Load;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
 use ringside_lab::timeline::Timeline;
@@ -18,15 +18,15 @@ fn built_in(name: &str) -> Lab {
     Lab::open(scenario).expect("it can be opened")
 }
 
-fn copies(lab: &Lab) -> CopiesFrame {
-    lab.copies(
+fn ring_frame(lab: &Lab) -> RingFrame {
+    lab.ring_frame(
         &lab.frame(&Focus { key: Some(opening::KEY.to_owned()), operation: None }),
         Narration::WithoutRepairs,
     )
 }
 
-fn marked(frame: &CopiesFrame, is_marked: fn(&CopyFrame) -> bool) -> String {
-    frame.copies.iter().filter(|it| is_marked(it)).map(|it| it.node.to_string()).collect()
+fn marked(frame: &RingFrame, is_marked: fn(&HolderFrame) -> bool) -> String {
+    frame.holders.iter().filter(|it| is_marked(it)).map(|it| it.node.to_string()).collect()
 }
 
 /// Plays the opening until this many reads are answered or it ends, and returns the real time in milliseconds.
@@ -49,14 +49,14 @@ fn play(lab: &mut Lab, opening: &mut Opening, reads: u64) -> f64 {
 }
 
 #[test]
-fn a_read_that_the_journal_has_forgotten_marks_no_copies_as_its_own() {
+fn a_read_that_the_journal_has_forgotten_marks_no_replicas() {
     let (mut lab, mut opening) = (opened(), Opening::default());
     play(&mut lab, &mut opening, 1);
-    assert!(!copies(&lab).is_forecast);
+    assert!(!ring_frame(&lab).is_forecast);
     let load = Load { on: true, rate: 1_000.0, ..lab.load().clone() };
     lab.command(Command::Load(load)).expect("it is possible");
     lab.advance_to(Instant::from_us(10_000_000));
-    assert!(copies(&lab).is_forecast);
+    assert!(ring_frame(&lab).is_forecast);
 }
 
 #[test]
@@ -64,30 +64,30 @@ fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_
     let (mut lab, mut opening) = (opened(), Opening::default());
     assert!(play(&mut lab, &mut opening, 1) < 10_000.0);
     assert_eq!(opening.cue(&lab), OpeningCue::Stop);
-    let stale = copies(&lab);
+    let stale = ring_frame(&lab);
     assert_eq!(stale.sentence.point, "The read gets blue, a stale value.");
     assert_eq!(stale.sentence.detail, "Nothing is lost: yellow is still on its way to E.");
     assert_eq!([marked(&stale, |it| it.is_written), marked(&stale, |it| it.is_read)], ["AC", "E"]);
 
     lab.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
     play(&mut lab, &mut opening, 2);
-    let cured = copies(&lab);
+    let cured = ring_frame(&lab);
     assert_eq!(cured.sentence.point, "The read gets green.");
-    assert_eq!(marked(&cured, CopyFrame::is_shared).len(), 1, "E was late again");
+    assert_eq!(marked(&cured, HolderFrame::is_shared).len(), 1, "E was late again");
     play(&mut lab, &mut opening, u64::MAX);
     assert_eq!((lab.summary().report().reads.ok, lab.measured().staleness.stale), (30, 1));
     assert!(lab.tasks_done().is_empty(), "the user has not read");
 }
 
 #[test]
-fn before_an_operation_the_marks_share_as_few_copies_as_they_can() {
+fn before_an_operation_the_marked_quorums_share_as_few_replicas_as_possible() {
     let mut lab = opened();
     for (r, w) in (1..=3).flat_map(|r| (1..=3).map(move |w| (r, w))) {
         lab.command(Command::Quorum { n: 3, r, w }).expect("it is possible");
-        let frame = copies(&lab);
+        let frame = ring_frame(&lab);
         assert!(frame.is_forecast);
         assert_eq!(
-            marked(&frame, CopyFrame::is_shared).len(),
+            marked(&frame, HolderFrame::is_shared).len(),
             usize::from(r + w).saturating_sub(3)
         );
     }
@@ -98,12 +98,12 @@ fn a_higher_w_leaves_the_marks_where_the_write_is() {
     let mut lab = opened();
     play(&mut lab, &mut Opening::default(), 1);
     lab.command(Command::Quorum { n: 3, r: 1, w: 3 }).expect("it is possible");
-    let frame = copies(&lab);
+    let frame = ring_frame(&lab);
     assert_eq!([marked(&frame, |it| it.is_written), marked(&frame, |it| it.is_read)], ["AC", "E"]);
 }
 
 #[test]
-fn the_reads_of_a_value_without_a_shared_copy_are_the_stale_ones() {
+fn a_read_is_stale_exactly_when_it_shares_no_replica_with_the_write() {
     let mut lab = built_in("latency-alone");
     lab.advance_to(Instant::from_us(10_000_000));
     let mut unshared = 0;
@@ -112,12 +112,12 @@ fn the_reads_of_a_value_without_a_shared_copy_are_the_stale_ones() {
             continue;
         };
         let run = lab.frame(&Focus { key: Some(key.name().to_owned()), operation: Some(*request) });
-        let frame = lab.copies(&run, Narration::WithoutRepairs);
+        let frame = lab.ring_frame(&run, Narration::WithoutRepairs);
         let anomalies = run.operation.expect("it is selected").anomalies;
         let is_stale = anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
         let answer = frame.answer.as_ref().expect("it is selected");
         if answer.values.as_ref().is_some_and(|values| !values.is_empty()) {
-            assert_eq!(marked(&frame, CopyFrame::is_shared).is_empty(), is_stale);
+            assert_eq!(marked(&frame, HolderFrame::is_shared).is_empty(), is_stale);
             assert!(answer.is_warning || !is_stale);
             unshared += u64::from(is_stale);
         }

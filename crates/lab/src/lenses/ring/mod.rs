@@ -30,9 +30,9 @@ use requests::Request;
 
 /// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct CopiesFrame {
+pub struct RingFrame {
     /// The replicas in node order, followed by the fallbacks.
-    pub copies: Vec<CopyFrame>,
+    pub holders: Vec<HolderFrame>,
     /// Whether the marks on the replicas show the worst case for a future write and read, not a real operation.
     pub is_forecast: bool,
     /// The operation as its client sees it, or `None` if the caption is about something else.
@@ -49,7 +49,7 @@ pub struct CopiesFrame {
 
 /// A node that holds the key: a replica, or a fallback with a hint.
 #[derive(Clone, Debug, PartialEq)]
-pub struct CopyFrame {
+pub struct HolderFrame {
     /// The node.
     pub node: NodeId,
     /// The versions that the node holds now.
@@ -62,7 +62,7 @@ pub struct CopyFrame {
     pub is_read: bool,
 }
 
-impl CopyFrame {
+impl HolderFrame {
     /// Whether the node is a replica that both has the write and answered the read.
     pub const fn is_shared(&self) -> bool {
         self.is_written && self.is_read && self.stands_in_for.is_none()
@@ -71,10 +71,10 @@ impl CopyFrame {
 
 impl Lab {
     /// Returns the data for the Ring view of the key that `frame` has selected. The frame must be the current frame.
-    pub fn copies(&self, frame: &Frame, narration: Narration) -> CopiesFrame {
+    pub fn ring_frame(&self, frame: &Frame, narration: Narration) -> RingFrame {
         let Some(key) = &frame.key else {
             let sentence = Sentence::new(text!("No key is selected."), "");
-            return CopiesFrame { is_forecast: true, sentence, ..CopiesFrame::default() };
+            return RingFrame { is_forecast: true, sentence, ..RingFrame::default() };
         };
         let holdings = self.key_holdings(&self.key(&key.key));
         // The marks and the caption come from the journal, which keeps only the latest entries.
@@ -86,18 +86,18 @@ impl Lab {
         });
         let subject = self.subject(&holdings, operation, narration);
 
-        let mut copies = self.holders(key);
+        let mut holders = self.holders(key);
         let (answer, sentence) = if let Some(operation) = subject.operation() {
             let history = self.history(operation, &holdings.key);
-            self.mark_operation(operation, &history, &mut copies);
-            let request = Request { operation, history: &history, copies: &copies };
+            self.mark_operation(operation, &history, &mut holders);
+            let request = Request { operation, history: &history, holders: &holders };
             (Some(request.answer(self)), request.sentence(self, subject.repair().as_ref()))
         } else {
-            Self::forecast(frame, &holdings, &mut copies);
+            Self::forecast(frame, &holdings, &mut holders);
             (None, self.cluster_sentence(frame, &holdings, &subject))
         };
-        CopiesFrame {
-            copies,
+        RingFrame {
+            holders,
             is_forecast: answer.is_none(),
             answer,
             stale: holdings.stale(),
@@ -108,11 +108,11 @@ impl Lab {
     }
 
     /// Lists the replicas of a key, followed by the other nodes that keep a hint for it.
-    fn holders(&self, key: &KeyFrame) -> Vec<CopyFrame> {
+    fn holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
         let name = self.key(&key.key);
         let (mut replicas, mut stand_ins) = (Vec::new(), Vec::new());
         for view in self.run.cluster.nodes() {
-            let copy = |versions, stands_in_for| CopyFrame {
+            let new_holder = |versions, stands_in_for| HolderFrame {
                 node: view.id,
                 versions,
                 stands_in_for,
@@ -120,9 +120,9 @@ impl Lab {
                 is_read: false,
             };
             if let Some(replica) = key.replicas.iter().find(|it| it.node == view.id) {
-                replicas.push(copy(replica.versions.clone(), None));
+                replicas.push(new_holder(replica.versions.clone(), None));
             } else if let Some((target, siblings, _)) = view.disk.hints().of_key(&name).next() {
-                stand_ins.push(copy(versions(siblings), Some(target)));
+                stand_ins.push(new_holder(versions(siblings), Some(target)));
             }
         }
         replicas.append(&mut stand_ins);
@@ -131,15 +131,15 @@ impl Lab {
 
     /// Marks the worst case among the running replicas: W written replicas and R read replicas that overlap as little
     /// as possible.
-    fn forecast(frame: &Frame, holdings: &Holdings, copies: &mut [CopyFrame]) {
+    fn forecast(frame: &Frame, holdings: &Holdings, holders: &mut [HolderFrame]) {
         // Consistency levels count answers per data centre, which R and W alone cannot express.
         if frame.promise.has_levels && frame.placement.is_some() {
             return;
         }
         let stale = holdings.stale();
         let (behind, mut ranked): (Vec<usize>, Vec<usize>) =
-            (0..holdings.replicas.len()).partition(|index| stale.contains(&copies[*index].node));
-        let is_up = |index: &usize| frame.nodes[copies[*index].node.index()].up;
+            (0..holdings.replicas.len()).partition(|index| stale.contains(&holders[*index].node));
+        let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
         ranked.retain(is_up);
         let mut written = usize::from(frame.quorum.w());
         if frame.promise.strength() == Strength::Broken {
@@ -149,8 +149,8 @@ impl Lab {
         ranked.extend(behind.into_iter().filter(is_up));
         let answering = ranked.len();
         for (rank, index) in ranked.into_iter().enumerate() {
-            copies[index].is_written = rank < written;
-            copies[index].is_read = rank + usize::from(frame.quorum.r()) >= answering;
+            holders[index].is_written = rank < written;
+            holders[index].is_read = rank + usize::from(frame.quorum.r()) >= answering;
         }
     }
 
@@ -159,33 +159,34 @@ impl Lab {
         &self,
         operation: &OperationFrame,
         history: &History,
-        copies: &mut [CopyFrame],
+        holders: &mut [HolderFrame],
     ) {
         if operation.operation == Operation::Get {
-            return self.mark_read(operation, history, copies);
+            return self.mark_read(operation, history, holders);
         }
         let stored = self.stored(operation.request, operation.invoked, self.now());
-        for copy in copies {
-            copy.is_written = stored.contains(&copy.node) || has_counted(operation, copy.node);
+        for holder in holders {
+            holder.is_written =
+                stored.contains(&holder.node) || has_counted(operation, holder.node);
         }
     }
 
     /// Marks the replicas that took part in a read. If the oracle found the read stale, no replica whose answer counted
     /// is marked as having the write.
-    fn mark_read(&self, read: &OperationFrame, history: &History, copies: &mut [CopyFrame]) {
+    fn mark_read(&self, read: &OperationFrame, history: &History, holders: &mut [HolderFrame]) {
         let stored = match history.last_write {
             Some((write, invoked)) => self.stored(write, invoked, read.invoked),
             None => Vec::new(),
         };
         let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
         let returned = read.outcome.as_ref().map_or(&[][..], |it| &it.versions);
-        for copy in copies {
-            copy.is_read = has_counted(read, copy.node);
-            let answer = read.replicas.iter().find(|it| it.node == copy.node && copy.is_read);
+        for holder in holders {
+            holder.is_read = has_counted(read, holder.node);
+            let answer = read.replicas.iter().find(|it| it.node == holder.node && holder.is_read);
             let has_answer =
                 answer.is_some_and(|it| it.versions.iter().any(|it| returned.contains(it)));
-            copy.is_written =
-                !(is_stale && copy.is_read) && (has_answer || stored.contains(&copy.node));
+            holder.is_written =
+                !(is_stale && holder.is_read) && (has_answer || stored.contains(&holder.node));
         }
     }
 
