@@ -8,7 +8,7 @@ mod view;
 
 use ringside_language::{text, translated};
 use ringside_viewer::state::layout::Dialog;
-use ringside_viewer::{BrowserMessage, Part, View};
+use ringside_viewer::{BrowserMessage, Part, ViewModel};
 use yew::prelude::*;
 
 pub(crate) use parts::load;
@@ -25,33 +25,33 @@ pub(crate) struct Props {
 /// The root: it renders each view of the viewer, and provides the runtime to all components.
 #[component]
 pub(crate) fn App(Props { runtime }: &Props) -> Html {
-    let view = use_state(|| runtime.view());
+    let model = use_state(|| runtime.model());
     use_effect_with(runtime.clone(), {
-        let view = view.clone();
-        move |runtime| runtime.subscribe((*view).clone(), view.setter().to_callback())
+        let model = model.clone();
+        move |runtime| runtime.subscribe((*model).clone(), model.setter().to_callback())
     });
     use_shortcuts(runtime);
-    let look = (runtime.clone(), view.layout.theme, view.presentation);
+    let look = (runtime.clone(), model.layout.theme, model.presentation);
     use_effect_with(look, |(runtime, theme, presentation)| {
         let root = gloo::utils::document_element();
         _ = root.set_attribute("data-theme", theme.name());
         _ = root.set_attribute("data-layout", presentation.name());
         runtime.read_colours();
     });
-    use_effect_with(view.scenario.title.clone(), |title| {
+    use_effect_with(model.scenario.title.clone(), |title| {
         gloo::utils::document().set_title(&format!("{} \u{b7} Ringside", translated(title)));
     });
     // A loaded dialog stays in the document, so that closing it returns the focus.
-    let loaded = |part| runtime.render(part, &view).unwrap_or_default();
+    let loaded = |part| runtime.render(part, &model).unwrap_or_default();
     html! {
         <ContextProvider<Runtime> context={runtime.clone()}>
-            { view::view(runtime, &view) }
+            { view::view(runtime, &model) }
             { loaded(Part::Overlays) }
             { loaded(Part::Dialog(Dialog::Find)) }
             { loaded(Part::Dialog(Dialog::Help)) }
-            if let Some(dialog) = view.layout.dialog {
-                if dialog == Dialog::Runs || view.is_missing(Part::Dialog(dialog)) {
-                    { part(runtime, &view, Part::Dialog(dialog)) }
+            if let Some(dialog) = model.layout.dialog {
+                if dialog == Dialog::Runs || model.is_missing(Part::Dialog(dialog)) {
+                    { part(runtime, &model, Part::Dialog(dialog)) }
                 }
             }
         </ContextProvider<Runtime>>
@@ -59,8 +59,8 @@ pub(crate) fn App(Props { runtime }: &Props) -> Html {
 }
 
 /// Renders a part. Until it is loaded, its place says that it is loading, or that it did not arrive.
-fn part(runtime: &Runtime, view: &View, part: Part) -> Html {
-    if view.is_missing(part) {
+fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
+    if model.is_missing(part) {
         return html! {
             <div class="awaited" role="alert">
                 <p>{ text!("This part of the app could not be loaded.") }</p>
@@ -68,7 +68,7 @@ fn part(runtime: &Runtime, view: &View, part: Part) -> Html {
             </div>
         };
     }
-    let rendered = if view.is_ready(part) { runtime.render(part, view) } else { None };
+    let rendered = if model.is_ready(part) { runtime.render(part, model) } else { None };
     rendered.unwrap_or_else(
         || html! { <p class="awaited" role="status">{ text!("Loading\u{2026}") }</p> },
     )

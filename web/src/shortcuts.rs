@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use ringside_viewer::state::layout::Presentation;
-use ringside_viewer::{Message, Shortcut, View};
+use ringside_viewer::{Message, Shortcut, ViewModel};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::{hook, use_effect_with};
@@ -20,7 +20,7 @@ pub(crate) fn use_shortcuts(runtime: &Runtime) {
     use_effect_with(runtime.clone(), |runtime| {
         // In an embedded run, the keys belong to the surrounding web page.
         let listeners =
-            (runtime.view().presentation != Presentation::Embedded).then(|| listen(runtime));
+            (runtime.model().presentation != Presentation::Embedded).then(|| listen(runtime));
         move || drop(listeners)
     });
 }
@@ -35,8 +35,8 @@ fn listen(runtime: &Runtime) -> [EventListener; 3] {
     });
     // Firefox presses a button when the key is released, whatever happened before.
     let on_release = on_key("keyup", runtime, &led, |event, runtime, led| {
-        let view = runtime.view();
-        if view.layout.keys.on && event.key() == " " && !is_taken(event, &view, led.get()) {
+        let model = runtime.model();
+        if model.layout.keys.on && event.key() == " " && !is_taken(event, &model, led.get()) {
             event.prevent_default();
         }
     });
@@ -68,26 +68,26 @@ fn on_key(
 }
 
 fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
-    let view = runtime.view();
+    let model = runtime.model();
     let is_undo = (event.ctrl_key() || event.meta_key())
         && !event.alt_key()
         && !event.shift_key()
         && event.key().eq_ignore_ascii_case("z");
     // A text field has an undo of its own.
-    if is_undo && !is_taken(event, &view, led) && !view.is_taught() {
+    if is_undo && !is_taken(event, &model, led) && !model.is_taught() {
         event.prevent_default();
         return runtime.send(Message::Undo);
     }
     // A screen reader takes single letters for itself, and leaves those with Alt to the app. They also work if single
     // keys are switched off.
     let letter = if event.alt_key() { keys::letter_of(&event.code()) } else { None };
-    let is_off = letter.is_none() && (event.alt_key() || !view.layout.keys.on);
-    if is_off || event.ctrl_key() || event.meta_key() || is_taken(event, &view, led) {
+    let is_off = letter.is_none() && (event.alt_key() || !model.layout.keys.on);
+    if is_off || event.ctrl_key() || event.meta_key() || is_taken(event, &model, led) {
         return;
     }
     let key = letter.unwrap_or_else(|| event.key());
     let on_stage =
-        if view.presentation == Presentation::Stage { keys::on_stage(&key) } else { None };
+        if model.presentation == Presentation::Stage { keys::on_stage(&key) } else { None };
     let Some(shortcut) = on_stage.or_else(|| keys::shortcut(&key, event.shift_key())) else {
         return;
     };
@@ -115,7 +115,7 @@ const fn acts_once(shortcut: Shortcut) -> bool {
 /// Space never presses a button that only acts: after a click on "Put" it would put again. Enter presses it. What is
 /// switched or opened (a list, a check box, a switch, a node) keeps Space if the keyboard has led to it: screen
 /// readers announce that key, and some of these have no other.
-fn is_taken(event: &KeyboardEvent, view: &View, led: bool) -> bool {
+fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
     let Some(target) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) else {
         return false;
     };
@@ -133,8 +133,8 @@ fn is_taken(event: &KeyboardEvent, view: &View, led: bool) -> bool {
         " " => (written_in.to_owned(), false),
         "ArrowLeft" | "ArrowRight" => (format!("{typed_into}, {moved_in}"), false),
         // These keys do nothing in a field of one line, and a remote has no others.
-        "PageUp" | "PageDown" if view.has_remote() => ("textarea, select".to_owned(), false),
-        "PageUp" | "PageDown" => (format!("{typed_into}, {moved_in}"), !view.layout.keys.remote),
+        "PageUp" | "PageDown" if model.has_remote() => ("textarea, select".to_owned(), false),
+        "PageUp" | "PageDown" => (format!("{typed_into}, {moved_in}"), !model.layout.keys.remote),
         "Home" | "End" => (format!("{typed_into}, {moved_in}"), true),
         _ => (typed_into, false),
     };

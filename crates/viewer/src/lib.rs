@@ -2,7 +2,7 @@
 //!
 //! A [`Viewer`] holds the run that the app shows and everything that the user has chosen. It works like a node of the
 //! store. Input arrives through [`Viewer::handle`] and [`Viewer::tick`]. Work for the browser leaves as an [`Effect`],
-//! and the [`View`] describes what to draw. The crate depends on neither Yew nor the browser, so a native test can do
+//! and the [`ViewModel`] describes what to draw. The crate depends on neither Yew nor the browser, so a native test can do
 //! whatever a user can.
 //!
 //! ```
@@ -20,8 +20,8 @@
 //!         viewer.tick(now_ms, 8.0);
 //!     }
 //! }
-//! let view = viewer.view();
-//! let write = view.snapshot.frame.operation.as_ref().unwrap();
+//! let model = viewer.model();
+//! let write = model.snapshot.frame.operation.as_ref().unwrap();
 //! assert!(write.outcome.as_ref().unwrap().ok);
 //! ```
 //!
@@ -38,7 +38,7 @@ pub mod pictures;
 mod session;
 mod snapshot_rate;
 pub mod state;
-mod view;
+mod view_model;
 mod viewer;
 pub mod workers;
 
@@ -51,5 +51,5 @@ pub use message::{
 pub use part::Part;
 pub use session::Session;
 pub use state::mechanism::Mechanism;
-pub use view::{Guide, LensFrame, Snapshot, View};
+pub use view_model::{Guide, LensFrame, Snapshot, ViewModel};
 pub use viewer::Viewer;

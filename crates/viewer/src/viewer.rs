@@ -14,7 +14,7 @@ use crate::snapshot_rate::SnapshotRate;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::{
-    BrowserMessage, Clock, Effect, Environment, Feature, Message, Part, Session, Timer, View,
+    BrowserMessage, Clock, Effect, Environment, Feature, Message, Part, Session, Timer, ViewModel,
 };
 
 /// The real time that background work may use each time its timer expires, in milliseconds.
@@ -33,13 +33,13 @@ const SECOND_WINDOW_VIEW_MS: u32 = 100;
 /// The whole app as a state machine, without a browser.
 ///
 /// After each call of [`Viewer::handle`], [`Viewer::tick`] or [`Viewer::install`], call [`Viewer::poll_effect`] until
-/// it returns `None`, and draw [`Viewer::view`] if it has changed.
+/// it returns `None`, and draw [`Viewer::model`] if it has changed.
 pub struct Viewer {
     session: Session,
     features: Vec<(Part, Box<dyn Feature>)>,
     /// The messages for features that are not loaded yet, oldest first.
     waiting: Vec<Message>,
-    view: Rc<View>,
+    model: Rc<ViewModel>,
     frames: Frames,
 }
 
@@ -62,12 +62,12 @@ impl Viewer {
     pub fn new(environment: Environment, clock: Clock) -> Self {
         let mut session = Session::new(environment, clock);
         let snapshot = Rc::new(session.snapshot());
-        let view = Rc::new(session.view(snapshot));
+        let model = Rc::new(session.model(snapshot));
         let mut viewer = Self {
             session,
             features: Vec::new(),
             waiting: Vec::new(),
-            view,
+            model,
             frames: Frames::default(),
         };
         viewer.dispatch();
@@ -118,7 +118,7 @@ impl Viewer {
             let work_ms = self.session.now_ms() - began_ms;
             self.frames.work_ms += (work_ms - self.frames.work_ms) * 0.1;
         }
-        let has_snapshot = is_due || self.session.is_view_outdated;
+        let has_snapshot = is_due || self.session.is_model_outdated;
         if has_snapshot {
             self.refresh();
         }
@@ -162,8 +162,8 @@ impl Viewer {
     }
 
     /// Returns the view model. It is the same allocation until there is something new to draw.
-    pub fn view(&self) -> Rc<View> {
-        self.view.clone()
+    pub fn model(&self) -> Rc<ViewModel> {
+        self.model.clone()
     }
 
     /// Returns the run at the current moment, which can be a few frames ahead of the view model.
@@ -287,7 +287,7 @@ impl Viewer {
             self.dispatch();
         }
         let snapshot = if self.session.is_seeking() {
-            self.view.snapshot.clone()
+            self.model.snapshot.clone()
         } else {
             self.session.observe_run();
             let mut snapshot = self.session.snapshot();
@@ -297,8 +297,8 @@ impl Viewer {
             Rc::new(snapshot)
         };
         self.session.drop_outdated_notice();
-        self.view = Rc::new(self.session.view(snapshot));
-        self.session.is_view_outdated = false;
+        self.model = Rc::new(self.session.model(snapshot));
+        self.session.is_model_outdated = false;
         self.session.schedule_address();
         self.session.load_required_parts();
     }

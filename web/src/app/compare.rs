@@ -1,6 +1,6 @@
 //! The view Compare, with the advisor that is loaded into it.
 
-use ringside_viewer::{Part, View};
+use ringside_viewer::{Part, ViewModel};
 use yew::prelude::*;
 
 use super::part;
@@ -8,15 +8,15 @@ use crate::components::advisor::AdvisorView;
 use crate::components::compare::compare_view;
 use crate::runtime::Runtime;
 
-pub(super) fn compare(runtime: &Runtime, view: &View) -> Html {
-    let advisor = view.layout.is_advisor_open.then(|| part(runtime, view, Part::Advisor));
-    compare_view(runtime, view, advisor)
+pub(super) fn compare(runtime: &Runtime, model: &ViewModel) -> Html {
+    let advisor = model.layout.is_advisor_open.then(|| part(runtime, model, Part::Advisor));
+    compare_view(runtime, model, advisor)
 }
 
-pub(super) fn advisor(_: &Runtime, view: &View) -> Html {
+pub(super) fn advisor(_: &Runtime, model: &ViewModel) -> Html {
     html! {
-        if view.snapshot.advisor.is_some() {
-            <AdvisorView snapshot={view.snapshot.clone()} theme={view.layout.theme} />
+        if model.snapshot.advisor.is_some() {
+            <AdvisorView snapshot={model.snapshot.clone()} theme={model.layout.theme} />
         }
     }
 }

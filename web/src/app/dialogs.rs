@@ -1,6 +1,6 @@
 //! The dialogs, and other overlays.
 
-use ringside_viewer::View;
+use ringside_viewer::ViewModel;
 use ringside_viewer::state::layout::Dialog;
 use yew::prelude::*;
 
@@ -12,26 +12,26 @@ use crate::components::time::StepAnnouncer;
 use crate::components::widgets::Explainer;
 use crate::runtime::Runtime;
 
-pub(super) fn overlays(_: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
+pub(super) fn overlays(_: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
     html! {
         <>
             <Explainer snapshot={snapshot.clone()} />
             <DropTarget />
-            <StepAnnouncer lines={snapshot.log.clone()} now={snapshot.frame.now} playing={view.playing}
-                jumped={view.time.jump.is_some()} />
+            <StepAnnouncer lines={snapshot.log.clone()} now={snapshot.frame.now} playing={model.playing}
+                jumped={model.time.jump.is_some()} />
         </>
     }
 }
 
-pub(super) fn runs(_: &Runtime, _: &View) -> Html {
+pub(super) fn runs(_: &Runtime, _: &ViewModel) -> Html {
     html! { <RunsDialog /> }
 }
 
-pub(super) fn find(_: &Runtime, view: &View) -> Html {
-    html! { <FindDialog state={view.snapshot.find.clone()} selected={view.selection.key.clone()} /> }
+pub(super) fn find(_: &Runtime, model: &ViewModel) -> Html {
+    html! { <FindDialog state={model.snapshot.find.clone()} selected={model.selection.key.clone()} /> }
 }
 
-pub(super) fn help(_: &Runtime, view: &View) -> Html {
-    html! { <Help keys={view.layout.keys} is_open={view.layout.dialog == Some(Dialog::Help)} /> }
+pub(super) fn help(_: &Runtime, model: &ViewModel) -> Html {
+    html! { <Help keys={model.layout.keys} is_open={model.layout.dialog == Some(Dialog::Help)} /> }
 }

@@ -2,7 +2,7 @@
 
 use ringside_lab::orders::Question;
 use ringside_lab::promises::Strength;
-use ringside_viewer::View;
+use ringside_viewer::ViewModel;
 use ringside_viewer::state::disclosures::Disclosure;
 use ringside_viewer::state::layout::{Presentation, SidePanel};
 use yew::prelude::*;
@@ -19,114 +19,115 @@ use crate::components::time::{MarkJumps, TimeBar, Transport, WhyPanel};
 use crate::components::widgets::Panel;
 use crate::runtime::Runtime;
 
-pub(super) fn request(_: &Runtime, view: &View) -> Html {
-    let frame = &view.snapshot.frame;
+pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
+    let frame = &model.snapshot.frame;
     html! {
-        <KeyForm nodes={frame.nodes.len()} form={view.form.clone()} key_before={view.selection.previous_key.clone()}
-            reader={view.snapshot.reader.clone()} default_ttl={frame.settings.deletes.default_ttl} />
+        <KeyForm nodes={frame.nodes.len()} form={model.form.clone()} key_before={model.selection.previous_key.clone()}
+            reader={model.snapshot.reader.clone()} default_ttl={frame.settings.deletes.default_ttl} />
     }
 }
 
-pub(super) fn operation(_: &Runtime, view: &View) -> Html {
-    let frame = &view.snapshot.frame;
+pub(super) fn operation(_: &Runtime, model: &ViewModel) -> Html {
+    let frame = &model.snapshot.frame;
     html! {
         <>
-            if let Some(why) = &view.time.why {
+            if let Some(why) = &model.time.why {
                 <WhyPanel why={why.clone()} />
             }
-            <OperationPanel operation={frame.operation.clone()} now={frame.now} playing={view.playing}
-                selected={view.selection.operation.is_some()} follows={view.following} />
-            <ReplicasPanel key_frame={frame.key.clone()} form={view.form.clone()} />
+            <OperationPanel operation={frame.operation.clone()} now={frame.now} playing={model.playing}
+                selected={model.selection.operation.is_some()} follows={model.following} />
+            <ReplicasPanel key_frame={frame.key.clone()} form={model.form.clone()} />
         </>
     }
 }
 
-pub(super) fn promises(_: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
+pub(super) fn promises(_: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
     html! {
         <>
-            <InvariantsPanel list={snapshot.invariants.clone()} selected={view.selection.key.clone()}
+            <InvariantsPanel list={snapshot.invariants.clone()} selected={model.selection.key.clone()}
                 proofs={snapshot.proofs.clone()} quorum={snapshot.frame.quorum} />
             <VerdictPanel verdict={snapshot.verdict.clone()} />
         </>
     }
 }
 
-pub(super) fn objectives(_: &Runtime, view: &View) -> Html {
+pub(super) fn objectives(_: &Runtime, model: &ViewModel) -> Html {
     html! {
-        <ObjectivesPanel snapshot={view.snapshot.clone()} timescale={view.layout.timescale} speed={view.speed.ratio()} />
+        <ObjectivesPanel snapshot={model.snapshot.clone()} timescale={model.layout.timescale} speed={model.speed.ratio()} />
     }
 }
 
-pub(super) fn log(_: &Runtime, view: &View) -> Html {
-    let frame = &view.snapshot.frame;
+pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
+    let frame = &model.snapshot.frame;
     html! {
         <>
-            <Lists snapshot={view.snapshot.clone()} tab={view.layout.tab} picked={view.selection.message}
-                playing={view.playing} />
+            <Lists snapshot={model.snapshot.clone()} tab={model.layout.tab} picked={model.selection.message}
+                playing={model.playing} />
             <Counters totals={frame.totals.clone()} digest={frame.digest.clone()} />
         </>
     }
 }
 
-pub(super) fn faults(_: &Runtime, view: &View) -> Html {
+pub(super) fn faults(_: &Runtime, model: &ViewModel) -> Html {
     html! {
-        <FaultsPanel chosen={view.selection.nodes.clone()} snapshot={view.snapshot.clone()}
-            more={view.layout.disclosures.is_open(Disclosure::MoreFaults)} />
+        <FaultsPanel chosen={model.selection.nodes.clone()} snapshot={model.snapshot.clone()}
+            more={model.layout.disclosures.is_open(Disclosure::MoreFaults)} />
     }
 }
 
-pub(super) fn workload(_: &Runtime, view: &View) -> Html {
-    html! { <LoadPanel load={view.snapshot.frame.load.clone()} /> }
+pub(super) fn workload(_: &Runtime, model: &ViewModel) -> Html {
+    html! { <LoadPanel load={model.snapshot.frame.load.clone()} /> }
 }
 
-pub(super) fn network(_: &Runtime, view: &View) -> Html {
-    let frame = &view.snapshot.frame;
+pub(super) fn network(_: &Runtime, model: &ViewModel) -> Html {
+    let frame = &model.snapshot.frame;
     html! { <NetworkPanel latency={frame.latency.clone()} legs={frame.legs.clone()} loss={frame.loss} /> }
 }
 
-pub(super) fn mechanisms(_: &Runtime, view: &View) -> Html {
-    html! { <MechanismsPanel snapshot={view.snapshot.clone()} disclosures={view.layout.disclosures} /> }
+pub(super) fn mechanisms(_: &Runtime, model: &ViewModel) -> Html {
+    html! { <MechanismsPanel snapshot={model.snapshot.clone()} disclosures={model.layout.disclosures} /> }
 }
 
-pub(super) fn time(_: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
+pub(super) fn time(_: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
     let position = &snapshot.position;
     let now = snapshot.frame.now;
     html! {
         <Panel name="time-controls" title={SidePanel::Time.title()}>
-            <Transport speed={view.speed} pace={snapshot.pace}
-                passed={snapshot.passed} stride={view.time.stride} {now} />
-            <MarkJumps ticks={position.ticks.clone()} kind={view.time.kind} runs={position.runs.clone()}
+            <Transport speed={model.speed} pace={snapshot.pace}
+                passed={snapshot.passed} stride={model.time.stride} {now} />
+            <MarkJumps ticks={position.ticks.clone()} kind={model.time.kind} runs={position.runs.clone()}
                 shown={position.shown} />
-            <TimeBar position={position.clone()} {now} seeking={view.seeking} jump={view.time.jump.clone()} />
+            <TimeBar position={position.clone()} {now} seeking={model.seeking} jump={model.time.jump.clone()} />
         </Panel>
     }
 }
 
-pub(super) fn run(_: &Runtime, view: &View) -> Html {
-    html! { <RunPanel scenario={view.scenario.clone()} lens={view.layout.lens} /> }
+pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
+    html! { <RunPanel scenario={model.scenario.clone()} lens={model.layout.lens} /> }
 }
 
-pub(super) fn checklist(_: &Runtime, view: &View) -> Html {
-    html! { <ChecklistPanel checklist={view.checklist.clone()} snapshot={view.snapshot.clone()} /> }
+pub(super) fn checklist(_: &Runtime, model: &ViewModel) -> Html {
+    html! { <ChecklistPanel checklist={model.checklist.clone()} snapshot={model.snapshot.clone()} /> }
 }
 
-pub(super) fn lesson(runtime: &Runtime, view: &View) -> Html {
-    view.snapshot
+pub(super) fn lesson(runtime: &Runtime, model: &ViewModel) -> Html {
+    model
+        .snapshot
         .lesson
         .as_ref()
-        .map(|frame| lesson_panel(runtime, view, frame))
+        .map(|frame| lesson_panel(runtime, model, frame))
         .unwrap_or_default()
 }
 
 /// Renders what the guarantee of N, R and W rests on. In a lesson it would give answers away.
-pub(super) fn proof(_: &Runtime, view: &View) -> Html {
-    let frame = &view.snapshot.frame;
-    let answer = view.snapshot.proofs.get(frame.quorum, Question::StaleRead);
+pub(super) fn proof(_: &Runtime, model: &ViewModel) -> Html {
+    let frame = &model.snapshot.frame;
+    let answer = model.snapshot.proofs.get(frame.quorum, Question::StaleRead);
     let is_excepted = frame.promise.strength() != Strength::Kept;
     html! {
-        if !view.is_taught() && view.presentation != Presentation::Stage {
+        if !model.is_taught() && model.presentation != Presentation::Stage {
             <Proof answer={answer.cloned()} question={Question::StaleRead} is_brief=true {is_excepted} />
         }
     }

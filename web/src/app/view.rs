@@ -5,7 +5,7 @@
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::lens::Lens;
-use ringside_viewer::{Part, View};
+use ringside_viewer::{Part, ViewModel};
 use yew::prelude::*;
 
 use super::part;
@@ -18,98 +18,98 @@ use crate::components::time::time_line;
 use crate::components::widgets::set_marks;
 use crate::runtime::Runtime;
 
-pub(super) fn view(runtime: &Runtime, view: &View) -> Html {
-    set_marks(&view.snapshot.marks);
-    if let Some(embedding) = view.embedding {
-        return embedded(runtime, view, embedding);
+pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
+    set_marks(&model.snapshot.marks);
+    if let Some(embedding) = model.embedding {
+        return embedded(runtime, model, embedding);
     }
-    let story_bar = match &view.story {
-        Some(story) if view.lesson.is_none() => story_bar(runtime, story),
+    let story_bar = match &model.story {
+        Some(story) if model.lesson.is_none() => story_bar(runtime, story),
         _ => Html::default(),
     };
-    let lens = view.layout.lens;
+    let lens = model.layout.lens;
     let class = classes!(
-        "view",
+        "screen",
         (lens != Lens::Ring).then_some("has-lens"),
-        (view.layout.panel.is_some() || view.lesson.is_some()).then_some("has-panel"),
-        view.is_taught().then_some("is-taught"),
-        (!view.has_picture()).then_some("has-no-picture"),
+        (model.layout.panel.is_some() || model.lesson.is_some()).then_some("has-panel"),
+        model.is_taught().then_some("is-taught"),
+        (!model.has_picture()).then_some("has-no-picture"),
     );
     html! {
         <div {class}>
-            { bar(runtime, view) }
+            { bar(runtime, model) }
             <main>
-                { sentence(runtime, view, story_bar) }
-                { side(runtime, view) }
+                { sentence(runtime, model, story_bar) }
+                { side(runtime, model) }
                 <LensTabs {lens} />
                 <div id={LENS_BODY} class="lens-body" role="tabpanel" tabindex="-1" aria-labelledby={lens.tab_id()}>
-                    { picture(runtime, view) }
+                    { picture(runtime, model) }
                 </div>
             </main>
-            { time_line(runtime, view) }
+            { time_line(runtime, model) }
         </div>
     }
 }
 
 /// Renders the caption and the picture. An embedded run also has the timeline, and the requests if they are allowed.
-fn embedded(runtime: &Runtime, view: &View, embedding: Embedding) -> Html {
+fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html {
     html! {
         <main class={classes!("embedded", (embedding != Embedding::Acting).then_some("is-watched"))}>
             <h1 class="visually-hidden">{ "Ringside" }</h1>
-            { sentence(runtime, view, Html::default()) }
-            <div class="lens-body">{ picture(runtime, view) }</div>
+            { sentence(runtime, model, Html::default()) }
+            <div class="lens-body">{ picture(runtime, model) }</div>
             if embedding == Embedding::Screen {
-                <output class="visually-hidden" aria-label={text!("Digest")}>{ &view.snapshot.frame.digest }</output>
+                <output class="visually-hidden" aria-label={text!("Digest")}>{ &model.snapshot.frame.digest }</output>
             } else {
                 <div class="embedded-bar">
                     if embedding == Embedding::Acting {
-                        { requests(runtime, view) }
+                        { requests(runtime, model) }
                     }
-                    { time_line(runtime, view) }
+                    { time_line(runtime, model) }
                     <a href={address::without_parameters()} target="_blank" rel="noopener"
                         title={text!("Open this run with all controls")}>{ "Ringside" }</a>
                 </div>
-                { notices(runtime, view) }
+                { notices(runtime, model) }
             }
         </main>
     }
 }
 
-fn picture(runtime: &Runtime, view: &View) -> Html {
-    match view.layout.lens {
-        _ if !view.has_picture() => Html::default(),
-        Lens::Ring => ring(runtime, view),
-        lens => part(runtime, view, Part::Lens(lens)),
+fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
+    match model.layout.lens {
+        _ if !model.has_picture() => Html::default(),
+        Lens::Ring => ring(runtime, model),
+        lens => part(runtime, model, Part::Lens(lens)),
     }
 }
 
 /// Renders the cards beside the picture. A panel covers a lesson, whose open sections stay open meanwhile.
-fn side(runtime: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
+fn side(runtime: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
     let frame = &snapshot.frame;
-    let panel = view.layout.panel;
+    let panel = model.layout.panel;
     if snapshot.example.is_some() && panel.is_none() {
-        return part(runtime, view, Part::Example);
+        return part(runtime, model, Part::Example);
     }
     html! {
         <div class="side">
-            if !view.is_taught() {
-                { requests(runtime, view) }
+            if !model.is_taught() {
+                { requests(runtime, model) }
             }
             <QuorumPanel quorum={frame.quorum} promise={frame.promise.clone()} levels={frame.levels}
                 centres={frame.centres_promise} ring={snapshot.ring.clone()}
                 nodes={snapshot.members.len().max(1)}>
-                { runtime.render(Part::Proofs, view) }
+                { runtime.render(Part::Proofs, model) }
             </QuorumPanel>
-            if panel.is_none() && !view.is_taught() {
+            if panel.is_none() && !model.is_taught() {
                 { fault_buttons(runtime, frame, snapshot.partition.clone()) }
                 { switches(runtime, &frame.settings) }
             }
-            if view.lesson.is_some() {
-                <div class="card side-panel" hidden={panel.is_some()}>{ part(runtime, view, Part::Lessons) }</div>
+            if model.lesson.is_some() {
+                <div class="card side-panel" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
             }
             if let Some(panel) = panel {
-                <PanelFrame {panel}>{ part(runtime, view, Part::Panel(panel)) }</PanelFrame>
+                <PanelFrame {panel}>{ part(runtime, model, Part::Panel(panel)) }</PanelFrame>
             }
         </div>
     }

@@ -8,7 +8,7 @@ use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Timeout;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{Feature, Message, Part, Timer, View, Viewer};
+use ringside_viewer::{Feature, Message, Part, Timer, ViewModel, Viewer};
 use wasm_bindgen::closure::Closure;
 use yew::{Callback, Html, hook, use_context};
 
@@ -17,7 +17,7 @@ use crate::browser::workers::Bridge;
 use crate::lazy::Loading;
 
 /// A function that renders a lazily loaded part of the app from the view model.
-pub(crate) type Render = fn(&Runtime, &View) -> Html;
+pub(crate) type Render = fn(&Runtime, &ViewModel) -> Html;
 
 /// The code of a lazily loaded part of the app: a feature for the viewer, a render function, or both.
 pub(crate) struct Code {
@@ -39,7 +39,7 @@ pub(crate) trait Painter {
 pub(crate) struct Runtime(Rc<Shared>);
 
 /// The view model that Yew received last, and the callback that passes it the next one.
-type Published = (Rc<View>, Callback<Rc<View>>);
+type Published = (Rc<ViewModel>, Callback<Rc<ViewModel>>);
 
 struct Shared {
     viewer: RefCell<Viewer>,
@@ -97,8 +97,8 @@ impl Runtime {
     }
 
     /// Returns the latest view model, which Yew may not have rendered yet.
-    pub(crate) fn view(&self) -> Rc<View> {
-        self.0.viewer.borrow().view()
+    pub(crate) fn model(&self) -> Rc<ViewModel> {
+        self.0.viewer.borrow().model()
     }
 
     /// Reads data from the viewer that is too large or too short-lived for the view model.
@@ -114,15 +114,15 @@ impl Runtime {
     }
 
     /// Renders a part, or returns `None` if it is not loaded.
-    pub(crate) fn render(&self, part: Part, view: &View) -> Option<Html> {
+    pub(crate) fn render(&self, part: Part, model: &ViewModel) -> Option<Html> {
         let renderers = self.0.renderers.borrow();
         let (_, render) = renderers.iter().find(|(other, _)| *other == part)?;
-        Some(render(self, view))
+        Some(render(self, model))
     }
 
     /// Passes each new view model to a callback. `rendered` is the view model that the caller already has.
-    pub(crate) fn subscribe(&self, rendered: Rc<View>, on_view: Callback<Rc<View>>) {
-        self.0.published.replace(Some((rendered, on_view)));
+    pub(crate) fn subscribe(&self, rendered: Rc<ViewModel>, on_model: Callback<Rc<ViewModel>>) {
+        self.0.published.replace(Some((rendered, on_model)));
         self.flush();
     }
 
@@ -159,12 +159,12 @@ impl Runtime {
             let Some(effect) = effect else { break };
             self.carry_out(effect);
         }
-        let view = self.view();
-        if let Some((published, on_view)) = &mut *self.0.published.borrow_mut()
-            && !Rc::ptr_eq(published, &view)
+        let model = self.model();
+        if let Some((published, on_model)) = &mut *self.0.published.borrow_mut()
+            && !Rc::ptr_eq(published, &model)
         {
-            *published = view.clone();
-            on_view.emit(view);
+            *published = model.clone();
+            on_model.emit(model);
         }
     }
 }

@@ -68,7 +68,7 @@ impl Runtime {
         // Not every browser has both events for a link that is entered into the address bar.
         on("popstate", Self::report_address);
         on("hashchange", Self::report_address);
-        on("pagehide", |runtime| match runtime.view().embedding {
+        on("pagehide", |runtime| match runtime.model().embedding {
             Some(Embedding::Screen) => runtime.send(WindowMessage::Closing),
             _ => runtime.send(AddressMessage::LeavePage),
         });

@@ -26,8 +26,8 @@ use scene::{Scene, Size};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
 pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
-    let view = viewer.view();
-    let snapshot = &view.snapshot;
+    let model = viewer.model();
+    let snapshot = &model.snapshot;
     let marks = &snapshot.marks;
     let lab = viewer.lab();
     Some(match &snapshot.lens {

@@ -109,7 +109,7 @@ pub struct Session {
     pub(crate) parts: Parts,
     running_timers: [bool; Timer::COUNT],
     /// Whether the current frame has to build a new view model.
-    pub(crate) is_view_outdated: bool,
+    pub(crate) is_model_outdated: bool,
     pub(crate) inbox: VecDeque<Message>,
     pub(crate) changes: VecDeque<Change>,
     pub(crate) effects: VecDeque<Effect>,
@@ -144,7 +144,7 @@ impl Session {
             has_input: false,
             parts: Parts::default(),
             running_timers: [false; Timer::COUNT],
-            is_view_outdated: false,
+            is_model_outdated: false,
             inbox: VecDeque::new(),
             changes: VecDeque::new(),
             effects: VecDeque::new(),

@@ -67,7 +67,7 @@ impl Session {
             self.emit(Effect::SetTimer(Timer::Notice, least_ms.max(reading_ms)));
         }
         self.notice = Some((notice, cause));
-        self.is_view_outdated = true;
+        self.is_model_outdated = true;
     }
 
     pub(super) fn expire_notice(&mut self) {

@@ -107,7 +107,7 @@ impl Session {
         if self.follows() {
             self.selection.operation = Some(request);
             self.selection.followed_key = Some(key);
-            self.is_view_outdated = true;
+            self.is_model_outdated = true;
         }
     }
 }

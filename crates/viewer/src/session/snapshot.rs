@@ -16,7 +16,7 @@ use crate::pictures::values::ValueMarks;
 use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::{Ticks, TimelinePosition};
-use crate::{LensFrame, Snapshot, View};
+use crate::{LensFrame, Snapshot, ViewModel};
 
 /// The maximum number of messages in flight that a snapshot lists.
 const LISTED_FLIGHTS: usize = 12;
@@ -156,8 +156,8 @@ impl Session {
         ring
     }
 
-    pub(crate) fn view(&self, snapshot: Rc<Snapshot>) -> View {
-        View {
+    pub(crate) fn model(&self, snapshot: Rc<Snapshot>) -> ViewModel {
+        ViewModel {
             snapshot,
             scenario: self.run.scenario.clone(),
             origin: self.run.origin,

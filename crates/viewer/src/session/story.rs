@@ -159,7 +159,7 @@ impl Session {
         self.time.why = None;
         self.time.jump = None;
         self.selection.highlighted = Rc::new(step.step.look.nodes.clone());
-        self.is_view_outdated = true;
+        self.is_model_outdated = true;
     }
 
     /// Returns the operation to show for a step that has no operation: the latest answered operation, on the step's key

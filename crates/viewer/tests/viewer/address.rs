@@ -35,9 +35,9 @@ fn the_address_holds_the_run_and_its_view_without_a_new_history_entry() {
     assert_eq!(tab.history_length(), 1);
     let other = Browser::default().open(&tab.fragment());
     assert_eq!(other.moment(), tab.moment());
-    let view = other.view();
+    let model = other.model();
     assert_eq!(
-        (view.playing, view.layout.lens, view.form.key.as_str()),
+        (model.playing, model.layout.lens, model.form.key.as_str()),
         (false, Lens::Versions, "note")
     );
     assert_eq!(other.operation().request, tab.operation().request);
@@ -52,9 +52,9 @@ fn a_reload_while_time_runs_loses_nothing_and_neither_does_one_in_the_past() {
     tab.wait_ms(3_000);
     let now = tab.viewer.lab().now();
     tab.reload();
-    let view = tab.view();
-    assert_eq!((tab.now(), view.playing, view.speed.written().as_str()), (now, false, "2"));
-    assert_eq!(view.origin, Origin::BuiltIn("healthy"));
+    let model = tab.model();
+    assert_eq!((tab.now(), model.playing, model.speed.written().as_str()), (now, false, "2"));
+    assert_eq!(model.origin, Origin::BuiltIn("healthy"));
     let last = tab.moment();
     tab.scrub_to(paused.0);
     tab.reload();
@@ -71,9 +71,9 @@ fn a_long_link_is_replayed_over_several_frames() {
     let browser = Browser::default();
     browser.work_ms.set(20.0);
     let mut other = browser.open(&tab.share());
-    assert!(other.view().snapshot.replayed.is_some_and(|share| share < 1.0));
-    other.wait_until(|view| view.snapshot.replayed.is_none());
-    assert_eq!((other.moment(), other.view().playing), (tab.moment(), false));
+    assert!(other.model().snapshot.replayed.is_some_and(|share| share < 1.0));
+    other.wait_until(|model| model.snapshot.replayed.is_none());
+    assert_eq!((other.moment(), other.model().playing), (tab.moment(), false));
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn back_and_forward_lead_between_runs_as_they_were_left() {
     tab.back();
     assert_eq!(tab.moment(), second);
     tab.back();
-    assert_eq!((tab.moment(), tab.view().form.key.as_str()), (first, "note"));
+    assert_eq!((tab.moment(), tab.model().form.key.as_str()), (first, "note"));
     tab.forward();
     assert_eq!(tab.moment(), second);
 }
@@ -111,7 +111,7 @@ fn a_pasted_link_is_a_history_entry_and_a_damaged_one_changes_nothing() {
 fn a_damaged_link_at_the_start_opens_the_first_visit() {
     let tab = Browser::default().open("AQxxxx-this-is-no-run");
     assert_says(tab.notice(), "damaged");
-    assert_eq!(tab.view().guide, Some(Guide::Opening));
+    assert_eq!(tab.model().guide, Some(Guide::Opening));
     assert_says(
         Browser::default().open("?scenario=nope").notice(),
         "no built-in scenario \u{201c}nope",
@@ -136,7 +136,7 @@ fn reset_and_another_scenario_can_be_undone_with_all_branches() {
     tab.send(RunMessage::Reset);
     assert_eq!(tab.notice(), "The run was reset.");
     assert_eq!(
-        (tab.view().snapshot.position.runs.len(), tab.view().form.key.as_str()),
+        (tab.model().snapshot.position.runs.len(), tab.model().form.key.as_str()),
         (1, "colour")
     );
     tab.send(RunMessage::Undo);
@@ -166,7 +166,7 @@ fn another_seed_opens_another_run_of_the_same_scenario() {
     let mut tab = Tab::scenario("healthy");
     tab.play_to(at_ms(1_000));
     tab.send(RunMessage::SetSeed(99));
-    assert_eq!((tab.view().scenario.seed, tab.now()), (99, Instant::ZERO));
+    assert_eq!((tab.model().scenario.seed, tab.now()), (99, Instant::ZERO));
 }
 
 #[test]
@@ -184,10 +184,10 @@ fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
     for link in [link, mailed] {
         let other = Browser::default().open(&link);
         assert_eq!(
-            (other.moment(), other.view().form.key.as_str()),
+            (other.moment(), other.model().form.key.as_str()),
             (tab.moment(), "k 1&?#\u{e9}")
         );
-        let LensFrame::Twins(twins) = &other.view().snapshot.lens else {
+        let LensFrame::Twins(twins) = &other.model().snapshot.lens else {
             panic!("the lens is not open")
         };
         assert_eq!(twins.versus, Some(CompareWith::Knob(Knob::W(3))));
@@ -197,7 +197,7 @@ fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
 #[test]
 fn the_code_for_embedding_has_the_link_and_an_escaped_title() {
     let mut tab = Tab::quiet();
-    let scenario = Scenario { title: "<\"a\">".to_owned(), ..(*tab.view().scenario).clone() };
+    let scenario = Scenario { title: "<\"a\">".to_owned(), ..(*tab.model().scenario).clone() };
     tab.send(RunMessage::OpenScenario(Rc::new(scenario)));
     tab.send(RunMessage::CopyEmbedding(Embedding::ReadOnly));
     let code = tab.clipboard().expect("it was copied");
@@ -237,7 +237,7 @@ fn no_more_addresses_are_written_than_a_browser_accepts_and_the_last_one_follows
     let writes = tab.effects.iter().filter(|effect| matches!(effect, Effect::History(_))).count();
     assert!(writes < 100, "{writes}");
     tab.wait_ms(31_000);
-    assert_eq!(Browser::default().open(&tab.fragment()).view().scenario.seed, 99);
+    assert_eq!(Browser::default().open(&tab.fragment()).model().scenario.seed, 99);
 }
 
 #[test]
@@ -247,6 +247,6 @@ fn another_language_reloads_the_app_with_the_same_run() {
     let then = tab.moment();
     for language in [Language::German, Language::English] {
         tab.send(AddressMessage::SetLanguage(language));
-        assert_eq!((tab.view().language, tab.moment()), (language, then.clone()));
+        assert_eq!((tab.model().language, tab.moment()), (language, then.clone()));
     }
 }

@@ -165,7 +165,7 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
         lab.advance_to(moment);
         let tab = open(&format!("{run}?lens=versions&key=cart&speed=1-30"));
         assert_eq!((tab.now(), tab.viewer.lab().digest()), (moment, lab.digest()), "{name}");
-        let shown = tab.view();
+        let shown = tab.model();
         assert_eq!((shown.origin, shown.layout.lens), (Origin::Link, Lens::Versions), "{name}");
         assert_eq!(
             (shown.form.key.as_str(), Some(shown.speed)),
@@ -183,7 +183,7 @@ fn an_address_without_a_run_names_a_scenario_or_a_lesson() {
         ("?lens=ring", "healthy"),
         ("?lesson=stale", "healthy"),
     ] {
-        assert_eq!(open(fragment).view().origin, Origin::BuiltIn(scenario), "{fragment}");
+        assert_eq!(open(fragment).model().origin, Origin::BuiltIn(scenario), "{fragment}");
     }
     for (fragment, name, is_challenge) in [
         ("?lesson=stale", "stale", false),
@@ -191,7 +191,7 @@ fn an_address_without_a_run_names_a_scenario_or_a_lesson() {
         ("?lesson=stale~01ab23cd", "stale", true),
     ] {
         let lesson = open(fragment)
-            .view()
+            .model()
             .lesson
             .clone()
             .unwrap_or_else(|| panic!("{fragment} gives no lesson"));
@@ -224,7 +224,7 @@ fn every_value_of_an_address_has_its_meaning() {
     for (tag, language) in [("de", Language::German), ("en", Language::English)] {
         // The language is chosen before the run is opened.
         let fragment = format!("?scenario=chaos&lang={tag}");
-        assert_eq!(open(&fragment).view().language, language, "lang={tag}");
+        assert_eq!(open(&fragment).model().language, language, "lang={tag}");
     }
 }
 
@@ -242,10 +242,10 @@ fn the_parameters_before_the_fragment_embed_the_page() {
 }
 
 /// Returns the first view of a visit after a release has stored a text.
-fn stored(name: &'static str, text: &str) -> std::rc::Rc<ringside_viewer::View> {
+fn stored(name: &'static str, text: &str) -> std::rc::Rc<ringside_viewer::ViewModel> {
     let mut browser = Browser::default();
     browser.storage.insert(name, text.to_owned());
-    browser.open("").view()
+    browser.open("").model()
 }
 
 #[test]
@@ -286,11 +286,11 @@ fn stored_preferences_are_read() {
 
 #[test]
 fn the_checklist_of_a_tab_is_read() {
-    let view = stored(
+    let model = stored(
         "ringside.checklist",
         "read-back stale-read failed-put siblings repair closed seen-story",
     );
-    assert!(Task::ALL.into_iter().all(|task| view.checklist.has(task)));
+    assert!(Task::ALL.into_iter().all(|task| model.checklist.has(task)));
 }
 
 #[test]

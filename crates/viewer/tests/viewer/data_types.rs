@@ -22,7 +22,7 @@ fn declared(data_type: &str) -> Tab {
 }
 
 fn states(tab: &Tab) -> Rc<StatesFrame> {
-    match &tab.view().snapshot.lens {
+    match &tab.model().snapshot.lens {
         LensFrame::States(frame) => frame.clone(),
         other => panic!("{other:?}"),
     }
@@ -42,7 +42,7 @@ fn value(tab: &Tab) -> String {
 fn the_buttons_of_a_counter_count_and_a_link_repeats_them() {
     let mut tab = declared("counter");
     assert_eq!(
-        [Verb::Put, Verb::Delete].map(|verb| tab.view().form.label(verb)),
+        [Verb::Put, Verb::Delete].map(|verb| tab.model().form.label(verb)),
         ["+1", "\u{2212}1"]
     );
     assert_eq!(value(&tab), "0");
@@ -80,7 +80,7 @@ fn the_members_of_a_set_can_be_picked() {
     let mut tab = Tab::scenario("removed-stays");
     tab.play_to(Instant::from_us(13_000_000));
     tab.type_key("cart");
-    assert_eq!(tab.view().form.picks(), ["pen", "blue", "yellow"]);
+    assert_eq!(tab.model().form.picks(), ["pen", "blue", "yellow"]);
 }
 
 #[test]

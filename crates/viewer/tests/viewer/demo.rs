@@ -60,7 +60,7 @@ impl Seen {
 /// Sends a click, and watches until the run has been at rest for a moment.
 fn click(tab: &mut Tab, message: impl Into<Message>) -> Seen {
     tab.send(message);
-    assert!(tab.view().playing, "every action starts the run");
+    assert!(tab.model().playing, "every action starts the run");
     let mut seen = Seen::default();
     let mut resting_ms = 0;
     while resting_ms < 1_500 {
@@ -69,13 +69,13 @@ fn click(tab: &mut Tab, message: impl Into<Message>) -> Seen {
             Some((last, real_ms)) if *last == caption => *real_ms += LOOK_MS,
             _ => seen.captions.push((caption, LOOK_MS)),
         }
-        let view = tab.view();
-        seen.votes.extend(view.snapshot.ring.answer.as_ref().and_then(|answer| answer.votes));
+        let model = tab.model();
+        seen.votes.extend(model.snapshot.ring.answer.as_ref().and_then(|answer| answer.votes));
         for message in tab.viewer.moving_messages() {
             seen.payloads.extend(message.contents.map(|contents| (contents, message.flight.to)));
         }
         seen.payloads.dedup();
-        let request = view.snapshot.frame.operation.as_ref().map(|operation| operation.request);
+        let request = model.snapshot.frame.operation.as_ref().map(|operation| operation.request);
         let is_at_rest = tab.viewer.lab().next_step_to_rest("colour", request).is_none();
         resting_ms = if is_at_rest { resting_ms + LOOK_MS } else { 0 };
         tab.wait_ms(LOOK_MS);
@@ -88,7 +88,7 @@ fn click(tab: &mut Tab, message: impl Into<Message>) -> Seen {
 /// Asserts that the caption offers an action first, and takes it.
 #[track_caller]
 fn take(tab: &mut Tab, offer: Offer) -> Seen {
-    assert_eq!(tab.view().snapshot.offers.first(), Some(&offer), "{}", tab.caption());
+    assert_eq!(tab.model().snapshot.offers.first(), Some(&offer), "{}", tab.caption());
     click(tab, offer)
 }
 
@@ -97,7 +97,7 @@ fn write(tab: &mut Tab) -> Seen {
 }
 
 fn partition(tab: &mut Tab) -> Seen {
-    let command = tab.view().snapshot.partition.clone().expect("the button is enabled");
+    let command = tab.model().snapshot.partition.clone().expect("the button is enabled");
     click(tab, command)
 }
 
@@ -148,9 +148,9 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     let seen = partition(tab);
     let parent = tab.values_at(NodeId(0)).pop().expect("a value");
     seen.assert_read(&[&format!("Both have read {parent}.")]);
-    let anns = tab.view().form.value.clone();
+    let anns = tab.model().form.value.clone();
     write(tab).assert_read(&[&format!("Ann writes {anns}."), "Ann\u{2019}s write succeeds."]);
-    let bens = tab.view().form.value.clone();
+    let bens = tab.model().form.value.clone();
     assert!(anns != parent && bens != parent && anns != bens, "{parent}, {anns}, {bens}");
     take(tab, Offer::WriteAcross)
         .assert_read(&[&format!("Ben writes {bens}."), "Ben\u{2019}s write succeeds."]);
@@ -159,7 +159,7 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     take(tab, Offer::ChangeR(1, 3));
     take(tab, Offer::Read)
         .assert_read(&["The read gets siblings", &format!("Each writer replaced {parent}")]);
-    let answer = tab.view().snapshot.ring.answer.clone().expect("an answer");
+    let answer = tab.model().snapshot.ring.answer.clone().expect("an answer");
     let mut siblings: Vec<String> = answer.values.into_iter().flatten().flatten().collect();
     let merged = siblings.join("+");
     siblings.sort_by_key(|value| *value != anns);
@@ -168,7 +168,7 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     for replica in tab.cluster().key.expect("a key").replicas {
         assert_eq!(tab.values_at(replica.node), [merged.as_str()]);
     }
-    assert_eq!(tab.view().snapshot.offers, []);
+    assert_eq!(tab.model().snapshot.offers, []);
 }
 
 #[test]
@@ -256,7 +256,7 @@ fn anti_entropy_repairs_the_key_on_the_ring_and_the_merkle_view_shows_that_excha
         seen.assert_flew("yellow", node);
         assert!(seen.payloads.iter().any(|(contents, _)| *contents == Contents::Hashes));
         take(&mut tab, Offer::CompareTrees);
-        assert_eq!(tab.view().layout.lens, Lens::Merkle);
+        assert_eq!(tab.model().layout.lens, Lens::Merkle);
         assert_says(
             tab.caption(),
             "Only the key colour was sent. Here the hashes cost more than they save",
@@ -288,7 +288,9 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
 fn a_new_node_takes_over_some_of_forty_keys_and_a_link_repeats_that() {
     for mut tab in after_reset() {
         let seen = click(&mut tab, Message::AddNode);
-        let Topic::Join(join) = tab.view().snapshot.ring.topic else { panic!("{}", tab.caption()) };
+        let Topic::Join(join) = tab.model().snapshot.ring.topic else {
+            panic!("{}", tab.caption())
+        };
         let point = format!("F takes over {} of 40 keys.", join.taken);
         assert!(
             seen.captions.iter().all(|(caption, _)| caption.starts_with(&point)),
@@ -313,6 +315,6 @@ fn a_failed_write_is_announced_and_named_when_it_is_read() {
         click(&mut tab, Message::Request(Verb::Get))
             .assert_read(&["The read gets yellow, from the write that failed."]);
         tab.send(Message::Explain(tab.operation().request));
-        assert_says(format!("{:?}", tab.view().time.why), "is from a write that failed");
+        assert_says(format!("{:?}", tab.model().time.why), "is from a write that failed");
     }
 }

@@ -25,7 +25,7 @@ fn type_in(tab: &mut Tab, text: &str) {
 }
 
 fn editor(tab: &Tab) -> Rc<ExampleFrame> {
-    tab.view().snapshot.example.clone().expect("the editor is open")
+    tab.model().snapshot.example.clone().expect("the editor is open")
 }
 
 fn answers(tab: &Tab) -> Vec<String> {
@@ -107,7 +107,7 @@ fn a_history_has_verdicts_and_a_picture() {
         tab.caption(),
         "is not sequentially consistent. The history is causally consistent.",
     );
-    let LensFrame::History(frame) = &tab.view().snapshot.lens else { panic!("no history") };
+    let LensFrame::History(frame) = &tab.model().snapshot.lens else { panic!("no history") };
     assert_eq!(frame.cards.iter().filter(|card| card.is_contradicted).count(), 6);
 }
 
@@ -143,7 +143,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
         }
         tab.look(Lens::Ring);
         tab.click_write();
-        assert!(tab.view().snapshot.example.is_none(), "the answers would no longer be true");
+        assert!(tab.model().snapshot.example.is_none(), "the answers would no longer be true");
         tab.outcome();
     }
 }

@@ -12,7 +12,7 @@ fn with_write_in_flight() -> (Tab, [InFlight; 2]) {
     tab.send(Message::RequestThrough(Verb::Put, C));
     loop {
         tab.step();
-        let mut writes = tab.view().snapshot.flights.clone();
+        let mut writes = tab.model().snapshot.flights.clone();
         writes.retain(|flight| flight.kind == MessageKind::Write);
         if let Ok(writes) = writes.try_into() {
             return (tab, writes);
@@ -42,7 +42,7 @@ fn a_command_closes_the_menu_of_its_node() {
     let mut tab = Tab::quiet();
     tab.send(SelectionMessage::OpenNodeMenu(B));
     tab.send(Command::Crash(B));
-    assert!(tab.view().selection.node_menu.is_none() && tab.view().selection.nodes.is_empty());
+    assert!(tab.model().selection.node_menu.is_none() && tab.model().selection.nodes.is_empty());
 }
 
 #[test]
@@ -73,14 +73,14 @@ fn a_delayed_message_is_overtaken() {
     tab.send(Command::Delay { message: late.id, by: Duration::from_secs(1) });
     assert_says(tab.log(), "takes 1s longer");
     assert_says(tab.outcome().words, "ok: 2 of 3");
-    assert!(tab.view().snapshot.flights.iter().any(|flight| flight.id == late.id));
+    assert!(tab.model().snapshot.flights.iter().any(|flight| flight.id == late.id));
 }
 
 #[test]
 fn chaos_ends_the_faults_that_it_began() {
     let mut tab = Tab::quiet();
     tab.send(Command::Chaos(0.7));
-    tab.play_until(|view| view.snapshot.frame.chaos_faults > 0);
+    tab.play_until(|model| model.snapshot.frame.chaos_faults > 0);
     tab.send(Command::Chaos(0.0));
     assert_eq!(tab.cluster().chaos_faults, 0);
     assert!(tab.cluster().nodes.iter().all(|node| node.up));

@@ -13,7 +13,7 @@ fn a_saved_scenario_leads_to_the_same_moment() {
     author.play_to(at_ms(2_000));
     let mut tab = Tab::quiet();
     tab.drop_file("run.json", &author.viewer.lab().to_scenario().to_json());
-    assert_eq!((tab.notice().as_str(), tab.view().origin), ("run.json is open.", Origin::Own));
+    assert_eq!((tab.notice().as_str(), tab.model().origin), ("run.json is open.", Origin::Own));
     tab.play_to(author.now());
     tab.scrub_to(author.now());
     assert_eq!(tab.moment(), author.moment());

@@ -10,7 +10,7 @@ use crate::harness::{Browser, Tab, assert_says};
 
 fn at_first_answer() -> Tab {
     let mut tab = Tab::first_visit();
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     tab
 }
 
@@ -29,8 +29,8 @@ fn a_greater_r_cures_the_stale_read() {
     let mut tab = at_first_answer();
     tab.send(Shortcut::Stride { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
-    tab.wait_until(|view| view.snapshot.ring.sentence.point == "The read gets green.");
-    assert_eq!(tab.view().snapshot.reads, (0, 1));
+    tab.wait_until(|model| model.snapshot.ring.sentence.point == "The read gets green.");
+    assert_eq!(tab.model().snapshot.reads, (0, 1));
 }
 
 #[test]
@@ -40,7 +40,7 @@ fn with_reduced_motion_the_visit_opens_at_its_first_answer() {
     let mut tab = browser.open("");
     assert_says(tab.caption(), "a stale value");
     tab.wait_ms(1_500);
-    assert_eq!((tab.view().playing, tab.fragment().as_str()), (false, ""));
+    assert_eq!((tab.model().playing, tab.fragment().as_str()), (false, ""));
 }
 
 #[test]
@@ -48,15 +48,15 @@ fn the_logo_plays_the_opening_again() {
     let mut tab = Tab::scenario("partition");
     tab.look(Lens::Versions);
     tab.send(RunMessage::OpenFirstVisit);
-    assert_eq!((tab.view().layout.lens, tab.view().guide), (Lens::Ring, Some(Guide::Opening)));
-    tab.wait_until(|view| view.snapshot.opening == Some(OpeningStage::Answered));
+    assert_eq!((tab.model().layout.lens, tab.model().guide), (Lens::Ring, Some(Guide::Opening)));
+    tab.wait_until(|model| model.snapshot.opening == Some(OpeningStage::Answered));
     assert_says(tab.caption(), "a stale value");
 }
 
 #[test]
 fn the_timeline_leads_back_to_each_operation() {
     let mut tab = at_first_answer();
-    let line = tab.view().snapshot.position.line.clone();
+    let line = tab.model().snapshot.position.line.clone();
     let [.., write, read] = line.as_slice() else { panic!("{line:?}") };
     tab.send(TimeMessage::ToColumn(Some(write.clone())));
     assert_says(tab.caption(), "The write succeeds.");
@@ -69,8 +69,8 @@ fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     let mut tab = at_first_answer();
     tab.send(TimeMessage::Measure);
     assert!(tab.cluster().load.on);
-    tab.wait_until(|view| !view.playing);
-    let (stale, reads) = tab.view().snapshot.reads;
+    tab.wait_until(|model| !model.playing);
+    let (stale, reads) = tab.model().snapshot.reads;
     assert!((1_000..=1_001).contains(&reads) && stale < reads, "{stale} of {reads}");
     assert!(!tab.cluster().load.on);
 }
@@ -80,18 +80,18 @@ fn the_steps_of_each_task_tick_it_and_the_ticks_outlive_a_reload() {
     for task in Task::ALL {
         let mut tab = at_first_answer();
         for act in acts(task, &tab.cluster()).expect("the task is possible") {
-            assert!(!tab.view().checklist.has(task), "{task:?} before {}", act.words);
+            assert!(!tab.model().checklist.has(task), "{task:?} before {}", act.words);
             for command in act.commands {
                 tab.send(command);
             }
             tab.play_for_ms(1_500);
         }
-        assert!(tab.view().checklist.has(task), "{task:?}");
+        assert!(tab.model().checklist.has(task), "{task:?}");
         tab.reload();
-        assert!(tab.view().checklist.has(task), "{task:?} after a reload");
+        assert!(tab.model().checklist.has(task), "{task:?} after a reload");
         let link = tab.share();
         assert_eq!(
-            Browser::default().open(&link).view().checklist.count(),
+            Browser::default().open(&link).model().checklist.count(),
             0,
             "the link's author did it"
         );

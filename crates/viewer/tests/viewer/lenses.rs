@@ -12,18 +12,18 @@ use ringside_viewer::pictures::scene::{Paint, Shape};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::{LensFrame, Mechanism, Message, TimeMessage, View};
+use ringside_viewer::{LensFrame, Mechanism, Message, TimeMessage, ViewModel};
 
 use crate::harness::{A, B, C, E, Tab, assert_says, at_ms};
 use crate::pictures::words;
 
 fn twins(tab: &Tab) -> Rc<TwinsFrame> {
-    let LensFrame::Twins(frame) = &tab.view().snapshot.lens else { panic!("Twins is not open") };
+    let LensFrame::Twins(frame) = &tab.model().snapshot.lens else { panic!("Twins is not open") };
     frame.clone()
 }
 
 fn gossip(tab: &Tab) -> Rc<GossipFrame> {
-    let LensFrame::Gossip(frame) = &tab.view().snapshot.lens else { panic!("Gossip is not open") };
+    let LensFrame::Gossip(frame) = &tab.model().snapshot.lens else { panic!("Gossip is not open") };
     frame.clone()
 }
 
@@ -62,7 +62,7 @@ fn a_twin_that_is_behind_catches_up_in_a_pause_without_frames() {
     tab.look(Lens::Twins);
     assert!(twins(&tab).part.is_some() && !tab.wants_frame);
     tab.wait_until(
-        |view| matches!(&view.snapshot.lens, LensFrame::Twins(frame) if frame.part.is_none()),
+        |model| matches!(&model.snapshot.lens, LensFrame::Twins(frame) if frame.part.is_none()),
     );
     assert!(ringside_viewer::features::twins::other_run(&tab.viewer).is_some());
     tab.look(Lens::Ring);
@@ -98,7 +98,7 @@ fn the_next_difference_shows_two_different_answers() {
     for _ in 0..3 {
         tab.send(TwinsMessage::ToNextDifference);
         tab.wait_until(
-            |view| matches!(&view.snapshot.lens, LensFrame::Twins(frame) if frame.part.is_none()),
+            |model| matches!(&model.snapshot.lens, LensFrame::Twins(frame) if frame.part.is_none()),
         );
         assert_says(tab.caption(), "Only R differs, and so does this answer.");
         assert!(!seen.contains(&tab.operation().request));
@@ -119,12 +119,12 @@ fn gossip_leads_from_a_crash_to_a_suspicion_that_all_share() {
     let level = |tab: &Tab| tab.viewer.lab().suspicion_level(A, C).expect("A monitors C");
     tab.wait_ms(1_000);
     let early = level(&tab);
-    tab.wait_until(|view| view.snapshot.offers == [Offer::Restart(C)]);
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C)]);
     assert_says(tab.caption(), "All running nodes suspect C.");
     assert!(early < 1.0 && level(&tab) >= 1.0, "{early}");
     assert_eq!(tab.scene().description.matches("C is down").count(), 4);
     tab.take(Offer::Restart(C));
-    tab.wait_until(|view| view.snapshot.offers == [Offer::Crash(C)]);
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Crash(C)]);
 }
 
 #[test]
@@ -141,15 +141,15 @@ fn a_suspicion_is_recorded_only_while_the_details_of_gossip_are_open() {
         Some((E, B))
     );
     tab.look(Lens::Ring);
-    assert_eq!((tab.viewer.lab().watched_phi(), tab.view().layout.panel), (None, None));
+    assert_eq!((tab.viewer.lab().watched_phi(), tab.model().layout.panel), (None, None));
 }
 
 #[test]
 fn messages_shows_a_stale_read_with_the_write_that_it_missed() {
     let mut tab = Tab::first_visit();
     tab.look(Lens::Messages);
-    tab.wait_until(|view| {
-        view.snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning)
+    tab.wait_until(|model| {
+        model.snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning)
     });
     let scene = tab.scene();
     assert_eq!(words(&scene)[..5], ["writer", "A", "C", "E", "reader"], "B and D take no part");
@@ -171,8 +171,8 @@ fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
         });
         paths.collect()
     };
-    tab.wait_until(|view| {
-        view.snapshot.frame.operation.as_ref().is_some_and(|write| write.coordinator.is_some())
+    tab.wait_until(|model| {
+        model.snapshot.frame.operation.as_ref().is_some_and(|write| write.coordinator.is_some())
     });
     let request = arrows(&tab).remove(0);
     tab.outcome();
@@ -188,7 +188,7 @@ fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
     tab.play_for_ms(5_000);
     tab.look(Lens::Messages);
     tab.open_panel(SidePanel::Details);
-    let diagram = |tab: &Tab| tab.view().snapshot.diagram.clone().expect("the details are open").1;
+    let diagram = |tab: &Tab| tab.model().snapshot.diagram.clone().expect("the details are open").1;
     let (from, to) = diagram(&tab).window;
     assert!(from <= write.invoked && write.invoked < to);
     tab.send(DiagramMessage::Step(Step::Before));
@@ -201,8 +201,8 @@ fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
             .is_some_and(|event| event.at <= last.at && event.number != last.number)
     );
     tab.send(DiagramMessage::ExplainOperation);
-    assert_eq!(tab.view().time.why.as_ref().map(|why| why.request), Some(write.request));
-    assert!(tab.view().snapshot.diagram.is_some(), "the diagram stays, to show the evidence");
+    assert_eq!(tab.model().time.why.as_ref().map(|why| why.request), Some(write.request));
+    assert!(tab.model().snapshot.diagram.is_some(), "the diagram stays, to show the evidence");
     tab.send(RunMessage::Reset);
     assert!(diagram(&tab).chosen.is_none() && !diagram(&tab).chosen_is_gone);
 }
@@ -244,18 +244,18 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
 #[test]
 fn the_hash_ring_lists_the_ranges_that_are_handed_over() {
     let mut tab = Tab::scenario("join-leave");
-    let is_fetching = |view: &View| matches!(&view.snapshot.lens, LensFrame::HashRing(frame) if !frame.ring.fetches.is_empty());
+    let is_fetching = |model: &ViewModel| matches!(&model.snapshot.lens, LensFrame::HashRing(frame) if !frame.ring.fetches.is_empty());
     tab.look(Lens::HashRing);
     tab.set_speed("1-3");
     tab.play_until(is_fetching);
-    tab.play_until(|view| !is_fetching(view));
+    tab.play_until(|model| !is_fetching(model));
 }
 
 #[test]
 fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     let mut tab = Tab::scenario("latency-alone");
     tab.look(Lens::Compare);
-    let number = |tab: &Tab| tab.view().snapshot.readings.number;
+    let number = |tab: &Tab| tab.model().snapshot.readings.number;
     let before = number(&tab);
     tab.play();
     tab.wait_ms(4_000);
@@ -263,7 +263,7 @@ fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     assert!((5..=12).contains(&(number(&tab) - before)), "{}", number(&tab) - before);
     tab.set_quorum(3, 2, 2);
     tab.play_for_ms(2_000);
-    let details = tab.view().snapshot.readings.details.clone().expect("the lens is open");
+    let details = tab.model().snapshot.readings.details.clone().expect("the lens is open");
     let in_force = details.by_quorum.iter().find(|figures| figures.quorum == tab.cluster().quorum);
-    assert_eq!(in_force.map(|figures| figures.reads), Some(tab.view().snapshot.reads.1));
+    assert_eq!(in_force.map(|figures| figures.reads), Some(tab.model().snapshot.reads.1));
 }

@@ -5,13 +5,13 @@ use ringside_teaching::lesson::{Condition, LESSONS, Question};
 use ringside_viewer::features::lessons::Stage;
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::{LensFrame, Shortcut, View};
+use ringside_viewer::{LensFrame, Shortcut, ViewModel};
 
 use crate::harness::{Browser, Tab, shown_view};
 use crate::lessons::{section, stage};
 
 fn open_question(tab: &Tab) -> Question {
-    let frame = tab.view().snapshot.lesson.clone().expect("a lesson");
+    let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
     let (Section::Run(run), Some(lesson), Some(progress)) =
         (section(tab), &frame.lesson, &frame.progress)
     else {
@@ -27,23 +27,23 @@ fn sorted(values: impl Iterator<Item = String>) -> Vec<String> {
 }
 
 /// Returns the values that the picture gives as the outcome: the living versions in Versions, and else a read's answer.
-fn shown_values(view: &View) -> Option<Vec<String>> {
-    if let LensFrame::Versions(frame) = &view.snapshot.lens {
+fn shown_values(model: &ViewModel) -> Option<Vec<String>> {
+    if let LensFrame::Versions(frame) = &model.snapshot.lens {
         let lineage = &frame.lineage;
         let current = lineage.current.iter().map(|index| &lineage.versions[*index]);
         return Some(sorted(current.filter_map(|version| version.value.clone())));
     }
-    let operation = view.snapshot.frame.operation.as_ref()?;
-    let values = view.snapshot.ring.answer.as_ref()?.values.clone()?;
+    let operation = model.snapshot.frame.operation.as_ref()?;
+    let values = model.snapshot.ring.answer.as_ref()?.values.clone()?;
     (operation.operation == ringside_lab::Operation::Get)
         .then(|| sorted(values.into_iter().flatten()))
 }
 
 /// Whether the picture shows that a condition holds, or `None` if the condition is about nothing in the picture.
-fn shows(view: &View, condition: &Condition) -> Option<bool> {
-    let key = view.snapshot.frame.key.as_ref()?;
+fn shows(model: &ViewModel, condition: &Condition) -> Option<bool> {
+    let key = model.snapshot.frame.key.as_ref()?;
     match condition {
-        Condition::Returns(returned) => match shown_values(view) {
+        Condition::Returns(returned) => match shown_values(model) {
             Some(values) => Some(values == sorted(returned.values.iter().cloned())),
             // Without a read in the picture, the replicas must agree on the answer.
             None => Some(key.replicas.iter().all(|replica| {
@@ -62,10 +62,10 @@ fn shows(view: &View, condition: &Condition) -> Option<bool> {
             Some(key.replicas.iter().map(|replica| replica.node).eq(nodes.iter().copied()))
         }
         Condition::All(parts) => {
-            parts.iter().filter_map(|part| shows(view, part)).reduce(|one, other| one && other)
+            parts.iter().filter_map(|part| shows(model, part)).reduce(|one, other| one && other)
         }
         Condition::Any(parts) => {
-            parts.iter().filter_map(|part| shows(view, part)).reduce(|one, other| one || other)
+            parts.iter().filter_map(|part| shows(model, part)).reduce(|one, other| one || other)
         }
         _ => None,
     }
@@ -80,64 +80,68 @@ fn right_condition(question: &Question) -> &Condition {
         .when
 }
 
-fn check_question(view: &View, question: &Question) {
+fn check_question(model: &ViewModel, question: &Question) {
     let id = &question.id;
-    assert_eq!(view.has_picture(), question.is_about_run(), "{id}");
+    assert_eq!(model.has_picture(), question.is_about_run(), "{id}");
     if !question.is_about_run() {
         return;
     }
     let lens = question.look.lens.unwrap_or_else(|| panic!("{id} names no view"));
-    assert_eq!(shown_view(view), format!("{lens:?}"), "{id}");
+    assert_eq!(shown_view(model), format!("{lens:?}"), "{id}");
     if matches!(lens, StoryView::Ring | StoryView::Versions) {
-        assert_eq!(view.selection.shown_key(), question.look.key.as_deref(), "{id}");
+        assert_eq!(model.selection.shown_key(), question.look.key.as_deref(), "{id}");
     }
     // The answer to these two is that the living versions stay as they are.
-    if view.layout.lens == Lens::Versions && !matches!(id.as_str(), "after-hints" | "update") {
+    if model.layout.lens == Lens::Versions && !matches!(id.as_str(), "after-hints" | "update") {
         assert_ne!(
-            shows(view, right_condition(question)),
+            shows(model, right_condition(question)),
             Some(true),
             "{id} stands over its answer"
         );
     }
 }
 
-fn check_answer(view: &View, question: &Question) {
+fn check_answer(model: &ViewModel, question: &Question) {
     let id = &question.id;
-    let step = view.story.as_ref().and_then(|story| story.shown);
+    let step = model.story.as_ref().and_then(|story| story.shown);
     assert_eq!(
         step,
         Some(question.shown_index().unwrap_or_else(|| panic!("{id} names no step"))),
         "{id}"
     );
     if let Some(key) = &question.look.key {
-        assert_eq!(view.selection.shown_key(), Some(key.as_str()), "{id}");
+        assert_eq!(model.selection.shown_key(), Some(key.as_str()), "{id}");
     }
-    assert_ne!(shows(view, right_condition(question)), Some(false), "the picture contradicts {id}");
+    assert_ne!(
+        shows(model, right_condition(question)),
+        Some(false),
+        "the picture contradicts {id}"
+    );
 }
 
 /// Goes through a lesson with the remote, and waits for each outcome or skips to it.
 fn go_through(name: &str, waits: bool) {
     let mut tab = Browser::default().open(&format!("?lesson={name}&speed=auto~4"));
-    let lesson = tab.view().snapshot.lesson.as_ref().and_then(|frame| frame.lesson.clone());
+    let lesson = tab.model().snapshot.lesson.as_ref().and_then(|frame| frame.lesson.clone());
     let mut counts = [0, 0];
     while section(&tab) != Section::Challenge {
-        match stage(&tab.view()) {
+        match stage(&tab.model()) {
             Some(Stage::Think) => {
-                check_question(&tab.view(), &open_question(&tab));
+                check_question(&tab.model(), &open_question(&tab));
                 counts[0] += 1;
             }
             Some(Stage::Await) if waits => {
-                tab.wait_until(|view| stage(view) == Some(Stage::Explain));
+                tab.wait_until(|model| stage(model) == Some(Stage::Explain));
                 continue;
             }
             Some(Stage::Explain) => {
-                check_answer(&tab.view(), &open_question(&tab));
+                check_answer(&tab.model(), &open_question(&tab));
                 counts[1] += 1;
             }
             _ => {}
         }
         tab.send(Shortcut::Stride { forward: true });
-        tab.wait_until(|view| view.story.as_ref().is_none_or(|story| story.told.is_some()));
+        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.told.is_some()));
     }
     assert_eq!(counts, [lesson.expect("a lesson").questions(); 2], "{name}");
 }

@@ -5,16 +5,16 @@ use ringside_teaching::lesson::Grading;
 use ringside_viewer::features::lessons::{LessonMessage, Stage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::{Message, Part, Shortcut, TimeMessage, View};
+use ringside_viewer::{Message, Part, Shortcut, TimeMessage, ViewModel};
 
 use crate::harness::{A, Browser, D, Tab, assert_says, at_ms};
 
 pub(crate) fn section(tab: &Tab) -> Section {
-    tab.view().lesson.clone().expect("a lesson is open").section
+    tab.model().lesson.clone().expect("a lesson is open").section
 }
 
-pub(crate) fn stage(view: &View) -> Option<Stage> {
-    view.snapshot.lesson.as_ref()?.progress.as_ref()?.stage
+pub(crate) fn stage(model: &ViewModel) -> Option<Stage> {
+    model.snapshot.lesson.as_ref()?.progress.as_ref()?.stage
 }
 
 /// Presses the remote until the lesson has come to its challenge. Returns the number of questions on the way.
@@ -24,9 +24,9 @@ fn go_to_challenge(tab: &mut Tab) -> usize {
         if section(tab) == Section::Challenge {
             return questions;
         }
-        questions += usize::from(stage(&tab.view()) == Some(Stage::Think));
+        questions += usize::from(stage(&tab.model()) == Some(Stage::Think));
         tab.send(Shortcut::Stride { forward: true });
-        tab.wait_until(|view| view.story.as_ref().is_none_or(|story| story.told.is_some()));
+        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.told.is_some()));
     }
     panic!("the lesson has no end");
 }
@@ -41,22 +41,22 @@ fn challenge(name: &str) -> Tab {
 fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     let mut tab = Browser::default().open("?lesson=stale");
     tab.send(LessonMessage::Next);
-    tab.wait_until(|view| stage(view) == Some(Stage::Think));
+    tab.wait_until(|model| stage(model) == Some(Stage::Think));
     let asked_at = tab.now();
     tab.wait_ms(2_000);
-    assert_eq!((tab.now(), tab.view().playing), (asked_at, false));
-    assert!(tab.view().slide.as_ref().is_some_and(|slide| slide.choices.is_empty()));
+    assert_eq!((tab.now(), tab.model().playing), (asked_at, false));
+    assert!(tab.model().slide.as_ref().is_some_and(|slide| slide.choices.is_empty()));
     tab.send(LessonMessage::Next);
     tab.send(LessonMessage::Pick(1));
     tab.send(LessonMessage::CountHands(0, 12));
-    assert_eq!(tab.view().slide.as_ref().map(|slide| slide.choices[0].1), Some(12));
+    assert_eq!(tab.model().slide.as_ref().map(|slide| slide.choices[0].1), Some(12));
     tab.send(LessonMessage::Next);
-    assert!(tab.view().playing && tab.view().slide.is_none());
-    tab.wait_until(|view| stage(view) == Some(Stage::Explain));
-    let frame = tab.view().snapshot.lesson.clone().expect("a lesson");
+    assert!(tab.model().playing && tab.model().slide.is_none());
+    tab.wait_until(|model| stage(model) == Some(Stage::Explain));
+    let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
     let solved = frame.solved.clone().expect("the answer is known");
     assert!(
-        solved.answer.right().is_some() && tab.now() >= solved.shown_at() && !tab.view().playing
+        solved.answer.right().is_some() && tab.now() >= solved.shown_at() && !tab.model().playing
     );
     assert_eq!(frame.progress.as_ref().and_then(|progress| progress.picked), Some(1));
 }
@@ -69,7 +69,7 @@ fn a_challenge_refuses_what_it_does_not_allow_and_ends_in_time() {
     tab.send(Command::Join(D));
     assert_eq!(tab.cluster().nodes.len(), 4);
     tab.send(TimeMessage::Measure);
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     assert_eq!(tab.now(), at_ms(20_000));
     tab.click_read();
     assert_says(tab.notice(), "The challenge has ended.");
@@ -84,14 +84,14 @@ fn a_challenge_outlives_a_reset_and_a_reload_but_no_other_run() {
     assert_eq!(section(&tab), Section::Challenge);
     tab.open_built_in("healthy");
     tab.send(Command::Crash(A));
-    assert!(tab.view().lesson.is_none() && !tab.is_up(A));
+    assert!(tab.model().lesson.is_none() && !tab.is_up(A));
 }
 
 #[test]
 fn a_challenge_is_graded_before_its_link_is_copied() {
     let mut tab = challenge("stale");
     tab.send(TimeMessage::Measure);
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     tab.send(LessonMessage::CheckAndShare);
     assert_eq!(tab.clipboard(), None);
     tab.wait_ms(100);
@@ -104,10 +104,10 @@ fn a_challenge_is_graded_before_its_link_is_copied() {
 #[test]
 fn an_unknown_lesson_is_reported_and_can_be_closed() {
     let mut tab = Browser::default().open("?lesson=nope");
-    assert!(tab.view().snapshot.lesson.as_ref().is_some_and(|frame| frame.lesson.is_none()));
+    assert!(tab.model().snapshot.lesson.as_ref().is_some_and(|frame| frame.lesson.is_none()));
     tab.send(LessonMessage::Next);
     tab.send(LessonMessage::Close);
-    assert!(tab.view().lesson.is_none());
+    assert!(tab.model().lesson.is_none());
 }
 
 #[test]
@@ -129,13 +129,15 @@ fn a_lesson_does_not_wait_for_code_that_did_not_arrive() {
 }
 
 fn grade(tab: &Tab) -> Option<Grading> {
-    let grade = tab.view().snapshot.lesson.as_ref()?.grade.clone()?;
+    let grade = tab.model().snapshot.lesson.as_ref()?.grade.clone()?;
     Some((*grade).clone().expect("the run can be graded"))
 }
 
 fn check(tab: &mut Tab) -> Vec<bool> {
     tab.send(LessonMessage::Next);
-    tab.wait_until(|view| view.snapshot.lesson.as_ref().is_some_and(|frame| frame.grade.is_some()));
+    tab.wait_until(|model| {
+        model.snapshot.lesson.as_ref().is_some_and(|frame| frame.grade.is_some())
+    });
     grade(tab).expect("a grade").judged.iter().map(|criterion| criterion.met).collect()
 }
 
@@ -148,7 +150,7 @@ fn a_check_runs_to_the_end_and_another_quorum_begins_the_challenge_again() {
 
     tab.set_quorum(3, 2, 1);
     tab.set_quorum(3, 3, 1);
-    assert_eq!((tab.now(), tab.view().playing, grade(&tab)), (at_ms(0), false, None));
+    assert_eq!((tab.now(), tab.model().playing, grade(&tab)), (at_ms(0), false, None));
     assert_eq!(check(&mut tab), [true; 4]);
 
     tab.send(RunMessage::Reset);
@@ -166,9 +168,9 @@ fn a_challenge_opens_with_what_its_text_says_and_waits_while_the_student_thinks(
         tab.send(RunMessage::Reset);
     }
     tab.send(Message::AddNode);
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     assert!(tab.now() < at_ms(15_000), "there is time left to read");
     tab.click_read();
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     assert_eq!(check(&mut tab), [true; 4]);
 }

@@ -40,9 +40,9 @@ fn a_message_waits_for_its_part() {
     tab.browser.has_slow_network = true;
     tab.send(LessonMessage::Open("stale".to_owned()));
     tab.send(LessonMessage::Next);
-    assert_eq!((tab.view().lesson.clone(), tab.loading.as_slice()), (None, &[Part::Lessons][..]));
+    assert_eq!((tab.model().lesson.clone(), tab.loading.as_slice()), (None, &[Part::Lessons][..]));
     tab.deliver_part(0);
-    assert_eq!(tab.view().lesson.as_ref().map(|place| &place.section), Some(&Section::Run(0)));
+    assert_eq!(tab.model().lesson.as_ref().map(|place| &place.section), Some(&Section::Run(0)));
 }
 
 #[test]
@@ -51,11 +51,13 @@ fn a_lens_that_does_not_arrive_is_asked_for_again_only_by_the_user() {
     let part = Part::Lens(Lens::Merkle);
     tab.browser.missing = vec![part];
     tab.look(Lens::Merkle);
-    assert!(tab.write_at(C, "blue").ok && tab.view().is_missing(part));
+    assert!(tab.write_at(C, "blue").ok && tab.model().is_missing(part));
     assert_eq!(loaded(&tab).iter().filter(|other| **other == part).count(), 1);
     tab.browser.missing.clear();
     tab.send(BrowserMessage::RetryParts);
-    assert!(tab.view().is_ready(part) && matches!(tab.view().snapshot.lens, LensFrame::Merkle(..)));
+    assert!(
+        tab.model().is_ready(part) && matches!(tab.model().snapshot.lens, LensFrame::Merkle(..))
+    );
 }
 
 #[test]
@@ -66,7 +68,7 @@ fn an_action_whose_part_does_not_arrive_says_so_and_can_be_repeated() {
     assert_says(tab.notice(), "could not be loaded");
     tab.browser.missing.clear();
     tab.send(RunMessage::CopyLink);
-    assert_eq!(tab.view().origin, Origin::Own, "the dropped action is not made up for");
+    assert_eq!(tab.model().origin, Origin::Own, "the dropped action is not made up for");
     assert_says(tab.notice(), "Link copied");
 }
 

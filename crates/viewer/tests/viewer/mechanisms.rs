@@ -3,7 +3,7 @@
 use ringside_lab::promises::Strength;
 use ringside_lab::{Command, NodeId};
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::{Mechanism, Message, View};
+use ringside_viewer::{Mechanism, Message, ViewModel};
 
 use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
 
@@ -31,7 +31,7 @@ fn a_sloppy_quorum_withdraws_the_guarantee_once_gossip_is_on() {
 fn a_sloppy_quorum_finds_a_fallback_once_the_nodes_suspect_each_other() {
     let mut tab = with_sloppy_quorum();
     tab.click_partition();
-    assert_eq!(tab.view().snapshot.offers, [Offer::SkipToSuspicion]);
+    assert_eq!(tab.model().snapshot.offers, [Offer::SkipToSuspicion]);
     tab.send(Offer::SkipToSuspicion);
     assert_says(tab.caption(), "the sides suspect each other");
     assert_eq!(tab.cluster().nodes[C.index()].suspects, [A, B, E]);
@@ -41,16 +41,16 @@ fn a_sloppy_quorum_finds_a_fallback_once_the_nodes_suspect_each_other() {
 #[test]
 fn a_hint_is_kept_for_a_crashed_node_and_delivered_when_it_is_back() {
     let mut tab = with_sloppy_quorum();
-    let hints = |view: &View| {
-        view.snapshot.frame.nodes.iter().flat_map(|node| node.hints.clone()).collect::<Vec<_>>()
+    let hints = |model: &ViewModel| {
+        model.snapshot.frame.nodes.iter().flat_map(|node| node.hints.clone()).collect::<Vec<_>>()
     };
     tab.send(Command::Crash(A));
     tab.send(Offer::SkipToSuspicion);
     assert!(tab.write_at(C, "blue").ok);
-    tab.play_until(|view| hints(view) == [(A, 1)]);
+    tab.play_until(|model| hints(model) == [(A, 1)]);
     assert_eq!(tab.operation().hints.len(), 1);
     tab.send(Command::Restart(A));
-    tab.play_until(|view| hints(view).is_empty());
+    tab.play_until(|model| hints(model).is_empty());
     assert_eq!(tab.values_at(A), ["blue"]);
 }
 
@@ -62,15 +62,15 @@ fn a_node_joins_only_with_gossip_and_nodes_that_leave_are_off_the_ring() {
     assert_says(tab.notice(), "gossip, which is off");
     tab.send(Message::Switch(Mechanism::Gossip, true));
     tab.send(Command::Join(newcomer));
-    assert_eq!(tab.view().snapshot.members.len(), 6, "it is shown before it has tokens");
+    assert_eq!(tab.model().snapshot.members.len(), 6, "it is shown before it has tokens");
     tab.set_speed("10");
-    tab.play_until(|view| {
-        view.snapshot.frame.nodes[newcomer.index()].status == ringside_lab::Status::Normal
+    tab.play_until(|model| {
+        model.snapshot.frame.nodes[newcomer.index()].status == ringside_lab::Status::Normal
     });
     assert_eq!(tab.viewer.lab().tokens().len(), 48);
     tab.play_for_ms(5_000);
     tab.send(Command::Leave(B));
-    tab.play_until(|view| view.snapshot.members == [A, C, D, E, newcomer]);
+    tab.play_until(|model| model.snapshot.members == [A, C, D, E, newcomer]);
     assert_eq!(tab.viewer.lab().tokens().len(), 40);
 }
 
@@ -81,15 +81,15 @@ fn a_replica_that_missed_a_write_is_behind_until_it_is_repaired() {
     tab.write_at(C, "blue");
     tab.send(Command::Restart(A));
     assert_eq!(
-        tab.view().snapshot.overdue_keys[A.index()],
+        tab.model().snapshot.overdue_keys[A.index()],
         0,
         "the write could still be on its way"
     );
     tab.play_for_ms(1_500);
-    assert_eq!(tab.view().snapshot.overdue_keys, [1, 0, 0, 0, 0]);
+    assert_eq!(tab.model().snapshot.overdue_keys, [1, 0, 0, 0, 0]);
     tab.read_at(A);
     tab.play_for_ms(100);
-    assert_eq!(tab.view().snapshot.overdue_keys, [0; 5]);
+    assert_eq!(tab.model().snapshot.overdue_keys, [0; 5]);
     assert_eq!(tab.operation().repairs.len(), 1);
 }
 

@@ -13,7 +13,7 @@ use crate::harness::{Browser, C, Tab, assert_says, at_ms};
 use crate::pictures::assert_readable;
 
 fn merkle(tab: &Tab) -> Rc<MerkleFrame> {
-    let LensFrame::Merkle(frame) = &tab.view().snapshot.lens else {
+    let LensFrame::Merkle(frame) = &tab.model().snapshot.lens else {
         panic!("the trees are not open")
     };
     frame.clone()
@@ -38,7 +38,7 @@ fn watch_repair(tab: &mut Tab) -> Vec<(String, f64)> {
 fn with_lost_write() -> Tab {
     let mut tab = Tab::first_visit();
     tab.look(Lens::Merkle);
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     tab.take(Offer::AddKeysAndLoseWrite);
     tab
 }
@@ -46,7 +46,7 @@ fn with_lost_write() -> Tab {
 #[test]
 fn a_lost_write_is_found_one_level_a_second_and_only_its_key_is_sent() {
     let mut tab = with_lost_write();
-    let key = tab.view().selection.key.clone();
+    let key = tab.model().selection.key.clone();
     let seen = watch_repair(&mut tab);
     let came_ms = |part: &str| {
         let found = seen.iter().find(|(caption, _)| caption.contains(part));
@@ -85,7 +85,7 @@ fn the_buttons_step_through_an_exchange_and_play_it_again() {
     watch_repair(&mut tab);
     let line = merkle(&tab).exchange.clone().and_then(|shown| shown.exchange).expect("an exchange");
     tab.send(MerkleMessage::WatchAgain(line.exchange, line.began));
-    assert!(tab.view().playing && tab.now() == line.began);
+    assert!(tab.model().playing && tab.now() == line.began);
     for expected in ["the roots: different", "to level 1"] {
         tab.send(MerkleMessage::StepForward(line.exchange));
         assert_says(tab.caption(), expected);
@@ -109,7 +109,7 @@ fn an_exchange_over_one_key_says_that_trees_need_many() {
     tab.take(Offer::SwitchOn(Mechanism::AntiEntropy));
     tab.play_for_ms(6_000);
     assert_says(tab.caption(), "trees pay off only with many keys");
-    assert_eq!(tab.view().snapshot.offers, [Offer::AddKeysAndLoseWrite]);
+    assert_eq!(tab.model().snapshot.offers, [Offer::AddKeysAndLoseWrite]);
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn forty_differing_keys_open_two_paths_at_most() {
     tab.set_speed("auto");
     tab.look(Lens::Merkle);
     tab.play();
-    tab.wait_until(|view| view.snapshot.frame.now > at_ms(9_000));
+    tab.wait_until(|model| model.snapshot.frame.now > at_ms(9_000));
     watch_repair(&mut tab);
     let shown = merkle(&tab).exchange.clone().expect("the exchange is shown");
     assert!(shown.keys.len() >= 40, "{}", shown.keys.len());
@@ -138,7 +138,7 @@ fn forty_differing_keys_open_two_paths_at_most() {
 #[test]
 fn the_story_shows_its_own_exchange_from_the_roots_down() {
     let mut tab = Browser::default().open("?scenario=anti-entropy");
-    tab.wait_until(|view| view.layout.lens == Lens::Merkle);
+    tab.wait_until(|model| model.layout.lens == Lens::Merkle);
     let seen = watch_repair(&mut tab);
     for level in 1..6 {
         assert!(

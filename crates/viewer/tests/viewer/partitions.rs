@@ -14,7 +14,7 @@ fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
     tab.click_write();
     assert!(tab.outcome().ok);
     tab.click_partition();
-    assert_eq!(tab.view().snapshot.sides, [vec![A, B, E], vec![C, D]]);
+    assert_eq!(tab.model().snapshot.sides, [vec![A, B, E], vec![C, D]]);
     // Without a side, the cluster would draw another coordinator for each request.
     for _ in 0..8 {
         tab.click_write();
@@ -22,7 +22,7 @@ fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
         assert_eq!(tab.operation().coordinator, Some(E));
     }
     assert_eq!(tab.values_at(C).len(), 1);
-    assert_eq!(tab.view().snapshot.ring.stale, [C]);
+    assert_eq!(tab.model().snapshot.ring.stale, [C]);
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn ben_reaches_only_the_other_side() {
         (Person::SECOND.client(), Some(C))
     );
     tab.send(Command::Heal);
-    assert_eq!((tab.view().form.person, tab.view().form.through), (Person::FIRST, None));
+    assert_eq!((tab.model().form.person, tab.model().form.through), (Person::FIRST, None));
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn a_crashed_replica_is_passed_over_but_not_for_one_on_the_other_side() {
     let mut tab = Tab::quiet();
     tab.click_partition();
     tab.send(Command::Crash(E));
-    assert_eq!(tab.view().form.through, Some(A));
+    assert_eq!(tab.model().form.through, Some(A));
     tab.send(Command::Crash(A));
     tab.send(Command::Crash(B));
     tab.click_read();
@@ -67,11 +67,11 @@ fn a_crashed_replica_is_passed_over_but_not_for_one_on_the_other_side() {
 fn selected_nodes_are_partitioned_unless_they_are_all() {
     let mut tab = Tab::quiet();
     tab.send(SelectionMessage::ToggleNode(B));
-    assert_eq!(tab.view().snapshot.partition, Some(Command::Partition(vec![B])));
+    assert_eq!(tab.model().snapshot.partition, Some(Command::Partition(vec![B])));
     for node in [A, C, D, E] {
         tab.send(SelectionMessage::ToggleNode(node));
     }
-    assert_eq!(tab.view().snapshot.partition, None);
+    assert_eq!(tab.model().snapshot.partition, None);
 }
 
 #[test]
@@ -93,12 +93,12 @@ fn a_read_on_the_other_side_is_stale_with_r_and_w_1() {
     assert!(tab.write_at(A, "two").ok);
     assert_says(tab.read_at(C).words, "ok: 1 of 3 replicas answered");
     assert!(
-        tab.view().snapshot.ring.answer.as_ref().is_some_and(|answer| !answer.missed.is_empty())
+        tab.model().snapshot.ring.answer.as_ref().is_some_and(|answer| !answer.missed.is_empty())
     );
     assert_says(tab.log(), "the value is one");
     assert_says(tab.log(), "stale by 1 write");
     tab.open_panel(SidePanel::Time);
-    assert_eq!(tab.view().snapshot.position.ticks.total(Some(MarkKind::StaleRead)), 1);
+    assert_eq!(tab.model().snapshot.position.ticks.total(Some(MarkKind::StaleRead)), 1);
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn writes_on_both_sides_are_read_as_siblings() {
     tab.click_partition();
     tab.write_at(A, "yellow");
     tab.open_panel(SidePanel::Request);
-    let reader = tab.view().snapshot.reader.clone().expect("the form is open");
+    let reader = tab.model().snapshot.reader.clone().expect("the form is open");
     assert_eq!(reader.unread[0].value.as_deref(), Some("yellow"), "the form foretells the sibling");
     tab.write_at(C, "green");
     tab.send(Command::Heal);
@@ -125,6 +125,6 @@ fn the_notice_that_nothing_is_cut_ends_when_the_schedule_cuts() {
     let mut tab = Tab::scenario("partition");
     tab.send(Shortcut::Heal);
     assert_says(tab.notice(), "No link is cut");
-    tab.play_until(|view| !view.snapshot.frame.cuts.is_empty());
+    tab.play_until(|model| !model.snapshot.frame.cuts.is_empty());
     assert_eq!(tab.notice(), "");
 }

@@ -27,7 +27,7 @@ pub(crate) fn words(scene: &Scene) -> Vec<String> {
 #[track_caller]
 pub(crate) fn assert_readable(tab: &Tab, place: &str) {
     for size in SIZES {
-        let place = format!("{place}, {:?}, {} wide", tab.view().layout.lens, size.width);
+        let place = format!("{place}, {:?}, {} wide", tab.model().layout.lens, size.width);
         let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{place}: no picture"));
         assert!(!scene.description.is_empty(), "{place}: no description");
         assert!(!format!("{scene:?}").contains("NaN"), "{place}: {scene:?}");
@@ -51,16 +51,16 @@ pub(crate) fn assert_readable(tab: &Tab, place: &str) {
 fn every_view_can_be_read_at_every_step_of_every_story() {
     for built_in in BUILT_IN {
         let mut tab = Browser::default().open(&format!("?scenario={}", built_in.name));
-        tab.wait_until(|view| view.story.as_ref().is_some_and(|story| story.shown.is_some()));
+        tab.wait_until(|model| model.story.as_ref().is_some_and(|story| story.shown.is_some()));
         let steps =
-            tab.view().story.as_ref().map_or(0, ringside_viewer::state::story::StoryState::steps);
+            tab.model().story.as_ref().map_or(0, ringside_viewer::state::story::StoryState::steps);
         for step in 1..=steps {
-            let was_playing = tab.view().playing;
+            let was_playing = tab.model().playing;
             for lens in VIEWS {
                 tab.look(lens);
                 assert_readable(&tab, &format!("{} {step}", built_in.name));
                 assert_eq!(
-                    tab.view().playing,
+                    tab.model().playing,
                     was_playing,
                     "{}: {lens:?} stops time",
                     built_in.name
@@ -68,7 +68,7 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
             }
             tab.look(Lens::Ring);
             tab.send(Shortcut::Stride { forward: true });
-            tab.wait_until(|view| view.seeking.is_none());
+            tab.wait_until(|model| model.seeking.is_none());
         }
     }
 }
@@ -79,7 +79,7 @@ fn no_view_stops_a_first_visit() {
         let mut tab = Tab::first_visit();
         tab.look(lens);
         for _ in 0..20 {
-            assert!(tab.view().playing, "{lens:?}");
+            assert!(tab.model().playing, "{lens:?}");
             assert_readable(&tab, "a first visit");
             tab.wait_ms(200);
         }

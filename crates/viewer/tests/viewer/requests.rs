@@ -43,24 +43,24 @@ fn each_write_proposes_another_value_until_the_user_types_one() {
         tab.outcome();
     }
     tab.write_at(C, "mine");
-    assert_eq!(tab.view().form.value, "mine");
+    assert_eq!(tab.model().form.value, "mine");
 }
 
 #[test]
 fn a_request_starts_time_only_at_the_automatic_pace() {
     let mut tab = Tab::quiet();
     tab.click_write();
-    assert!(!tab.view().playing);
+    assert!(!tab.model().playing);
     tab.set_speed("auto");
     tab.click_read();
-    assert!(tab.view().playing);
+    assert!(tab.model().playing);
 }
 
 #[test]
 fn another_key_has_its_own_replicas() {
     let mut tab = Tab::quiet();
     let replicas = |tab: &Tab| -> Vec<NodeId> {
-        tab.view().snapshot.ring.holders.iter().map(|holder| holder.node).collect()
+        tab.model().snapshot.ring.holders.iter().map(|holder| holder.node).collect()
     };
     assert_eq!(replicas(&tab), [A, C, E]);
     tab.type_key("basket");
@@ -91,7 +91,7 @@ fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
 #[test]
 fn a_step_back_before_the_second_write_removes_the_notice_about_it() {
     let mut tab = Browser::default().open("?lesson=stale");
-    tab.wait_until(|view| view.lesson.is_some());
+    tab.wait_until(|model| model.lesson.is_some());
     tab.send(Shortcut::Stride { forward: true });
     tab.send(TimeMessage::StepForward(Stride::Event));
     tab.click_write();
@@ -106,7 +106,7 @@ fn n_r_and_w_act_at_once_and_impossible_ones_are_refused() {
     tab.set_quorum(3, 3, 3);
     assert_says(tab.log(), "N, R, W are now 3, 3, 3");
     tab.set_quorum(2, 3, 1);
-    assert_eq!(tab.view().notice.as_ref().map(|notice| notice.tone), Some(Tone::Refused));
+    assert_eq!(tab.model().notice.as_ref().map(|notice| notice.tone), Some(Tone::Refused));
     tab.wait_ms(20_000);
     assert_ne!(tab.notice(), "", "a refusal does not disappear by itself");
     tab.set_quorum(5, 1, 1);
@@ -143,16 +143,16 @@ fn the_view_follows_the_run_until_the_user_makes_a_request() {
     let mut tab = Tab::scenario("healthy");
     tab.set_speed("auto~4");
     tab.play();
-    tab.wait_until(|view| {
-        view.snapshot.frame.operation.is_some() && view.snapshot.passed.is_some()
+    tab.wait_until(|model| {
+        model.snapshot.frame.operation.is_some() && model.snapshot.passed.is_some()
     });
     assert!(tab.operation().key.starts_with('k'));
-    assert_eq!((tab.view().following, tab.view().form.key.as_str()), (Some(true), "colour"));
+    assert_eq!((tab.model().following, tab.model().form.key.as_str()), (Some(true), "colour"));
     tab.click_write();
     tab.wait_ms(10_000);
-    assert_eq!((tab.view().following, tab.operation().key.as_str()), (Some(false), "colour"));
+    assert_eq!((tab.model().following, tab.operation().key.as_str()), (Some(false), "colour"));
     tab.send(SelectionMessage::SetFollowing(true));
-    tab.wait_until(|view| view.selection.shown_key() != Some("colour"));
+    tab.wait_until(|model| model.selection.shown_key() != Some("colour"));
 }
 
 #[test]

@@ -36,11 +36,11 @@ fn the_room_sees_the_same_moment_after_commands_and_in_the_past() {
     teacher.scrub_to(at_ms(500));
     teacher.look(Lens::Versions);
     catch_up(&mut teacher, &mut room);
-    assert_eq!((room.moment(), room.view().layout.lens), (teacher.moment(), Lens::Versions));
+    assert_eq!((room.moment(), room.model().layout.lens), (teacher.moment(), Lens::Versions));
     teacher.send(Command::Crash(D));
     catch_up(&mut teacher, &mut room);
     assert_eq!(room.moment(), teacher.moment());
-    assert_eq!((room.fragment().as_str(), room.view().presentation), ("", Presentation::Stage));
+    assert_eq!((room.fragment().as_str(), room.model().presentation), ("", Presentation::Stage));
 }
 
 #[test]
@@ -48,21 +48,21 @@ fn the_room_sees_the_question_of_a_lesson() {
     let (mut teacher, mut room) = presented();
     teacher.send(LessonMessage::Open("stale".to_owned()));
     teacher.send(LessonMessage::Next);
-    teacher.wait_until(|view| view.slide.is_some());
+    teacher.wait_until(|model| model.slide.is_some());
     teacher.send(LessonMessage::Next);
     catch_up(&mut teacher, &mut room);
-    assert_eq!(room.view().slide, teacher.view().slide);
+    assert_eq!(room.model().slide, teacher.model().slide);
 }
 
 #[test]
 fn the_first_window_knows_when_the_second_one_is_gone() {
     let (mut teacher, mut room) = presented();
-    assert!(teacher.view().snapshot.is_presented);
+    assert!(teacher.model().snapshot.is_presented);
     room.deliver(WindowMessage::Closing);
     room.pass_posts_to(&mut teacher);
-    assert!(!teacher.view().snapshot.is_presented);
+    assert!(!teacher.model().snapshot.is_presented);
     teacher.send(WindowMessage::Open);
     teacher.deliver(WindowMessage::Blocked);
-    assert!(!teacher.view().snapshot.is_presented);
+    assert!(!teacher.model().snapshot.is_presented);
     assert_says(teacher.notice(), "has blocked the second window");
 }

@@ -19,7 +19,7 @@ fn keys_write_read_partition_and_heal() {
     tab.send(Shortcut::Heal);
     assert_says(tab.notice(), "No link is cut");
     tab.send(Shortcut::Partition);
-    assert_eq!((tab.view().snapshot.sides.len(), tab.notice()), (2, String::new()));
+    assert_eq!((tab.model().snapshot.sides.len(), tab.notice()), (2, String::new()));
     tab.send(Shortcut::Heal);
     assert!(tab.cluster().cuts.is_empty());
 }
@@ -28,12 +28,12 @@ fn keys_write_read_partition_and_heal() {
 fn keys_move_time() {
     let mut tab = Tab::scenario("partition");
     tab.send(Shortcut::Faster);
-    assert_eq!(tab.view().speed.written(), "2");
+    assert_eq!(tab.model().speed.written(), "2");
     tab.send(Shortcut::Slower);
     tab.send(Shortcut::PlayOrPause);
     tab.wait_ms(3_050);
     tab.send(Shortcut::PlayOrPause);
-    assert_eq!((tab.now(), tab.view().playing), (at_ms(3_000), false));
+    assert_eq!((tab.now(), tab.model().playing), (at_ms(3_000), false));
     tab.send(Shortcut::ToStart);
     assert_eq!(tab.now(), Instant::ZERO);
     tab.send(Shortcut::Mark { forward: true });
@@ -54,9 +54,9 @@ fn the_key_of_a_lens_opens_it_and_leads_back_to_the_ring() {
     let mut tab = Tab::quiet();
     for lens in Lens::ALL {
         tab.send(Shortcut::ShowLens(lens));
-        assert_eq!(tab.view().layout.lens, lens);
+        assert_eq!(tab.model().layout.lens, lens);
         tab.send(Shortcut::ShowLens(lens));
-        assert_eq!(tab.view().layout.lens, Lens::Ring);
+        assert_eq!(tab.model().layout.lens, Lens::Ring);
     }
 }
 
@@ -65,14 +65,14 @@ fn keys_open_and_close_panels_dialogs_and_stage() {
     let mut tab = Tab::quiet();
     tab.send(Shortcut::Mechanisms);
     tab.reload();
-    assert_eq!(tab.view().layout.panel, Some(SidePanel::Mechanisms), "it outlives the visit");
+    assert_eq!(tab.model().layout.panel, Some(SidePanel::Mechanisms), "it outlives the visit");
     tab.send(SelectionMessage::ToggleNode(A));
     tab.send(Shortcut::DeselectNodes);
-    assert!(tab.view().layout.panel.is_none() && tab.view().selection.nodes.is_empty());
+    assert!(tab.model().layout.panel.is_none() && tab.model().selection.nodes.is_empty());
     tab.send(Shortcut::Stage);
     tab.send(Shortcut::Help);
     assert_eq!(
-        (tab.view().presentation, tab.view().layout.dialog),
+        (tab.model().presentation, tab.model().layout.dialog),
         (Presentation::Stage, Some(Dialog::Help))
     );
 }
@@ -82,12 +82,12 @@ fn the_remote_leads_through_a_first_visit() {
     let mut tab = Tab::first_visit();
     tab.send(Shortcut::Stride { forward: true });
     assert_eq!(
-        (tab.view().snapshot.opening, tab.view().playing),
+        (tab.model().snapshot.opening, tab.model().playing),
         (Some(OpeningStage::Answered), false)
     );
     tab.send(Shortcut::TellStory);
-    assert_eq!(tab.view().snapshot.opening, Some(OpeningStage::AtRest));
+    assert_eq!(tab.model().snapshot.opening, Some(OpeningStage::AtRest));
     tab.send(Shortcut::Stride { forward: true });
     tab.send(Shortcut::Stride { forward: true });
-    assert_eq!((tab.cluster().quorum.r(), tab.view().playing), (2, true));
+    assert_eq!((tab.cluster().quorum.r(), tab.model().playing), (2, true));
 }

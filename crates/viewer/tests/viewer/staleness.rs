@@ -26,12 +26,12 @@ fn with_traffic() -> Tab {
 }
 
 fn take(tab: &mut Tab, offer: Offer) {
-    assert_eq!(tab.view().snapshot.offers, [offer]);
+    assert_eq!(tab.model().snapshot.offers, [offer]);
     tab.send(offer);
 }
 
 fn chart(tab: &Tab) -> Rc<Strips> {
-    let LensFrame::Strips(strips) = &tab.view().snapshot.lens else { panic!("no live chart") };
+    let LensFrame::Strips(strips) = &tab.model().snapshot.lens else { panic!("no live chart") };
     strips.clone()
 }
 

@@ -4,41 +4,41 @@ use ringside_lab::{BUILT_IN, Lab};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::story::{Phase, Place};
-use ringside_viewer::{Shortcut, View};
+use ringside_viewer::{Shortcut, ViewModel};
 
 use crate::harness::{Browser, Tab, assert_says, shown_view};
 
 fn told(name: &str) -> Tab {
     let mut tab = Browser::default().open(&format!("?scenario={name}"));
-    tab.wait_until(|view| shown(view).is_some());
+    tab.wait_until(|model| shown(model).is_some());
     tab
 }
 
-fn shown(view: &View) -> Option<usize> {
-    view.story.as_ref()?.shown
+fn shown(model: &ViewModel) -> Option<usize> {
+    model.story.as_ref()?.shown
 }
 
 fn phase(tab: &Tab) -> Option<Phase> {
-    tab.view().story.as_ref().map(|story| story.phase)
+    tab.model().story.as_ref().map(|story| story.phase)
 }
 
 /// Plays the story of a built-in scenario to its end, and compares the view with each caption.
 fn check_story(name: &str) {
     let mut tab = Browser::default().open(&format!("?scenario={name}&speed=auto~4"));
-    tab.wait_until(|view| view.story.as_ref().is_some_and(|story| story.told.is_some()));
-    let told = tab.view().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
+    tab.wait_until(|model| model.story.as_ref().is_some_and(|story| story.told.is_some()));
+    let told = tab.model().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
     for (index, step) in told.telling.steps.iter().enumerate() {
-        tab.wait_until(|view| shown(view) == Some(index));
-        let view = tab.view();
+        tab.wait_until(|model| shown(model) == Some(index));
+        let model = tab.model();
         assert_eq!(tab.now(), step.shown, "{name}, step {index}");
         if let Some(lens) = step.lens {
-            assert_eq!(shown_view(&view), format!("{lens:?}"), "{name}, step {index}");
+            assert_eq!(shown_view(&model), format!("{lens:?}"), "{name}, step {index}");
         }
         if let Some(key) = &step.key {
-            assert_eq!(view.selection.shown_key(), Some(key.as_str()), "{name}, step {index}");
+            assert_eq!(model.selection.shown_key(), Some(key.as_str()), "{name}, step {index}");
         }
     }
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     assert_eq!(phase(&tab), Some(Phase::Over), "{name}");
 }
 
@@ -59,14 +59,14 @@ fn each_caption_of_the_other_stories_has_its_moment_its_lens_and_its_key() {
 #[test]
 fn a_story_is_as_long_as_rehearsed_and_has_no_part_in_the_run() {
     let mut tab = Browser::default().open("?scenario=latency-alone");
-    tab.wait_until(|view| view.playing);
-    let mut plain = Lab::open((*tab.view().scenario).clone()).expect("a run");
-    let told = tab.view().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
+    tab.wait_until(|model| model.playing);
+    let mut plain = Lab::open((*tab.model().scenario).clone()).expect("a run");
+    let told = tab.model().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
     let rehearsed_ms = told.telling.rehearse(plain.clone()).length_ms as u32;
     tab.wait_ms(rehearsed_ms - 500);
-    assert!(tab.view().playing);
+    assert!(tab.model().playing);
     tab.wait_ms(1_000);
-    assert!(!tab.view().playing);
+    assert!(!tab.model().playing);
     plain.advance_to(tab.now());
     assert_eq!(tab.viewer.lab().digest(), plain.digest());
 }
@@ -76,9 +76,9 @@ fn with_reduced_motion_each_step_is_reached_by_next_and_nothing_moves() {
     let mut browser = Browser::default();
     browser.reduced_motion = true;
     let mut tab = browser.open("?scenario=versions-d1-d5");
-    tab.wait_until(|view| shown(view).is_some());
-    for step in 0..tab.view().story.as_ref().expect("a story").steps() {
-        assert_eq!((shown(&tab.view()), tab.view().playing), (Some(step), false));
+    tab.wait_until(|model| shown(model).is_some());
+    for step in 0..tab.model().story.as_ref().expect("a story").steps() {
+        assert_eq!((shown(&tab.model()), tab.model().playing), (Some(step), false));
         tab.send(Shortcut::Stride { forward: true });
     }
     assert_eq!(phase(&tab), Some(Phase::Over));
@@ -91,13 +91,13 @@ fn the_speed_decides_whether_a_scenario_tells_its_story_and_outlives_the_visit()
     let mut tab = Tab::scenario("partition");
     assert_eq!(phase(&tab), None);
     tab.send(StoryMessage::Tell);
-    assert!(tab.view().speed.is_automatic);
+    assert!(tab.model().speed.is_automatic);
     tab.send(StoryMessage::Close);
-    assert_eq!(tab.view().speed.written(), "1");
+    assert_eq!(tab.model().speed.written(), "1");
     tab.set_speed("auto~2");
     tab.open_built_in("crash");
-    tab.wait_until(|view| shown(view) == Some(0));
-    assert_eq!(tab.browser.clone().open("").view().speed.written(), "auto~2");
+    tab.wait_until(|model| shown(model) == Some(0));
+    assert_eq!(tab.browser.clone().open("").model().speed.written(), "auto~2");
 }
 
 #[test]
@@ -105,11 +105,11 @@ fn the_user_can_look_around_and_continue_the_story() {
     let mut tab = told("partition");
     tab.send(StoryMessage::Next);
     tab.send(StoryMessage::Next);
-    assert_eq!((shown(&tab.view()), tab.view().playing), (Some(2), true));
+    assert_eq!((shown(&tab.model()), tab.model().playing), (Some(2), true));
     tab.look(Lens::Messages);
-    assert_eq!((phase(&tab), tab.view().playing), (Some(Phase::Left), true));
+    assert_eq!((phase(&tab), tab.model().playing), (Some(Phase::Left), true));
     tab.send(StoryMessage::Resume(Place::Step(2)));
-    assert_eq!((tab.view().layout.lens, tab.view().playing), (Lens::Ring, true));
+    assert_eq!((tab.model().layout.lens, tab.model().playing), (Lens::Ring, true));
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
     tab.send(StoryMessage::Previous);
     let then = tab.moment();
     tab.click_write();
-    assert_eq!((phase(&tab), tab.view().snapshot.position.runs.len()), (Some(Phase::Left), 1));
+    assert_eq!((phase(&tab), tab.model().snapshot.position.runs.len()), (Some(Phase::Left), 1));
     tab.send(StoryMessage::Resume(Place::Step(1)));
     assert_says(tab.notice(), "without your changes");
     assert_eq!((tab.moment(), phase(&tab)), (then, Some(Phase::Followed)));
@@ -132,13 +132,13 @@ fn closing_a_story_cancels_what_it_had_planned() {
     assert!(tab.cluster().planned > 0);
     tab.send(StoryMessage::Close);
     assert_says(tab.notice(), "The story is closed.");
-    assert_eq!((tab.cluster().planned, tab.view().following), (0, Some(true)));
+    assert_eq!((tab.cluster().planned, tab.model().following), (0, Some(true)));
 }
 
 #[test]
 fn a_step_without_an_operation_shows_the_latest_one() {
     let tab = told("failure-detector");
-    assert_eq!(tab.view().story.as_ref().and_then(|story| story.step()?.request), None);
+    assert_eq!(tab.model().story.as_ref().and_then(|story| story.step()?.request), None);
     assert!(tab.operation().outcome.is_some());
 }
 

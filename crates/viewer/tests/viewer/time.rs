@@ -19,7 +19,7 @@ fn played(name: &str, until_ms: u64) -> Tab {
 }
 
 fn jump_words(tab: &Tab) -> String {
-    let jump = tab.view().time.jump.clone().expect("a summary");
+    let jump = tab.model().time.jump.clone().expect("a summary");
     format!("{}; {}; {}", jump.place, jump.apart, jump.parts.join("; "))
 }
 
@@ -40,10 +40,10 @@ fn a_few_frames_a_second_bring_a_new_view() {
     let mut tab = Tab::scenario("healthy");
     tab.send(SelectionMessage::SetFollowing(false));
     tab.play();
-    let mut views = vec![tab.view()];
+    let mut views = vec![tab.model()];
     for _ in 0..200 {
         tab.frame();
-        views.push(tab.view());
+        views.push(tab.model());
     }
     views.dedup_by(|one, other| Rc::ptr_eq(one, other));
     assert!((20..=60).contains(&views.len()), "{} in ten seconds", views.len());
@@ -60,7 +60,7 @@ fn a_past_moment_is_restored_exactly_and_so_is_the_run_after_it() {
     assert_eq!(tab.moment(), then);
     tab.scrub_to(at_ms(1_000));
     assert_says(jump_words(&tab), "B up");
-    tab.play_until(|view| !view.snapshot.frame.nodes[B.index()].up);
+    tab.play_until(|model| !model.snapshot.frame.nodes[B.index()].up);
     tab.send(TimeMessage::ToEnd);
     assert_eq!(tab.moment(), last);
     tab.send(TimeMessage::ToStart);
@@ -75,11 +75,11 @@ fn a_long_seek_keeps_the_last_picture_and_shows_its_progress() {
     tab.send(TimeMessage::ToStart);
     tab.browser.work_ms.set(100.0);
     tab.send(TimeMessage::Scrub(at_ms(980_000)));
-    assert_eq!(tab.view().seeking.map(|seeking| seeking.to), Some(Some(at_ms(980_000))));
+    assert_eq!(tab.model().seeking.map(|seeking| seeking.to), Some(Some(at_ms(980_000))));
     assert_eq!(tab.now(), Instant::ZERO);
     // The scrubber is released before the seek has arrived.
     tab.send(TimeMessage::ReleaseScrubber);
-    tab.wait_until(|view| view.seeking.is_none());
+    tab.wait_until(|model| model.seeking.is_none());
     assert_says(jump_words(&tab), "980 s later");
     tab.send(TimeMessage::ToStart);
     tab.send(TimeMessage::Scrub(at_ms(970_000)));
@@ -93,12 +93,12 @@ fn a_scrub_is_summarised_once_from_where_it_began() {
     tab.scrub_to(at_ms(10_000));
     for moment in [7_000, 3_000, 1_000] {
         tab.send(TimeMessage::Scrub(at_ms(moment)));
-        assert!(tab.view().time.jump.is_none());
+        assert!(tab.model().time.jump.is_none());
     }
     tab.send(TimeMessage::ReleaseScrubber);
     assert_says(jump_words(&tab), "9.00 s earlier");
     tab.play();
-    assert!(tab.view().time.jump.is_none());
+    assert!(tab.model().time.jump.is_none());
 }
 
 #[test]
@@ -125,10 +125,10 @@ fn a_jump_to_an_operation_says_that_it_selected_another_key() {
     tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Failure)));
     tab.send(TimeMessage::ToPreviousMark);
     assert!(!tab.outcome().ok);
-    let view = tab.view();
-    let keys = view.time.jump.as_ref().and_then(|jump| jump.keys.clone());
+    let model = tab.model();
+    let keys = model.time.jump.as_ref().and_then(|jump| jump.keys.clone());
     assert_eq!(keys, Some(["own".to_owned(), tab.operation().key]));
-    assert_eq!(view.selection.previous_key.as_deref(), Some("own"));
+    assert_eq!(model.selection.previous_key.as_deref(), Some("own"));
 }
 
 #[test]
@@ -140,9 +140,9 @@ fn steps_by_message_end_with_the_operation_and_leave_no_future() {
     }
     assert_says(tab.notice(), "The selected operation has no further message");
     assert!(tab.operation().outcome.is_some() && tab.now() < at_ms(1_000));
-    assert_eq!(tab.view().snapshot.position.furthest, tab.now());
+    assert_eq!(tab.model().snapshot.position.furthest, tab.now());
     tab.click_write();
-    assert_eq!(tab.view().snapshot.position.runs.len(), 1, "no branch has begun");
+    assert_eq!(tab.model().snapshot.position.runs.len(), 1, "no branch has begun");
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn a_step_by_operation_leads_to_the_outcome_of_the_selected_one_first() {
     assert!(tab.operation().key == "note" && tab.operation().outcome.is_some());
     tab.send(TimeMessage::StepForward(Stride::Operation));
     assert!(tab.operation().key != "note" && tab.operation().outcome.is_some());
-    assert_eq!(tab.view().selection.previous_key.as_deref(), Some("note"));
+    assert_eq!(tab.model().selection.previous_key.as_deref(), Some("note"));
 }
 
 #[test]
@@ -184,7 +184,7 @@ fn commands_in_the_past_begin_one_branch_and_both_runs_can_be_continued() {
     tab.send(Command::Crash(A));
     assert_says(tab.notice(), "return to Run 1");
     tab.send(Command::Crash(B));
-    let names: Vec<_> = tab.view().snapshot.position.runs.iter().map(|run| run.long()).collect();
+    let names: Vec<_> = tab.model().snapshot.position.runs.iter().map(|run| run.long()).collect();
     assert_eq!(names, ["Run 1", "Run 2 (branched at 1.5 s)"]);
     tab.play_to(at_ms(3_000));
     let new_end = tab.moment();
@@ -202,7 +202,7 @@ fn a_refused_command_in_the_past_discards_nothing() {
     let end = tab.moment();
     tab.scrub_to(at_ms(1_000));
     tab.send(Command::Restart(B));
-    assert_eq!(tab.view().snapshot.position.runs.len(), 1);
+    assert_eq!(tab.model().snapshot.position.runs.len(), 1);
     tab.send(TimeMessage::ToEnd);
     assert_eq!(tab.moment(), end);
 }
@@ -218,9 +218,9 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
     tab.read_at(A);
     tab.play();
     tab.send(Message::Explain(tab.operation().request));
-    let view = tab.view();
-    assert_eq!((view.playing, view.layout.panel), (false, Some(SidePanel::Operation)));
-    let explanation = view
+    let model = tab.model();
+    assert_eq!((model.playing, model.layout.panel), (false, Some(SidePanel::Operation)));
+    let explanation = model
         .time
         .why
         .as_ref()
@@ -231,7 +231,7 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
     assert_says(&words, "from C to A");
     assert_says(&words, "cut");
     tab.open_panel(SidePanel::Log);
-    assert!(tab.view().time.why.is_none());
+    assert!(tab.model().time.why.is_none());
 }
 
 #[test]
@@ -239,7 +239,7 @@ fn a_broken_guarantee_leads_to_its_evidence() {
     let mut tab = played("not-linearizable", 7_000);
     tab.open_panel(SidePanel::Promises);
     let finding = |tab: &Tab| {
-        let list = tab.view().snapshot.invariants.clone().expect("the panel is open");
+        let list = tab.model().snapshot.invariants.clone().expect("the panel is open");
         list.iter()
             .find(|status| status.invariant == Invariant::Linearizable)
             .expect("a row")
@@ -251,7 +251,7 @@ fn a_broken_guarantee_leads_to_its_evidence() {
     };
     tab.send(TimeMessage::ToEvidence(Invariant::Linearizable, evidence.clone()));
     assert_eq!(tab.now(), evidence.at);
-    assert_eq!(tab.view().time.why.as_ref().map(|why| why.request), evidence.request);
+    assert_eq!(tab.model().time.why.as_ref().map(|why| why.request), evidence.request);
     assert_says(tab.log(), "not linearizable");
     tab.scrub_to(at_ms(1_000));
     tab.open_panel(SidePanel::Promises);
@@ -263,12 +263,12 @@ fn a_broken_guarantee_leads_to_its_evidence() {
 fn a_verdict_that_is_postponed_follows_without_a_frame() {
     let mut tab = played("healthy", 60_000);
     tab.type_key("k0");
-    assert!(matches!(tab.view().snapshot.verdict, KeyVerdict::Now(_)));
+    assert!(matches!(tab.model().snapshot.verdict, KeyVerdict::Now(_)));
     tab.click_read();
     tab.outcome();
-    assert!(matches!(tab.view().snapshot.verdict, KeyVerdict::UpTo(..)), "checks are spaced out");
+    assert!(matches!(tab.model().snapshot.verdict, KeyVerdict::UpTo(..)), "checks are spaced out");
     tab.wait_ms(1_000);
-    assert!(matches!(tab.view().snapshot.verdict, KeyVerdict::Now(_)));
+    assert!(matches!(tab.model().snapshot.verdict, KeyVerdict::Now(_)));
     tab.type_key("nowhere");
-    assert_eq!(tab.view().snapshot.verdict, KeyVerdict::Unused("nowhere".to_owned()));
+    assert_eq!(tab.model().snapshot.verdict, KeyVerdict::Unused("nowhere".to_owned()));
 }

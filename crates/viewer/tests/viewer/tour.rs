@@ -11,15 +11,15 @@ const NEXT: Shortcut = Shortcut::Stride { forward: true };
 const BACK: Shortcut = Shortcut::Stride { forward: false };
 
 fn offers(tab: &Tab) -> Vec<Offer> {
-    tab.view().snapshot.offers.clone()
+    tab.model().snapshot.offers.clone()
 }
 
 /// Presses the remote until the tour is over, and returns the caption at the end of each part.
 fn last_captions(tab: &mut Tab, waits: bool) -> Vec<String> {
     let mut captions = Vec::new();
-    while tab.view().tour.is_some() {
+    while tab.model().tour.is_some() {
         if waits {
-            tab.wait_until(|view| view.snapshot.offers != [Offer::SkipAhead]);
+            tab.wait_until(|model| model.snapshot.offers != [Offer::SkipAhead]);
         }
         if matches!(offers(tab)[..], [Offer::TourPart(_) | Offer::EndTour]) {
             captions.push(tab.caption());
@@ -63,24 +63,24 @@ fn the_teacher_can_leave_the_tour_play_on_and_come_back() {
     assert_eq!(offers(&tab), [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.click_write();
-    assert!(tab.view().tour.is_some_and(|tour| tour.is_left) && !tab.is_up(C));
-    tab.wait_until(|view| view.snapshot.offers == [Offer::Restart(C)]);
+    assert!(tab.model().tour.is_some_and(|tour| tour.is_left) && !tab.is_up(C));
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C)]);
     tab.send(Offer::TourPart(3));
     assert!(tab.is_up(C) && offers(&tab) == [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.send(Message::CloseTour);
-    assert!(tab.view().tour.is_none() && !tab.is_up(C));
+    assert!(tab.model().tour.is_none() && !tab.is_up(C));
 }
 
 #[test]
 fn the_remote_goes_back_by_a_step_and_then_by_a_part() {
     let mut tab = Browser::default().open("?tour=2");
     tab.send(NEXT);
-    assert_eq!(tab.view().snapshot.sides.len(), 2);
+    assert_eq!(tab.model().snapshot.sides.len(), 2);
     tab.send(BACK);
-    assert!(tab.view().snapshot.sides.is_empty() && offers(&tab) == [Offer::Partition]);
+    assert!(tab.model().snapshot.sides.is_empty() && offers(&tab) == [Offer::Partition]);
     tab.send(BACK);
-    assert_eq!(tab.view().tour.map(|tour| tour.part), Some(0));
+    assert_eq!(tab.model().tour.map(|tour| tour.part), Some(0));
 }
 
 #[test]
@@ -89,9 +89,9 @@ fn outside_the_tour_the_remote_takes_what_the_caption_offers() {
     tab.send(Command::Crash(C));
     tab.click_write();
     for offer in [Offer::Restart(C), Offer::ReadFrom(C)] {
-        tab.wait_until(|view| view.snapshot.offers.first() == Some(&offer));
+        tab.wait_until(|model| model.snapshot.offers.first() == Some(&offer));
         tab.send(NEXT);
     }
-    tab.wait_until(|view| view.snapshot.ring.stale.is_empty());
+    tab.wait_until(|model| model.snapshot.ring.stale.is_empty());
     assert_says(tab.caption(), "Read repair has updated C");
 }

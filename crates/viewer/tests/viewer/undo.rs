@@ -11,14 +11,14 @@ use crate::harness::{A, Browser, C, D, Tab, assert_says};
 
 fn at_first_answer() -> Tab {
     let mut tab = Tab::first_visit();
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     tab
 }
 
 #[test]
 fn undo_takes_back_one_whole_action_after_the_other() {
     let mut tab = at_first_answer();
-    assert!(!tab.view().can_undo);
+    assert!(!tab.model().can_undo);
     let actions: [Message; 5] = [
         Message::Request(Verb::Put),
         Message::Switch(Mechanism::SloppyQuorum, true),
@@ -28,7 +28,7 @@ fn undo_takes_back_one_whole_action_after_the_other() {
     ];
     let mut before = Vec::new();
     for action in actions {
-        before.push((tab.moment(), tab.view().form.clone(), tab.view().snapshot.offers.clone()));
+        before.push((tab.moment(), tab.model().form.clone(), tab.model().snapshot.offers.clone()));
         tab.send(action);
         tab.wait_ms(1_000);
         tab.pause();
@@ -36,13 +36,16 @@ fn undo_takes_back_one_whole_action_after_the_other() {
     while let Some(state) = before.pop() {
         tab.send(Message::Undo);
         assert_eq!(
-            (tab.moment(), tab.view().form.clone(), tab.view().snapshot.offers.clone()),
+            (tab.moment(), tab.model().form.clone(), tab.model().snapshot.offers.clone()),
             state
         );
-        assert_eq!((tab.view().snapshot.position.furthest, tab.view().playing), (tab.now(), false));
+        assert_eq!(
+            (tab.model().snapshot.position.furthest, tab.model().playing),
+            (tab.now(), false)
+        );
         assert_eq!(Browser::default().open(&tab.share()).moment(), tab.moment());
     }
-    assert!(!tab.view().can_undo);
+    assert!(!tab.model().can_undo);
     assert_says(tab.caption(), "a stale value");
 }
 
@@ -53,10 +56,10 @@ fn undo_of_an_action_in_the_past_returns_to_the_run_with_its_future() {
     let end = tab.moment();
     tab.send(TimeMessage::StepBack(ringside_viewer::state::time::Stride::Event));
     tab.send(Command::Crash(A));
-    assert_eq!(tab.view().snapshot.position.runs.len(), 2);
+    assert_eq!(tab.model().snapshot.position.runs.len(), 2);
     tab.send(Message::Undo);
     tab.send(TimeMessage::ToEnd);
-    assert_eq!((tab.view().snapshot.position.runs.len(), tab.moment()), (1, end));
+    assert_eq!((tab.model().snapshot.position.runs.len(), tab.moment()), (1, end));
 }
 
 #[test]
@@ -64,11 +67,11 @@ fn undo_returns_from_a_reset_once_and_never_leaves_the_app() {
     let mut tab = at_first_answer();
     tab.send(Command::Crash(C));
     tab.send(RunMessage::Reset);
-    assert!(tab.is_up(C) && tab.view().can_undo);
+    assert!(tab.is_up(C) && tab.model().can_undo);
     tab.send(Message::Undo);
     assert!(!tab.is_up(C));
     tab.send(Message::Undo);
-    assert!(tab.is_up(C) && !tab.view().can_undo);
+    assert!(tab.is_up(C) && !tab.model().can_undo);
 }
 
 #[test]
@@ -81,7 +84,7 @@ fn reset_and_the_logo_forget_the_person_the_key_and_the_value() {
         tab.type_key("cart");
         tab.click_write();
         tab.send(message);
-        let form = tab.view().form.clone();
+        let form = tab.model().form.clone();
         assert_eq!((form.person, form.key.as_str(), form.through), (Person::FIRST, "colour", None));
         assert_ne!(form.value, "milk and eggs");
         assert_says(tab.caption(), "Every replica has blue.");
@@ -95,7 +98,7 @@ fn back_after_the_first_actions_leads_to_the_opening_and_forward_to_the_run() {
     tab.wait_ms(1_000);
     assert_eq!(tab.history_length(), 2);
     tab.back();
-    assert!(tab.is_up(C) && tab.view().snapshot.opening.is_some());
+    assert!(tab.is_up(C) && tab.model().snapshot.opening.is_some());
     tab.forward();
     assert!(!tab.is_up(C));
 }
@@ -103,12 +106,12 @@ fn back_after_the_first_actions_leads_to_the_opening_and_forward_to_the_run() {
 #[test]
 fn a_write_in_the_past_of_the_opening_keeps_the_caption() {
     let mut tab = at_first_answer();
-    let line = tab.view().snapshot.position.line.clone();
+    let line = tab.model().snapshot.position.line.clone();
     tab.send(TimeMessage::ToColumn(Some(line[line.len() - 2].clone())));
     tab.click_write();
     tab.wait_ms(30_000);
     assert_says(tab.caption(), "Ann\u{2019}s write succeeds.");
-    assert_eq!(tab.view().snapshot.reads, (0, 0), "the opening's read is cancelled");
+    assert_eq!(tab.model().snapshot.reads, (0, 0), "the opening's read is cancelled");
 }
 
 #[test]
@@ -117,10 +120,10 @@ fn only_a_change_of_the_quorum_lets_the_opening_go_on() {
     tab.set_quorum(3, 2, 2);
     tab.wait_ms(3_000);
     tab.click_partition();
-    let operations = tab.view().snapshot.position.line.len();
+    let operations = tab.model().snapshot.position.line.len();
     tab.wait_ms(20_000);
     assert_eq!(
-        (tab.view().snapshot.opening, tab.view().snapshot.position.line.len()),
+        (tab.model().snapshot.opening, tab.model().snapshot.position.line.len()),
         (None, operations)
     );
 }
@@ -129,10 +132,10 @@ fn only_a_change_of_the_quorum_lets_the_opening_go_on() {
 fn an_answer_ends_with_a_change_of_the_cluster_or_a_measurement() {
     for message in [Message::from(Command::Crash(D)), TimeMessage::Measure.into()] {
         let mut tab = at_first_answer();
-        assert!(tab.view().snapshot.ring.answer.is_some());
+        assert!(tab.model().snapshot.ring.answer.is_some());
         tab.send(message);
         tab.wait_ms(500);
-        assert_eq!(tab.view().snapshot.ring.answer, None);
+        assert_eq!(tab.model().snapshot.ring.answer, None);
     }
 }
 
@@ -141,9 +144,9 @@ fn skipped_time_is_reported_for_a_few_seconds() {
     let mut tab = at_first_answer();
     tab.send(Message::Switch(Mechanism::SloppyQuorum, true));
     tab.click_partition();
-    tab.wait_until(|view| view.snapshot.passed.is_some_and(|passed| passed.to.is_some()));
+    tab.wait_until(|model| model.snapshot.passed.is_some_and(|passed| passed.to.is_some()));
     tab.wait_ms(3_500);
-    assert_eq!(tab.view().snapshot.passed, None);
+    assert_eq!(tab.model().snapshot.passed, None);
 }
 
 #[test]
@@ -153,10 +156,10 @@ fn a_drawn_line_lasts_as_long_as_its_partition() {
     tab.send(Message::DrawPartition(vec![C, D], line));
     tab.type_key("cart");
     assert_eq!(
-        (tab.view().snapshot.drawn_line, &tab.view().snapshot.sides[1][..]),
+        (tab.model().snapshot.drawn_line, &tab.model().snapshot.sides[1][..]),
         (Some(line), &[C, D][..])
     );
     tab.send(Command::Heal);
     tab.send(Command::Partition(vec![C, D]));
-    assert_eq!(tab.view().snapshot.drawn_line, None);
+    assert_eq!(tab.model().snapshot.drawn_line, None);
 }

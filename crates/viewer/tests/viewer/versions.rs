@@ -27,10 +27,10 @@ fn in_conflict() -> Tab {
 fn a_remote_makes_a_conflict_and_merges_it() {
     let mut tab = Tab::first_visit();
     tab.look(Lens::Versions);
-    tab.wait_until(|view| !view.playing);
+    tab.wait_until(|model| !model.playing);
     assert_says(tab.caption(), "The write of yellow replaces blue.");
     tab.send(Shortcut::Stride { forward: true });
-    tab.wait_until(|view| view.snapshot.offers == [Offer::Merge]);
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Merge]);
     tab.wait_ms(10_000);
     assert_says(tab.caption(), "Each vector clock is ahead in one place");
     let scene = tab.scene();
@@ -39,7 +39,7 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     assert_readable(&tab, "a conflict");
     tab.send(Shortcut::Stride { forward: true });
     assert_says(tab.caption(), "Ann first reads them");
-    tab.wait_until(|view| view.snapshot.offers == [Offer::MakeConflict]);
+    tab.wait_until(|model| model.snapshot.offers == [Offer::MakeConflict]);
     assert_says(tab.caption(), "The write of blue+green replaces green and blue.");
     assert_readable(&tab, "a merge");
 }
@@ -86,7 +86,7 @@ fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
     tab.send(TimeMessage::ToPreviousMark);
     assert_eq!(tab.operation().request, read);
     tab.send(Message::Explain(read));
-    let why = tab.view().time.why.clone().expect("the read is explained");
+    let why = tab.model().time.why.clone().expect("the read is explained");
     let sentences = why.explanation.iter().flat_map(|explanation| &explanation.sentences);
     let words: String = sentences.map(|sentence| sentence.text.as_str()).collect();
     assert_says(words, "no writer had read the other");

@@ -13,22 +13,22 @@ use ringside_viewer::features::twins::CompareWith;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{LayoutMessage, LensFrame, View};
+use ringside_viewer::{LayoutMessage, LensFrame, ViewModel};
 
 use crate::harness::{Tab, assert_says};
 
-fn proof(view: &View, question: Question) -> Option<Rc<Answer>> {
-    view.snapshot.proofs.get(view.snapshot.frame.quorum, question).cloned()
+fn proof(model: &ViewModel, question: Question) -> Option<Rc<Answer>> {
+    model.snapshot.proofs.get(model.snapshot.frame.quorum, question).cloned()
 }
 
 fn wait_for_proof(tab: &mut Tab, question: Question) -> Rc<Answer> {
-    tab.run_worker_until(WorkerKind::Prover, |view| proof(view, question).is_some());
-    proof(&tab.view(), question).expect("it has arrived")
+    tab.run_worker_until(WorkerKind::Prover, |model| proof(model, question).is_some());
+    proof(&tab.model(), question).expect("it has arrived")
 }
 
 fn find(tab: &mut Tab, condition: &str) {
     tab.send(FindMessage::Open(None));
-    let conditions = tab.view().snapshot.find.clone().expect("the dialog is open").conditions;
+    let conditions = tab.model().snapshot.find.clone().expect("the dialog is open").conditions;
     let index =
         conditions.iter().position(|other| other.words() == condition).expect("a condition");
     tab.send(FindMessage::Choose(index));
@@ -41,21 +41,21 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_wat
     assert!(matches!(*wait_for_proof(&mut tab, Question::StaleRead), Answer::Never { .. }));
     tab.set_quorum(3, 1, 2);
     assert_eq!(
-        proof(&tab.view(), Question::StaleRead),
+        proof(&tab.model(), Question::StaleRead),
         None,
         "the answer for R 2 says nothing about R 1"
     );
     let answer = wait_for_proof(&mut tab, Question::StaleRead);
     let Answer::Possible { run, .. } = &*answer else { panic!("{answer:?}") };
     tab.send(RunMessage::OpenShortest(Question::StaleRead, Rc::new((**run).clone())));
-    tab.wait_until(|view| view.playing);
-    tab.wait_until(|view| !view.playing);
-    let story = tab.view().story.clone().expect("the run is told");
+    tab.wait_until(|model| model.playing);
+    tab.wait_until(|model| !model.playing);
+    let story = tab.model().story.clone().expect("the run is told");
     assert_eq!(
         story.step().expect("a step is shown").step.caption,
         "A read misses the last write."
     );
-    assert_eq!(tab.view().snapshot.reads.0, 1, "one read is stale");
+    assert_eq!(tab.model().snapshot.reads.0, 1, "one read is stale");
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn a_proof_is_remembered() {
     wait_for_proof(&mut tab, Question::StaleRead);
     tab.set_quorum(3, 1, 2);
     tab.set_quorum(3, 2, 2);
-    assert!(proof(&tab.view(), Question::StaleRead).is_some());
+    assert!(proof(&tab.model(), Question::StaleRead).is_some());
     assert!(!tab.run_worker(WorkerKind::Prover), "the question about R 1 was withdrawn");
 }
 
@@ -73,18 +73,18 @@ fn the_prediction_follows_r() {
     let mut tab = Tab::scenario("latency-alone");
     tab.look(Lens::Staleness);
     tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
-    let fresh_at_once = |view: &View| {
-        Some(view.snapshot.predictions.row(view.snapshot.frame.quorum)?.fresh.first()?.1.value)
+    let fresh_at_once = |model: &ViewModel| {
+        Some(model.snapshot.predictions.row(model.snapshot.frame.quorum)?.fresh.first()?.1.value)
     };
-    tab.run_worker_until(WorkerKind::Predictor, |view| fresh_at_once(view).is_some());
-    assert!(fresh_at_once(&tab.view()) < Some(0.99));
+    tab.run_worker_until(WorkerKind::Predictor, |model| fresh_at_once(model).is_some());
+    assert!(fresh_at_once(&tab.model()) < Some(0.99));
     assert_says(tab.caption(), "of the reads are predicted to miss it");
     tab.set_quorum(3, 3, 1);
-    assert_eq!(fresh_at_once(&tab.view()), None);
-    tab.run_worker_until(WorkerKind::Predictor, |view| fresh_at_once(view).is_some());
-    assert!(fresh_at_once(&tab.view()) > Some(0.999));
+    assert_eq!(fresh_at_once(&tab.model()), None);
+    tab.run_worker_until(WorkerKind::Predictor, |model| fresh_at_once(model).is_some());
+    assert!(fresh_at_once(&tab.model()) > Some(0.999));
     while tab.run_worker(WorkerKind::Predictor) {}
-    let predictions = tab.view().snapshot.predictions.clone();
+    let predictions = tab.model().snapshot.predictions.clone();
     assert_eq!(predictions.previous.as_ref().map(|(quorum, _)| quorum.r()), Some(1));
 }
 
@@ -92,8 +92,8 @@ fn the_prediction_follows_r() {
 fn a_search_opens_the_run_that_it_finds_at_its_moment() {
     let mut tab = Tab::scenario("latency-alone");
     find(&mut tab, "a read finds nothing");
-    tab.run_worker_until(WorkerKind::Finder, |view| view.layout.dialog.is_none());
-    assert_says(tab.notice(), &format!("Seed {}, at ", tab.view().scenario.seed));
+    tab.run_worker_until(WorkerKind::Finder, |model| model.layout.dialog.is_none());
+    assert_says(tab.notice(), &format!("Seed {}, at ", tab.model().scenario.seed));
     let outcome = tab.operation().outcome.expect("the read has ended");
     assert_eq!((outcome.at, outcome.versions.len()), (tab.now(), 0));
     tab.send(RunMessage::Undo);
@@ -106,8 +106,8 @@ fn a_search_does_model_checking_before_it_tries_a_seed() {
     tab.set_quorum(3, 1, 1);
     tab.send(FindMessage::Open(Some(Invariant::MonotonicReads)));
     tab.send(FindMessage::Start);
-    tab.run_worker_until(WorkerKind::Finder, |view| view.layout.dialog.is_none());
-    assert_says(&tab.view().scenario.title, "the new value, then the old one");
+    tab.run_worker_until(WorkerKind::Finder, |model| model.layout.dialog.is_none());
+    assert_says(&tab.model().scenario.title, "the new value, then the old one");
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn closing_the_dialog_ends_the_search() {
     tab.send(LayoutMessage::ShowDialog(None));
     assert!(!tab.run_worker(WorkerKind::Finder));
     tab.send(FindMessage::Open(None));
-    assert_eq!(tab.view().snapshot.find.as_ref().map(|find| &find.phase), Some(&FindPhase::Idle));
+    assert_eq!(tab.model().snapshot.find.as_ref().map(|find| &find.phase), Some(&FindPhase::Idle));
 }
 
 #[test]
@@ -127,21 +127,21 @@ fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
     tab.send(LayoutMessage::ShowAdvisor(true));
     tab.send(AdvisorMessage::Set(Field::Greatest, "2".to_owned()));
     tab.send(AdvisorMessage::Use(Source::Preset(Preset::LnkdSsd)));
-    tab.run_worker_until(WorkerKind::Advisor, |view| {
-        view.snapshot.advisor.as_ref().is_some_and(|state| state.advice.is_some())
+    tab.run_worker_until(WorkerKind::Advisor, |model| {
+        model.snapshot.advisor.as_ref().is_some_and(|state| state.advice.is_some())
     });
     let choice = Quorum::new(2, 1, 2).expect("a quorum");
     tab.send(AdvisorMessage::Select(choice));
     tab.send(AdvisorMessage::RunSelected);
     assert_eq!(tab.cluster().quorum, choice);
-    tab.wait_until(|view| {
-        view.snapshot.advisor.as_ref().is_some_and(|state| state.measured(choice).is_some())
+    tab.wait_until(|model| {
+        model.snapshot.advisor.as_ref().is_some_and(|state| state.measured(choice).is_some())
     });
     let other = Quorum::new(1, 1, 1).expect("a quorum");
     tab.send(AdvisorMessage::Select(other));
     tab.send(AdvisorMessage::CompareSelected);
     assert!(
-        matches!(&tab.view().snapshot.lens, LensFrame::Twins(frame) if frame.versus == Some(CompareWith::Advised(other)) && frame.problem.is_none())
+        matches!(&tab.model().snapshot.lens, LensFrame::Twins(frame) if frame.versus == Some(CompareWith::Advised(other)) && frame.problem.is_none())
     );
 }
 
@@ -149,7 +149,7 @@ fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
 fn a_file_without_latencies_is_refused_with_its_line() {
     let mut tab = Tab::quiet();
     tab.drop_file("notes.txt", "hello");
-    tab.run_worker_until(WorkerKind::Advisor, |view| view.notice.is_some());
+    tab.run_worker_until(WorkerKind::Advisor, |model| model.notice.is_some());
     assert_says(tab.notice(), "notes.txt was not opened: line 1");
-    assert_eq!(tab.view().layout.lens, Lens::Ring);
+    assert_eq!(tab.model().layout.lens, Lens::Ring);
 }

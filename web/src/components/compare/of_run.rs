@@ -8,7 +8,7 @@ use ringside_language::text;
 use ringside_viewer::features::proofs::COMPARED;
 use ringside_viewer::state::compare::rows;
 use ringside_viewer::workers::forecast::Forecast;
-use ringside_viewer::{View, format};
+use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
 use super::columns::{Cell, Figures, Head, common_cells, common_heads};
@@ -18,15 +18,15 @@ use crate::runtime::Runtime;
 
 /// Renders the table with all columns: each choice's guarantee, PBS prediction, measurements and model checking
 /// results. Clicking a row applies that choice.
-pub(super) fn all_columns(runtime: &Runtime, view: &View) -> Html {
-    let details = view.snapshot.readings.details.as_ref();
-    let proofs = &view.snapshot.proofs;
-    let in_force = view.snapshot.frame.quorum;
+pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
+    let details = model.snapshot.readings.details.as_ref();
+    let proofs = &model.snapshot.proofs;
+    let in_force = model.snapshot.frame.quorum;
     let promise = |quorum| details.and_then(|details| details.promise(quorum));
     let row = |quorum: Quorum| {
         let strength = promise(quorum).map(Promise::strength);
         let measured = details.and_then(|it| it.by_quorum.iter().find(|it| it.quorum == quorum));
-        let figures = Figures { measured, ..predicted(view, quorum) };
+        let figures = Figures { measured, ..predicted(model, quorum) };
         let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures));
         let cells = cells
             .chain(COMPARED.map(|question| proved(proofs.get(quorum, question).map(AsRef::as_ref))))
@@ -53,11 +53,11 @@ pub(super) fn all_columns(runtime: &Runtime, view: &View) -> Html {
 }
 
 /// Renders a description of the current N, R and W, and explains where the table's figures come from.
-pub(crate) fn compare_details(view: &View) -> Html {
-    let Some(details) = &view.snapshot.readings.details else { return Html::default() };
-    let in_force = view.snapshot.frame.quorum;
+pub(crate) fn compare_details(model: &ViewModel) -> Html {
+    let Some(details) = &model.snapshot.readings.details else { return Html::default() };
+    let in_force = model.snapshot.frame.quorum;
     let scope = |question: Question| {
-        let proofs = &view.snapshot.proofs;
+        let proofs = &model.snapshot.proofs;
         let scope =
             rows(in_force).into_iter().find_map(|row| proofs.get(row, question)?.scope())?;
         Some(scope_details(
@@ -126,12 +126,12 @@ fn proved(answer: Option<&Answer>) -> Cell {
 }
 
 /// Returns the predicted figures of a choice.
-pub(super) fn predicted(view: &View, quorum: Quorum) -> Figures<'static> {
-    let details = view.snapshot.readings.details.as_ref();
+pub(super) fn predicted(model: &ViewModel, quorum: Quorum) -> Figures<'static> {
+    let details = model.snapshot.readings.details.as_ref();
     let strength = details.and_then(|details| details.promise(quorum)).map(Promise::strength);
     // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
-    let client_ms = 2.0 * view.scenario.network.client_latency.mean_ms().unwrap_or_default();
-    figures_of(view.snapshot.predictions.row(quorum), strength, client_ms)
+    let client_ms = 2.0 * model.scenario.network.client_latency.mean_ms().unwrap_or_default();
+    figures_of(model.snapshot.predictions.row(quorum), strength, client_ms)
 }
 
 /// Converts a forecast to table figures. PBS does not model the exceptions that break a guarantee, so for a broken

@@ -4,22 +4,22 @@ use ringside_lab::promises::{Promise, Strength};
 use ringside_lab::{Command, Quorum};
 use ringside_language::text;
 use ringside_viewer::state::compare::{level_names, rows};
-use ringside_viewer::{View, format};
+use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
 use super::columns::{Figures, Span};
 use super::of_run::predicted;
 use crate::runtime::Runtime;
 
-pub(super) fn overview(runtime: &Runtime, view: &View) -> Html {
-    let in_force = view.snapshot.frame.quorum;
+pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
+    let in_force = model.snapshot.frame.quorum;
     let choices: Vec<(Quorum, Figures<'_>)> =
-        rows(in_force).into_iter().map(|quorum| (quorum, predicted(view, quorum))).collect();
+        rows(in_force).into_iter().map(|quorum| (quorum, predicted(model, quorum))).collect();
     let latencies = choices.iter().flat_map(|(_, figures)| figures.p99_ms).flatten();
     let longest_ms = latencies.map(|(_, high)| high).fold(0.0, f64::max);
     let row = |(quorum, figures): &(Quorum, Figures<'_>)| {
         let [n, r, w] = [quorum.n(), quorum.r(), quorum.w()];
-        let details = view.snapshot.readings.details.as_ref();
+        let details = model.snapshot.readings.details.as_ref();
         let strength = details
             .and_then(|details| details.promise(*quorum))
             .map(Promise::strength_for_new_writes);

@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LayoutMessage, View};
+use ringside_viewer::{LayoutMessage, ViewModel};
 use yew::prelude::*;
 
 use super::of_run::all_columns;
@@ -11,7 +11,7 @@ use crate::components::picture::{Tool, view_frame};
 use crate::runtime::Runtime;
 
 /// Renders the table for the delays of the run, or the `advisor` if it is open. The details bring all columns.
-pub(crate) fn compare_view(runtime: &Runtime, view: &View, advisor: Option<Html>) -> Html {
+pub(crate) fn compare_view(runtime: &Runtime, model: &ViewModel, advisor: Option<Html>) -> Html {
     let choice = |name, is_advisor| {
         Tool::choice(
             name,
@@ -22,8 +22,8 @@ pub(crate) fn compare_view(runtime: &Runtime, view: &View, advisor: Option<Html>
     let tools = vec![choice(text!("This run"), false), choice(text!("My latencies"), true)];
     let table = match advisor {
         Some(advisor) => advisor,
-        None if view.layout.panel == Some(SidePanel::Details) => all_columns(runtime, view),
-        None => overview(runtime, view),
+        None if model.layout.panel == Some(SidePanel::Details) => all_columns(runtime, model),
+        None => overview(runtime, model),
     };
-    view_frame(runtime, view, tools, SidePanel::Details, table)
+    view_frame(runtime, model, tools, SidePanel::Details, table)
 }

@@ -8,7 +8,7 @@ use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
-use ringside_viewer::{FormMessage, LayoutMessage, Message, View, format};
+use ringside_viewer::{FormMessage, LayoutMessage, Message, ViewModel, format};
 use yew::prelude::*;
 
 use crate::components::widgets::{value_mark, value_text};
@@ -16,9 +16,9 @@ use crate::runtime::Runtime;
 
 /// Renders three values, a way to others, Write and Read, and below them the answer in a room of fixed height. During a
 /// partition, Ben's buttons take a part of that room.
-pub(crate) fn requests(runtime: &Runtime, view: &View) -> Html {
-    let form = &view.form;
-    let is_partitioned = !view.snapshot.sides.is_empty();
+pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
+    let form = &model.form;
+    let is_partitioned = !model.snapshot.sides.is_empty();
     let pick = |value: &str| {
         html! {
             <button type="button" aria-label={value.to_owned()} title={value.to_owned()} aria-pressed={(form.value == value).to_string()}
@@ -64,7 +64,7 @@ pub(crate) fn requests(runtime: &Runtime, view: &View) -> Html {
                     { across(runtime, form) }
                 }
                 <div class="answer">
-                    if let Some(answer) = &view.snapshot.ring.answer {
+                    if let Some(answer) = &model.snapshot.ring.answer {
                         { answered(runtime, answer) }
                     } else if !is_partitioned {
                         <strong>{ text!("Try it yourself.") }</strong>

@@ -7,7 +7,7 @@ use ringside_lab::{Detection, NodeId};
 use ringside_language::{count, number, text};
 use ringside_viewer::features::gossip::{GossipFrame, GossipMessage, Opinion};
 use ringside_viewer::state::theme::Theme;
-use ringside_viewer::{View, format};
+use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
 use super::select;
@@ -21,8 +21,8 @@ use crate::runtime::Runtime;
 /// most wrong peer views.
 const MOST_NODES: usize = 16;
 
-pub(super) fn details(runtime: &Runtime, view: &View, frame: &GossipFrame) -> Html {
-    let members = &view.snapshot.members;
+pub(super) fn details(runtime: &Runtime, model: &ViewModel, frame: &GossipFrame) -> Html {
+    let members = &model.snapshot.members;
     let options = |choose: fn(NodeId) -> GossipMessage, except: Option<NodeId>| {
         let nodes = members.iter().filter(|node| Some(**node) != except);
         nodes.map(|node| (node.to_string(), choose(*node).into())).collect()
@@ -37,7 +37,7 @@ pub(super) fn details(runtime: &Runtime, view: &View, frame: &GossipFrame) -> Ht
                 }
             </div>
             if let Some(trace) = &frame.phi_trace {
-                <PhiChart trace={trace.clone()} theme={view.layout.theme} playing={view.playing} />
+                <PhiChart trace={trace.clone()} theme={model.layout.theme} playing={model.playing} />
             }
             { matrix(&frame.beliefs) }
         </>

@@ -8,7 +8,7 @@ mod versions;
 
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lens::Lens;
-use ringside_viewer::{LensFrame, Message, View};
+use ringside_viewer::{LensFrame, Message, ViewModel};
 use yew::prelude::*;
 
 use crate::browser::styles;
@@ -19,17 +19,17 @@ use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../../static/styles/details.css");
 
-pub(crate) fn details_panel(runtime: &Runtime, view: &View) -> Html {
+pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
-    let contents = match &view.snapshot.lens {
-        LensFrame::Messages(_) => diagram_details(runtime, view),
+    let contents = match &model.snapshot.lens {
+        LensFrame::Messages(_) => diagram_details(runtime, model),
         LensFrame::Versions(frame) => versions::details(runtime, frame),
         LensFrame::States(frame) => versions::states(frame),
         LensFrame::Merkle(frame) => merkle::details(runtime, frame),
-        LensFrame::HashRing(frame) => hash_ring::details(&frame.ring, &view.snapshot.frame),
-        LensFrame::Gossip(frame) => gossip::details(runtime, view, frame),
-        LensFrame::Twins(frame) => twins::details(runtime, frame, &view.snapshot.position),
-        _ if view.layout.lens == Lens::Compare => compare_details(view),
+        LensFrame::HashRing(frame) => hash_ring::details(&frame.ring, &model.snapshot.frame),
+        LensFrame::Gossip(frame) => gossip::details(runtime, model, frame),
+        LensFrame::Twins(frame) => twins::details(runtime, frame, &model.snapshot.position),
+        _ if model.layout.lens == Lens::Compare => compare_details(model),
         LensFrame::Nothing | LensFrame::Strips(_) | LensFrame::History(_) => Html::default(),
     };
     html! { <Panel name="details" title={SidePanel::Details.title()}>{ contents }</Panel> }

@@ -153,7 +153,7 @@ fn event_at(
 }
 
 fn has_chosen_event(runtime: &Runtime) -> bool {
-    runtime.view().snapshot.diagram.as_ref().is_some_and(|(state, _)| state.chosen.is_some())
+    runtime.model().snapshot.diagram.as_ref().is_some_and(|(state, _)| state.chosen.is_some())
 }
 
 impl RoomCanvas for DiagramCanvas {

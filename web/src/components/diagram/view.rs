@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::pictures::diagram::DiagramFrame;
-use ringside_viewer::{LayoutMessage, View, format};
+use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
 use super::controls::Controls;
@@ -18,9 +18,9 @@ use crate::runtime::Runtime;
 const STYLES: &str = include_str!("../../../../static/styles/diagram.css");
 
 /// Renders the diagram, or the table of its events, with the controls of its window.
-pub(crate) fn diagram_picture(_: &Runtime, view: &View) -> Html {
+pub(crate) fn diagram_picture(_: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
-    let Some((state, frame)) = &view.snapshot.diagram else { return Html::default() };
+    let Some((state, frame)) = &model.snapshot.diagram else { return Html::default() };
     html! {
         <div class="diagram" role="group" aria-label={text!("Space-time diagram")}>
             <Controls state={*state} follows={frame.follows} window={frame.window} />
@@ -37,19 +37,19 @@ pub(crate) fn diagram_picture(_: &Runtime, view: &View) -> Html {
 }
 
 /// Renders the open explanation, the selected event, and the legend.
-pub(crate) fn diagram_details(runtime: &Runtime, view: &View) -> Html {
-    let Some((_, frame)) = &view.snapshot.diagram else { return Html::default() };
+pub(crate) fn diagram_details(runtime: &Runtime, model: &ViewModel) -> Html {
+    let Some((_, frame)) = &model.snapshot.diagram else { return Html::default() };
     let runtime = runtime.clone();
     let on_toggle = move |family| runtime.send(LayoutMessage::ToggleFamily(family));
     html! {
         <>
-            if let Some(why) = &view.time.why {
+            if let Some(why) = &model.time.why {
                 <WhyPanel why={why.clone()} />
             }
             <EventCard event={frame.chosen.clone()} parts={frame.parts} clocks={frame.clocks.clone()}
-                gone={frame.chosen_is_gone} explains={view.time.why.is_some()} />
+                gone={frame.chosen_is_gone} explains={model.time.why.is_some()} />
             <Signs />
-            <Legend hidden={view.layout.hidden} {on_toggle} />
+            <Legend hidden={model.layout.hidden} {on_toggle} />
         </>
     }
 }

@@ -4,7 +4,7 @@ use ringside_language::text;
 use ringside_teaching::example::{ExampleError, STARTERS, Suggestion, statement_of};
 use ringside_viewer::features::example::{ExampleFrame, ExampleMessage};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::{Message, View, format};
+use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
 
 use super::text::ExampleText;
@@ -37,15 +37,15 @@ const SAMPLES: [&str; 14] = [
 ];
 
 /// Renders the editor, or the lines of its presentation.
-pub(crate) fn example_panel(runtime: &Runtime, view: &View) -> Html {
+pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
-    let Some(frame) = &view.snapshot.example else { return Html::default() };
+    let Some(frame) = &model.snapshot.example else { return Html::default() };
     let title = text!("My example");
     html! {
         <div class="side example">
             <section class="card" aria-label={title}>
                 <header>
-                    <h2>{ &view.scenario.title }</h2>
+                    <h2>{ &model.scenario.title }</h2>
                     if !frame.is_presenting {
                         { starters(runtime, frame) }
                         <button type="button" class="icon-button" aria-label={text!("Close the editor")}

@@ -68,10 +68,15 @@ pub(super) fn Pictures(props: &Props) -> Html {
 
 /// Saves the picture of the open view as an SVG file, without its buttons.
 pub(crate) fn save_view(runtime: &Runtime) {
-    let view = runtime.view();
-    let subjects = shown(view.layout.lens);
+    let model = runtime.model();
+    let subjects = shown(model.layout.lens);
     if let Some(subject) = subjects.get(1).or(subjects.first()) {
-        save_picture(runtime.clone(), &subject.element, false, files::name(&view.scenario, ".svg"));
+        save_picture(
+            runtime.clone(),
+            &subject.element,
+            false,
+            files::name(&model.scenario, ".svg"),
+        );
     }
 }
 

@@ -5,7 +5,7 @@ use ringside_teaching::lesson::{Grading, Judged, Lesson};
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LayoutMessage, View, format};
+use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
 use super::panel::NEXT_ID;
@@ -15,13 +15,13 @@ use crate::runtime::Runtime;
 /// Renders the task and its criteria, or its grade once the run has been checked.
 pub(super) fn challenge(
     runtime: &Runtime,
-    view: &View,
+    model: &ViewModel,
     lesson: &Lesson,
     frame: &LessonFrame,
 ) -> Html {
     let Some(challenge) = &lesson.challenge else { return Html::default() };
     let grade = frame.grade.as_deref();
-    let failed: u64 = view.snapshot.position.line.iter().map(|column| column.failed).sum();
+    let failed: u64 = model.snapshot.position.line.iter().map(|column| column.failed).sum();
     let text = &lesson.text;
     html! {
         <div class="lesson-body">

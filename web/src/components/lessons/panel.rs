@@ -5,7 +5,7 @@ use ringside_teaching::lesson::Lesson;
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, Stage};
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::story::StoryState;
-use ringside_viewer::{Message, View};
+use ringside_viewer::{Message, ViewModel};
 use yew::prelude::*;
 
 use super::add_styles;
@@ -21,7 +21,7 @@ use crate::runtime::Runtime;
 pub(super) const NEXT_ID: &str = "lesson-next";
 
 /// Renders a lesson at one place.
-pub(crate) fn lesson_panel(runtime: &Runtime, view: &View, frame: &LessonFrame) -> Html {
+pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonFrame) -> Html {
     add_styles();
     let on_close = runtime.sends(LessonMessage::Close);
     let Some(lesson) = &frame.lesson else {
@@ -35,16 +35,16 @@ pub(crate) fn lesson_panel(runtime: &Runtime, view: &View, frame: &LessonFrame) 
     let content = match (&frame.place.section, &frame.progress) {
         (Section::Goal, _) => goal(runtime, lesson, &frame.builds_on),
         (Section::Run(index), Some(progress)) => html! {
-            <div key={*index} class="lesson-run">{ run(runtime, view, frame, lesson, *index, progress) }</div>
+            <div key={*index} class="lesson-run">{ run(runtime, model, frame, lesson, *index, progress) }</div>
         },
         (Section::Run(_), None) => unreachable!("each run of a lesson has a progress"),
         (Section::Rules, _) => rules(runtime, lesson),
-        (Section::Challenge, _) => challenge(runtime, view, lesson, frame),
+        (Section::Challenge, _) => challenge(runtime, model, lesson, frame),
     };
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">
             { heading(translated(lesson.text.get("title")), &whereabouts(lesson, &frame.place.section), on_close) }
-            if view.snapshot.is_presented {
+            if model.snapshot.is_presented {
                 <details class="lesson-notes" open=true>
                     <summary>{ text!("Notes") }</summary>
                     <ul>{ for lesson.text.list("note").map(|note| html! { <li>{ translated(note) }</li> }) }</ul>
@@ -88,7 +88,7 @@ fn whereabouts(lesson: &Lesson, section: &Section) -> String {
 /// Renders the open question of the run with this index, its outcome, or the way on.
 fn run(
     runtime: &Runtime,
-    view: &View,
+    model: &ViewModel,
     frame: &LessonFrame,
     lesson: &Lesson,
     index: usize,
@@ -97,7 +97,7 @@ fn run(
     let Some((open, stage)) = progress.open().zip(progress.stage) else {
         return between(
             runtime,
-            view,
+            model,
             progress.asked() < lesson.runs[index].questions.len(),
             index + 1 < lesson.runs.len(),
         );
@@ -112,7 +112,7 @@ fn run(
     if stage != Stage::Explain {
         return question(runtime, &lesson.text, asked, number, stage, progress);
     }
-    let operation = view.snapshot.frame.operation.as_ref();
+    let operation = model.snapshot.frame.operation.as_ref();
     outcome(Outcome {
         text: &lesson.text,
         question: asked,
@@ -125,9 +125,14 @@ fn run(
 }
 
 /// Renders the way on, between two questions.
-fn between(runtime: &Runtime, view: &View, has_more_questions: bool, has_more_runs: bool) -> Html {
-    let is_over = view.story.as_ref().is_some_and(StoryState::is_at_end) && !has_more_questions;
-    let (says, word) = match view.story {
+fn between(
+    runtime: &Runtime,
+    model: &ViewModel,
+    has_more_questions: bool,
+    has_more_runs: bool,
+) -> Html {
+    let is_over = model.story.as_ref().is_some_and(StoryState::is_at_end) && !has_more_questions;
+    let (says, word) = match model.story {
         None => (text!("The story was closed."), text!("Restart this part")),
         Some(_) if is_over && has_more_runs => (text!("This part is over."), text!("Next part")),
         Some(_) if is_over => (text!("That was the last part."), text!("To remember")),

@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LayoutMessage, Message, View};
+use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
 use crate::browser::styles;
@@ -34,7 +34,7 @@ impl Tool {
 /// Renders a view with its buttons. "Details" opens and closes a panel.
 pub(crate) fn view_frame(
     runtime: &Runtime,
-    view: &View,
+    model: &ViewModel,
     tools: Vec<Tool>,
     details: SidePanel,
     picture: Html,
@@ -56,14 +56,14 @@ pub(crate) fn view_frame(
                 disabled={message.is_none()} onclick={message.map(|message| runtime.sends(message))}>{ label }</button>
         }
     };
-    let is_open = view.layout.panel == Some(details);
+    let is_open = model.layout.panel == Some(details);
     html! {
         <section class="lens-view" aria-labelledby="view-heading" onkeydown={on_key}>
-            <h2 id="view-heading" class="visually-hidden">{ view.layout.lens.title() }</h2>
+            <h2 id="view-heading" class="visually-hidden">{ model.layout.lens.title() }</h2>
             <div class="view-tools">
                 <>{ for tools.into_iter().map(button) }</>
                 // An embedded run has no panels, and a lesson needs their place.
-                if view.embedding.is_none() && !view.is_taught() {
+                if model.embedding.is_none() && !model.is_taught() {
                     <button type="button" class="view-details" aria-expanded={is_open.to_string()}
                         onclick={runtime.sends(LayoutMessage::ShowPanel((!is_open).then_some(details)))}>
                         { text!("Details") }

@@ -127,7 +127,7 @@ impl ScenePainter {
 
 impl Painter for ScenePainter {
     fn paint(&self, viewer: &Viewer) {
-        let snapshot = viewer.view().snapshot.clone();
+        let snapshot = viewer.model().snapshot.clone();
         let mut last = self.last.borrow_mut();
         if last.as_ref().is_some_and(|(known, scene)| *known == snapshot && !scene.moves) {
             return;

@@ -7,7 +7,7 @@ use ringside_viewer::features::hash_ring::{HashRingFrame, HashRingMessage};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::features::twins::TwinsMessage;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LensFrame, Message, Part, SelectionMessage, View};
+use ringside_viewer::{LensFrame, Message, Part, SelectionMessage, ViewModel};
 use yew::prelude::*;
 
 use super::frame::{Tool, view_frame};
@@ -15,18 +15,20 @@ use super::scene::ScenePicture;
 use crate::runtime::Runtime;
 
 /// Renders the open view. While the details of Messages are open, the diagram of all messages takes the picture's place.
-pub(crate) fn scene_view(runtime: &Runtime, view: &View) -> Html {
-    let tools = match &view.snapshot.lens {
+pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
+    let tools = match &model.snapshot.lens {
         // A lesson and an embedded run show only the picture.
-        _ if view.is_taught() || view.embedding.is_some() => Vec::new(),
-        _ if let Some(model) = view.snapshot.example.as_ref().and_then(|example| example.model) => {
+        _ if model.is_taught() || model.embedding.is_some() => Vec::new(),
+        _ if let Some(model) =
+            model.snapshot.example.as_ref().and_then(|example| example.model) =>
+        {
             let models =
                 [(Model::Sequential, text!("Sequential")), (Model::Causal, text!("Causal"))];
             Vec::from(models.map(|(other, name)| {
                 Tool::choice(name, ExampleMessage::ShowModel(other).into(), other == model)
             }))
         }
-        LensFrame::Messages(_) if view.snapshot.example.is_some() => Vec::new(),
+        LensFrame::Messages(_) if model.snapshot.example.is_some() => Vec::new(),
         LensFrame::Messages(frame) => {
             let [previous, next] = frame
                 .neighbours
@@ -44,9 +46,10 @@ pub(crate) fn scene_view(runtime: &Runtime, view: &View) -> Html {
         }
         _ => Vec::new(),
     };
-    let diagram = view.snapshot.diagram.as_ref().and_then(|_| runtime.render(Part::Diagram, view));
-    let picture = diagram.unwrap_or_else(|| html! { <ScenePicture playing={view.playing} /> });
-    view_frame(runtime, view, tools, SidePanel::Details, picture)
+    let diagram =
+        model.snapshot.diagram.as_ref().and_then(|_| runtime.render(Part::Diagram, model));
+    let picture = diagram.unwrap_or_else(|| html! { <ScenePicture playing={model.playing} /> });
+    view_frame(runtime, model, tools, SidePanel::Details, picture)
 }
 
 fn merkle_tools(frame: &MerkleFrame) -> Vec<Tool> {

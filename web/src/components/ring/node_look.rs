@@ -4,7 +4,7 @@ use ringside_lab::frame::NodeFrame;
 use ringside_lab::ring::Topic;
 use ringside_lab::{NodeId, Person};
 use ringside_language::{count, text};
-use ringside_viewer::{Snapshot, View};
+use ringside_viewer::{Snapshot, ViewModel};
 
 use super::node_name::{node_name, node_state, suspected_by};
 
@@ -23,10 +23,10 @@ pub(super) struct NodeLook {
 
 /// Returns the appearance of a node. `side` is the person on the node's side of a partition, if the picture does not
 /// already show that.
-pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeLook {
-    let frame = &view.snapshot.frame;
-    let behind = view.snapshot.overdue_keys[node.id.index()];
-    let shows_keys = matches!(view.snapshot.ring.topic, Topic::Join(_)) && node.up;
+pub(super) fn look(model: &ViewModel, node: &NodeFrame, side: Option<Person>) -> NodeLook {
+    let frame = &model.snapshot.frame;
+    let behind = model.snapshot.overdue_keys[node.id.index()];
+    let shows_keys = matches!(model.snapshot.ring.topic, Topic::Join(_)) && node.up;
     let word = match (node_state(node), node.hints.first()) {
         _ if shows_keys => Some(count!(u64::from(node.keys), "# key", "# keys")),
         (Some(word), _) => Some(word.to_owned()),
@@ -41,7 +41,7 @@ pub(super) fn look(view: &View, node: &NodeFrame, side: Option<Person>) -> NodeL
         _ => frame.placement.as_ref().map(|_| text!("centre {number}", number = node.centre + 1)),
     };
     let is_marked =
-        view.selection.nodes.contains(&node.id) || view.selection.highlighted.contains(&node.id);
+        model.selection.nodes.contains(&node.id) || model.selection.highlighted.contains(&node.id);
     NodeLook { id: node.id, is_silent: !node.up || node.paused, is_marked, word }
 }
 

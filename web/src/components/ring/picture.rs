@@ -10,7 +10,7 @@ use ringside_viewer::pictures::Point;
 use ringside_viewer::pictures::cuts::Cuts;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LayoutMessage, Message, SelectionMessage, View, format};
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage, ViewModel, format};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -28,8 +28,8 @@ const CUT_MIN: f64 = 120.0;
 const LISTED_CLOGS: usize = 4;
 
 /// Renders the Ring view, which shows the selected key's replicas.
-pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
+pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
     let frame = &snapshot.frame;
     let sides = &snapshot.sides;
     let holders: Vec<_> = snapshot.ring.holders.iter().map(|holder| holder.node).collect();
@@ -45,7 +45,7 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
         Person::PLAYED.get(side).copied().filter(|_| !ring.has_straight_boundary())
     };
     let nodes: Vec<_> =
-        frame.nodes.iter().map(|node| look(view, node, unclear_side(node))).collect();
+        frame.nodes.iter().map(|node| look(model, node, unclear_side(node))).collect();
     let mut sides: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
     sort_by(&mut sides, Ord::cmp);
     let cut = (!sides.is_empty())
@@ -58,14 +58,14 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
     } else {
         None
     };
-    let is_watched = matches!(view.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
-    let answer = snapshot.ring.answer.as_ref().filter(|_| view.embedding.is_none());
+    let is_watched = matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
+    let answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
     let asked = answer.map(|answer| (answer.request, ring.seats[seat_of(&ring, answer)]));
-    let menu = view
+    let menu = model
         .selection
         .node_menu
         .and_then(|id| Some((frame.nodes.get(id.index())?, ring.spot(id)?.centre)));
-    let invites = view.embedding.is_none() && view.story.is_none() && view.lesson.is_none();
+    let invites = model.embedding.is_none() && model.story.is_none() && model.lesson.is_none();
     html! {
         <section class="ring" aria-label={text!("The ring")}>
             if !is_watched {
@@ -76,17 +76,17 @@ pub(crate) fn ring(runtime: &Runtime, view: &View) -> Html {
             }
             <div class="ring-box">
                 <Drawing arrangement={ring.clone()} ring={snapshot.ring.clone()} {nodes} {cut} {links} {link_words}
-                    {key_name} person={view.form.person} />
-                <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, view, &ring, node, is_watched)) }</div>
+                    {key_name} person={model.form.person} />
+                <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, model, &ring, node, is_watched)) }</div>
                 if let Some((request, seat)) = asked {
                     <button type="button" class="over handle" style={over(seat.centre, seat.radius)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.sends(Message::Explain(request))} />
                 }
-                <Messages ring={ring.clone()} playing={view.playing} />
+                <Messages ring={ring.clone()} playing={model.playing} />
             </div>
             if let Some((node, place)) = menu {
-                <NodeMenu node={node.clone()} name={name(snapshot, node)} {place} form={view.form.clone()} />
+                <NodeMenu node={node.clone()} name={name(snapshot, node)} {place} form={model.form.clone()} />
             }
         </section>
     }
@@ -113,13 +113,13 @@ fn clogged(clogs: &[(NodeId, NodeId)]) -> String {
 /// click selects the node instead.
 fn handle(
     runtime: &Runtime,
-    view: &View,
+    model: &ViewModel,
     ring: &Arrangement,
     node: &NodeFrame,
     disabled: bool,
 ) -> Option<Html> {
     let (spot, id) = (ring.spot(node.id)?, node.id);
-    let (runtime, selects) = (runtime.clone(), view.layout.panel == Some(SidePanel::Faults));
+    let (runtime, selects) = (runtime.clone(), model.layout.panel == Some(SidePanel::Faults));
     let onclick = move |event: MouseEvent| {
         if selects || event.shift_key() {
             runtime.send(SelectionMessage::ToggleNode(id));
@@ -130,7 +130,7 @@ fn handle(
     };
     Some(html! {
         <button key={id.0} type="button" class="over handle" style={over(spot.centre, spot.radius)} {disabled} {onclick}
-            aria-label={name(&view.snapshot, node)} aria-pressed={view.selection.nodes.contains(&id).to_string()} />
+            aria-label={name(&model.snapshot, node)} aria-pressed={model.selection.nodes.contains(&id).to_string()} />
     })
 }
 

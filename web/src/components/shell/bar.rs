@@ -4,7 +4,7 @@ use ringside_language::{text, translated};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::story::Phase;
-use ringside_viewer::{LayoutMessage, Message, View};
+use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
 use super::menus::{MAIN_MENU, main_menu};
@@ -16,7 +16,7 @@ use crate::runtime::Runtime;
 const TITLE: &str = "run-title";
 
 /// Renders the bar, with the notices in its middle and the menu at its end.
-pub(crate) fn bar(runtime: &Runtime, view: &View) -> Html {
+pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <header class="bar">
             <h1 aria-label="Ringside">
@@ -26,9 +26,9 @@ pub(crate) fn bar(runtime: &Runtime, view: &View) -> Html {
             </h1>
             <button type="button" id={TITLE} class="bar-title" title={SidePanel::Run.title()}
                 onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
-                { translated(&view.scenario.title) }
+                { translated(&model.scenario.title) }
             </button>
-            if let Some(story) = view.story.as_ref().filter(|_| view.lesson.is_none()) {
+            if let Some(story) = model.story.as_ref().filter(|_| model.lesson.is_none()) {
                 <span class="bar-place">
                     if story.phase == Phase::Over {
                         { text!("The end") }
@@ -41,18 +41,18 @@ pub(crate) fn bar(runtime: &Runtime, view: &View) -> Html {
                     </button>
                 </span>
             }
-            { notices(runtime, view) }
-            if !view.is_taught() {
-                { undo_and_reset(runtime, view.can_undo) }
+            { notices(runtime, model) }
+            if !model.is_taught() {
+                { undo_and_reset(runtime, model.can_undo) }
             }
             <button type="button" aria-haspopup="dialog" onclick={runtime.sends(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
             </button>
             <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.sends(RunMessage::CopyLink)}>{ text!("Share") }</button>
-            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={view.layout.is_staged.to_string()}
+            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_staged.to_string()}
                 onclick={runtime.sends(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
-            { main_menu(runtime, view) }
+            { main_menu(runtime, model) }
         </header>
     }
 }

@@ -8,7 +8,7 @@ use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::theme::Theme;
-use ringside_viewer::{LayoutMessage, Message, View};
+use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -57,12 +57,12 @@ pub(super) fn more(runtime: &Runtime) -> Html {
 }
 
 /// Renders the menu of the bar.
-pub(super) fn main_menu(runtime: &Runtime, view: &View) -> Html {
+pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entry = |words, message: Message| entry(MAIN_MENU, words, runtime.sends(message));
-    let theme = view.layout.theme.other();
+    let theme = model.layout.theme.other();
     let theme_words =
         if theme == Theme::Dark { text!("Dark colours") } else { text!("Light colours") };
-    let languages = Language::ALL.into_iter().filter(|language| *language != view.language);
+    let languages = Language::ALL.into_iter().filter(|language| *language != model.language);
     let entries = html! {
         <div>
             { entry(text!("Save, open, embed \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }

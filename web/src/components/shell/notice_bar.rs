@@ -2,15 +2,15 @@
 
 use ringside_language::text;
 use ringside_viewer::state::notice::{Notice, Tone};
-use ringside_viewer::{Message, View};
+use ringside_viewer::{Message, ViewModel};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
 /// Renders the notice. A screen reader announces it politely, unless a link could not be opened.
-pub(crate) fn notices(runtime: &Runtime, view: &View) -> Html {
-    let (alarm, polite) = match &view.notice {
+pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
+    let (alarm, polite) = match &model.notice {
         Some(notice) if notice.tone == Tone::Damaged => (Some(notice), None),
         notice => (None, notice.as_ref()),
     };
@@ -21,7 +21,7 @@ pub(crate) fn notices(runtime: &Runtime, view: &View) -> Html {
             }
             // A live region must be in the document before its text changes, or screen readers miss the change.
             <div role="status" aria-live="polite">
-                if let Some(share) = view.snapshot.replayed {
+                if let Some(share) = model.snapshot.replayed {
                     <p class="notice">
                         <span>{ text!("Replaying the linked run\u{2026}") }</span>
                         <progress max="1" value={format!("{share:.2}")} aria-label={text!("Replaying the run")} />

@@ -8,7 +8,7 @@ use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::slide::Slide;
 use ringside_viewer::state::story::Phase;
-use ringside_viewer::{LayoutMessage, Message, View};
+use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
@@ -18,40 +18,40 @@ use crate::runtime::Runtime;
 pub(crate) const CHOICES: &str = "caption-choices";
 
 /// Renders the sentence, with the actions that it offers. `story_bar` is the way through a story, if one is told.
-pub(crate) fn sentence(runtime: &Runtime, view: &View, story_bar: Html) -> Html {
-    let snapshot = &view.snapshot;
+pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) -> Html {
+    let snapshot = &model.snapshot;
     let shown = snapshot.sentence();
     // A load would talk over everything else.
-    let is_busy = view.playing
-        && view.story.is_none()
-        && view.following == Some(true)
-        && view.snapshot.frame.load.on;
+    let is_busy = model.playing
+        && model.story.is_none()
+        && model.following == Some(true)
+        && model.snapshot.frame.load.on;
     // The longest caption keeps the room for all of them, so that the picture does not jump.
-    let steps = view.story.iter().filter_map(|it| it.told.as_ref()).flat_map(|it| &it.story.steps);
+    let steps = model.story.iter().filter_map(|it| it.told.as_ref()).flat_map(|it| &it.story.steps);
     let longest = steps.map(|it| translated(&it.caption)).max_by_key(|it| it.len());
     html! {
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
             <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if is_busy { "off" } else { "polite" }}>{ words(view, shown) }</div>
+                aria-live={if is_busy { "off" } else { "polite" }}>{ words(model, shown) }</div>
             <div class="caption-acts">
                 { story_bar }
                 <div id={CHOICES} />
-                if matches!(view.embedding, None | Some(Embedding::Acting)) && !view.is_taught() && snapshot.example.is_none() {
-                    { offers(runtime, view) }
+                if matches!(model.embedding, None | Some(Embedding::Acting)) && !model.is_taught() && snapshot.example.is_none() {
+                    { offers(runtime, model) }
                 }
             </div>
         </div>
     }
 }
 
-fn words(view: &View, shown: &Sentence) -> Html {
-    if let Some(slide) = &view.slide {
-        return question(slide, view.embedding == Some(Embedding::Screen));
+fn words(model: &ViewModel, shown: &Sentence) -> Html {
+    if let Some(slide) = &model.slide {
+        return question(slide, model.embedding == Some(Embedding::Screen));
     }
-    if let Some(story) = &view.story {
+    if let Some(story) = &model.story {
         // The rules of a lesson come at its end, and not with each run.
-        let is_over = story.phase == Phase::Over && view.lesson.is_none();
+        let is_over = story.phase == Phase::Over && model.lesson.is_none();
         match (&story.told, story.step()) {
             _ if story.phase == Phase::Left => {}
             (Some(told), _) if is_over => {
@@ -72,7 +72,7 @@ fn words(view: &View, shown: &Sentence) -> Html {
                 );
                 return html! { <p><span class="visually-hidden">{ format!("{place}: ") }</span>{ translated(&step.step.caption) }</p> };
             }
-            _ => return html! { <p>{ translated(&view.scenario.title) }</p> },
+            _ => return html! { <p>{ translated(&model.scenario.title) }</p> },
         }
     }
     html! { <p><b>{ &shown.point }</b>{ " " }<span class="caption-detail">{ &shown.detail }</span></p> }
@@ -105,8 +105,8 @@ fn question(slide: &Slide, has_choices: bool) -> Html {
 }
 
 /// Renders the actions that the caption offers, with the words that lead to them.
-fn offers(runtime: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
+fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
     let offer = |(offer, index): (&Offer, u8)| {
         let is_main = index == 0 && !matches!(offer, Offer::SkipAhead | Offer::SkipToSuspicion);
         html! {
@@ -117,13 +117,13 @@ fn offers(runtime: &Runtime, view: &View) -> Html {
     };
     // Versions has the button that merges in its picture.
     let is_in_caption =
-        |offer: &&Offer| **offer != Offer::Merge || view.layout.lens != Lens::Versions;
+        |offer: &&Offer| **offer != Offer::Merge || model.layout.lens != Lens::Versions;
     // The panel that has the whole summary of a jump names its place too.
-    let has_no_panel = view.embedding.is_none() && view.layout.panel != Some(SidePanel::Time);
-    let jump = view.time.jump.as_ref().filter(|jump| has_no_panel && !jump.place.is_empty());
+    let has_no_panel = model.embedding.is_none() && model.layout.panel != Some(SidePanel::Time);
+    let jump = model.time.jump.as_ref().filter(|jump| has_no_panel && !jump.place.is_empty());
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
-            if let Some(tour) = view.tour {
+            if let Some(tour) = model.tour {
                 <span class="tour-part">{ tour.words() }</span>
             } else if snapshot.opening.is_some() && matches!(snapshot.offers[..], [Offer::ChangeR(..)]) {
                 <span>{ text!("What if one more replica had to answer?") }</span>
@@ -134,7 +134,7 @@ fn offers(runtime: &Runtime, view: &View) -> Html {
                 </button>
             }
             <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
-            if let Some(tour) = view.tour {
+            if let Some(tour) = model.tour {
                 if tour.is_left {
                     <button type="button" class="link" onclick={runtime.sends(Offer::TourPart(tour.part))}>
                         { text!("Back to the tour") }

@@ -6,7 +6,7 @@ use ringside_lab::Quorum;
 use ringside_lab::promises::Exception;
 use ringside_language::{count, text};
 use ringside_viewer::features::staleness::{Details, InstrumentReadings, Predictions};
-use ringside_viewer::{LayoutMessage, View, format};
+use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
 use super::caveats::Caveats;
@@ -20,10 +20,10 @@ use crate::runtime::use_runtime;
 const UNPREDICTED_MS: f64 = 100.0;
 
 /// Renders the curve with its legend.
-pub(super) fn curve(view: &View) -> Html {
-    let predictions = &view.snapshot.predictions;
-    let Some(details) = &view.snapshot.readings.details else { return Html::default() };
-    let quorum = view.snapshot.frame.quorum;
+pub(super) fn curve(model: &ViewModel) -> Html {
+    let predictions = &model.snapshot.predictions;
+    let Some(details) = &model.snapshot.readings.details else { return Html::default() };
+    let quorum = model.snapshot.frame.quorum;
     let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
     let shown = predictions.curve_of().unwrap_or(quorum);
     let name = |other| format::quorum_label(shown, other);
@@ -43,7 +43,7 @@ pub(super) fn curve(view: &View) -> Html {
     };
     html! {
         <figure class="curve" aria-label={text!("After a write")}>
-            <ChartCanvas {plot} theme={view.layout.theme} place=0 summary={freshness.sentence(0.0)} />
+            <ChartCanvas {plot} theme={model.layout.theme} place=0 summary={freshness.sentence(0.0)} />
             <figcaption>
                 <span data-term={Term::Prediction.name()}>{ line }</span>
                 <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>

@@ -1,7 +1,7 @@
 //! The Staleness view as a whole, and its panel of details.
 
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
-use ringside_viewer::{LayoutMessage, LensFrame, View};
+use ringside_viewer::{LayoutMessage, LensFrame, ViewModel};
 use yew::prelude::*;
 
 use super::charts::Charts;
@@ -12,8 +12,8 @@ use crate::components::widgets::Panel;
 use crate::runtime::Runtime;
 
 /// Renders the chosen chart under the buttons that choose it.
-pub(crate) fn staleness_view(runtime: &Runtime, view: &View) -> Html {
-    let shown = view.layout.staleness_chart;
+pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
+    let shown = model.layout.staleness_chart;
     let choice = |chart: StalenessChart| {
         Tool::choice(chart.title(), LayoutMessage::ShowChart(chart).into(), chart == shown)
     };
@@ -21,22 +21,22 @@ pub(crate) fn staleness_view(runtime: &Runtime, view: &View) -> Html {
         if shown == StalenessChart::Slos { SidePanel::Objectives } else { SidePanel::Measurements };
     let chart = html! {
         if shown == StalenessChart::AfterWrite {
-            { curve(view) }
-        } else if let LensFrame::Strips(strips) = &view.snapshot.lens {
-            <LiveChart title={shown.title()} strips={strips.clone()} theme={view.layout.theme} />
+            { curve(model) }
+        } else if let LensFrame::Strips(strips) = &model.snapshot.lens {
+            <LiveChart title={shown.title()} strips={strips.clone()} theme={model.layout.theme} />
         }
     };
-    view_frame(runtime, view, StalenessChart::ALL.map(choice).into(), details, chart)
+    view_frame(runtime, model, StalenessChart::ALL.map(choice).into(), details, chart)
 }
 
 /// Renders the figures of the curve, and the charts of the whole run.
-pub(crate) fn measurements_panel(_: &Runtime, view: &View) -> Html {
-    let snapshot = &view.snapshot;
+pub(crate) fn measurements_panel(_: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>
             <CurveDetails readings={snapshot.readings.clone()} predictions={snapshot.predictions.clone()}
-                read_out_ms={view.layout.read_out_ms} quorum={snapshot.frame.quorum} />
-            <Charts readings={snapshot.readings.clone()} theme={view.layout.theme} playing={view.playing} />
+                read_out_ms={model.layout.read_out_ms} quorum={snapshot.frame.quorum} />
+            <Charts readings={snapshot.readings.clone()} theme={model.layout.theme} playing={model.playing} />
         </Panel>
     }
 }

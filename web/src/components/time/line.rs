@@ -5,7 +5,7 @@ use ringside_lab::slo::READS_FOR_A_RATE;
 use ringside_language::{count, number, text};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::timeline_position::{RunName, TimelinePosition};
-use ringside_viewer::{LayoutMessage, TimeMessage, View, format};
+use ringside_viewer::{LayoutMessage, TimeMessage, ViewModel, format};
 use yew::prelude::*;
 
 use super::columns::Columns;
@@ -13,10 +13,10 @@ use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
 /// Renders the timeline with its buttons.
-pub(crate) fn time_line(runtime: &Runtime, view: &View) -> Html {
-    let (snapshot, stride) = (&view.snapshot, view.time.stride);
+pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
+    let (snapshot, stride) = (&model.snapshot, model.time.stride);
     let position = &snapshot.position;
-    let (picture, word) = if view.playing {
+    let (picture, word) = if model.playing {
         (Picture::Pause, text!("Pause"))
     } else {
         (Picture::Play, text!("Play"))
@@ -35,14 +35,14 @@ pub(crate) fn time_line(runtime: &Runtime, view: &View) -> Html {
     html! {
         <footer class="line">
             <button type="button" class="primary play" aria-label={word} title={word}
-                onclick={runtime.sends(TimeMessage::Play(!view.playing))}>{ icon(picture) }</button>
+                onclick={runtime.sends(TimeMessage::Play(!model.playing))}>{ icon(picture) }</button>
             <button type="button" class="line-step" onclick={runtime.sends(TimeMessage::StepForward(stride))}>
                 { text!("Step") }
             </button>
             <div class="line-track">
                 <div class="line-marks">
                     <Columns line={position.line.clone()} behind={position.behind} alerts={position.alerts.clone()} />
-                    if snapshot.opening.is_none() && !view.is_taught() && view.embedding.is_none() {
+                    if snapshot.opening.is_none() && !model.is_taught() && model.embedding.is_none() {
                         { plans(runtime, &snapshot.frame) }
                     }
                 </div>
@@ -64,9 +64,9 @@ pub(crate) fn time_line(runtime: &Runtime, view: &View) -> Html {
             <span class="visually-hidden" role="timer" aria-label={text!("Virtual time")}>
                 { format!("{whole}{}{milli}{micro} s", number(".")) }
             </span>
-            if !view.is_taught() {
+            if !model.is_taught() {
                 <button type="button" class="line-measure" onclick={runtime.sends(TimeMessage::Measure)}>
-                    { if view.lesson.is_some() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
+                    { if model.lesson.is_some() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
                 </button>
             }
         </footer>

@@ -136,7 +136,7 @@ impl Lines {
             place.line = line;
             place.requests = Some(requests.into());
         }
-        session.is_view_outdated = true;
+        session.is_model_outdated = true;
     }
 
     /// Selects the line that the run has reached, if that is no longer the line that is shown.

@@ -22,7 +22,8 @@ use ringside_viewer::workers::predictor::Predictor;
 use ringside_viewer::workers::prover::Prover;
 use ringside_viewer::workers::{Worker, WorkerKind};
 use ringside_viewer::{
-    BrowserMessage, Effect, Environment, Feature, HistoryEffect, Message, Part, Timer, View, Viewer,
+    BrowserMessage, Effect, Environment, Feature, HistoryEffect, Message, Part, Timer, ViewModel,
+    Viewer,
 };
 
 pub(crate) use steps::{A, B, C, D, E, at_ms, shown_view};
@@ -119,8 +120,8 @@ impl Tab {
         tab
     }
 
-    pub(crate) fn view(&self) -> Rc<View> {
-        self.viewer.view()
+    pub(crate) fn model(&self) -> Rc<ViewModel> {
+        self.viewer.model()
     }
 
     /// Sends a message as a click does. A click is an input, after which the app loads more.
@@ -217,8 +218,12 @@ impl Tab {
     }
 
     /// Lets a worker work until the view meets a condition.
-    pub(crate) fn run_worker_until(&mut self, kind: WorkerKind, is_met: impl Fn(&View) -> bool) {
-        while !is_met(&self.view()) {
+    pub(crate) fn run_worker_until(
+        &mut self,
+        kind: WorkerKind,
+        is_met: impl Fn(&ViewModel) -> bool,
+    ) {
+        while !is_met(&self.model()) {
             assert!(self.run_worker(kind), "the {kind:?} has nothing left to do");
         }
     }
@@ -246,9 +251,9 @@ impl Tab {
 
     /// Lets real time pass until the view meets a condition.
     #[track_caller]
-    pub(crate) fn wait_until(&mut self, is_met: impl Fn(&View) -> bool) {
+    pub(crate) fn wait_until(&mut self, is_met: impl Fn(&ViewModel) -> bool) {
         let give_up_ms = self.browser.now_ms.get() + PATIENCE_MS;
-        while !is_met(&self.view()) {
+        while !is_met(&self.model()) {
             assert!(
                 self.browser.now_ms.get() < give_up_ms,
                 "it never happened: {}",

@@ -15,7 +15,9 @@ use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::time::Stride;
-use ringside_viewer::{FormMessage, LayoutMessage, Message, SelectionMessage, TimeMessage, View};
+use ringside_viewer::{
+    FormMessage, LayoutMessage, Message, SelectionMessage, TimeMessage, ViewModel,
+};
 
 use super::{Browser, Tab};
 
@@ -30,8 +32,8 @@ pub(crate) const fn at_ms(virtual_ms: u64) -> Instant {
 }
 
 /// Returns the name that stories have for what is open: the view, or the chart of Staleness.
-pub(crate) fn shown_view(view: &View) -> String {
-    match (view.layout.lens, view.layout.staleness_chart) {
+pub(crate) fn shown_view(model: &ViewModel) -> String {
+    match (model.layout.lens, model.layout.staleness_chart) {
         (Lens::Staleness, chart) if chart != StalenessChart::AfterWrite => format!("{chart:?}"),
         (lens, _) => lens.name().to_owned(),
     }
@@ -91,7 +93,7 @@ impl Tab {
         for _ in 0..5_000 {
             match self.operation().outcome {
                 Some(outcome) => return outcome,
-                None if self.view().playing => self.frame(),
+                None if self.model().playing => self.frame(),
                 None => self.step(),
             }
         }
@@ -99,7 +101,7 @@ impl Tab {
     }
 
     pub(crate) fn click_partition(&mut self) {
-        self.send(self.view().snapshot.partition.clone().expect("the button is enabled"));
+        self.send(self.model().snapshot.partition.clone().expect("the button is enabled"));
     }
 
     pub(crate) fn type_key(&mut self, key: &str) {
@@ -124,7 +126,7 @@ impl Tab {
     #[track_caller]
     pub(crate) fn take(&mut self, offer: Offer) {
         assert!(
-            self.view().snapshot.offers.contains(&offer),
+            self.model().snapshot.offers.contains(&offer),
             "{offer:?} is not offered: {}",
             self.caption()
         );
@@ -160,7 +162,7 @@ impl Tab {
 
     /// Plays until the view meets a condition, and pauses.
     #[track_caller]
-    pub(crate) fn play_until(&mut self, is_met: impl Fn(&View) -> bool) {
+    pub(crate) fn play_until(&mut self, is_met: impl Fn(&ViewModel) -> bool) {
         self.play();
         self.wait_until(is_met);
         self.pause();
@@ -169,7 +171,7 @@ impl Tab {
     /// Plays until a moment of virtual time or a little later, and pauses.
     #[track_caller]
     pub(crate) fn play_to(&mut self, moment: Instant) {
-        self.play_until(|view| view.snapshot.frame.now >= moment);
+        self.play_until(|model| model.snapshot.frame.now >= moment);
     }
 
     pub(crate) fn play_for_ms(&mut self, virtual_ms: u64) {
@@ -190,25 +192,25 @@ impl Tab {
 
     /// Returns the cluster as the view shows it.
     pub(crate) fn cluster(&self) -> Frame {
-        self.view().snapshot.frame.clone()
+        self.model().snapshot.frame.clone()
     }
 
     pub(crate) fn now(&self) -> Instant {
-        self.view().snapshot.frame.now
+        self.model().snapshot.frame.now
     }
 
     /// Returns the time and the digest, which together identify a moment of a run.
     pub(crate) fn moment(&self) -> (Instant, String) {
-        (self.now(), self.view().snapshot.frame.digest.clone())
+        (self.now(), self.model().snapshot.frame.digest.clone())
     }
 
     #[track_caller]
     pub(crate) fn operation(&self) -> OperationFrame {
-        self.view().snapshot.frame.operation.clone().expect("an operation is selected")
+        self.model().snapshot.frame.operation.clone().expect("an operation is selected")
     }
 
     pub(crate) fn is_up(&self, node: NodeId) -> bool {
-        self.view().snapshot.frame.nodes[node.index()].up
+        self.model().snapshot.frame.nodes[node.index()].up
     }
 
     /// Returns the values that a replica of the selected key holds.
@@ -220,19 +222,19 @@ impl Tab {
 
     /// Returns the sentence about the picture.
     pub(crate) fn caption(&self) -> String {
-        let view = self.view();
-        let sentence = view.snapshot.sentence();
+        let model = self.model();
+        let sentence = model.snapshot.sentence();
         format!("{} {}", sentence.point, sentence.detail)
     }
 
     /// Returns the text of the notice, which is empty if there is none.
     pub(crate) fn notice(&self) -> String {
-        self.view().notice.as_ref().map(|notice| notice.text.clone()).unwrap_or_default()
+        self.model().notice.as_ref().map(|notice| notice.text.clone()).unwrap_or_default()
     }
 
     /// Returns the event log, one line after the other.
     pub(crate) fn log(&self) -> String {
-        self.view()
+        self.model()
             .snapshot
             .log
             .iter()

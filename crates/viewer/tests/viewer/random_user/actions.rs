@@ -63,8 +63,8 @@ pub(super) enum Action {
 
 impl Action {
     pub(super) fn perform(&self, tab: &mut Tab) {
-        let view = tab.view();
-        let snapshot = &view.snapshot;
+        let model = tab.model();
+        let snapshot = &model.snapshot;
         let message: Option<Message> = match self {
             Self::Send(message) => Some(message.clone()),
             Self::ClickPartition => snapshot.partition.clone().map(Message::from),
@@ -126,7 +126,7 @@ impl Action {
                 }
                 tab.wait_ms(800);
                 assert!(
-                    !tab.view().playing && !tab.has_timer(Timer::Work),
+                    !tab.model().playing && !tab.has_timer(Timer::Work),
                     "the app comes to rest"
                 );
             }

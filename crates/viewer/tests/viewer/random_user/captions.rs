@@ -2,10 +2,10 @@
 
 use ringside_lab::frame::{Frame, OperationFrame, VersionFrame};
 use ringside_lab::{Anomaly, NodeId, Operation, Person, Status};
-use ringside_viewer::{Mechanism, View};
+use ringside_viewer::{Mechanism, ViewModel};
 
-pub(super) fn every_caption_agrees_with_the_run(view: &View) {
-    let snapshot = &view.snapshot;
+pub(super) fn every_caption_agrees_with_the_run(model: &ViewModel) {
+    let snapshot = &model.snapshot;
     let sentence = &snapshot.ring.sentence;
     let claims = Claims { frame: &snapshot.frame, sides: &snapshot.sides };
     let point = claims.of_request(&sentence.point).or_else(|| claims.of_cluster(&sentence.point));

@@ -2,7 +2,7 @@
 
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
 use ringside_viewer::state::notice::Tone;
-use ringside_viewer::{LensFrame, Message, Part, Timer, View};
+use ringside_viewer::{LensFrame, Message, Part, Timer, ViewModel};
 
 use super::actions::Action;
 use crate::harness::{Browser, Tab};
@@ -22,13 +22,13 @@ pub(super) struct Before {
 impl Before {
     pub(super) fn of(tab: &Tab) -> Self {
         let lab = tab.viewer.lab();
-        let form = &tab.view().form;
+        let form = &tab.model().form;
         Self {
-            was_paused: is_paused(&tab.view()),
+            was_paused: is_paused(&tab.model()),
             wanted_frame: tab.wants_frame,
-            could_store: tab.view().is_ready(Part::Address)
+            could_store: tab.model().is_ready(Part::Address)
                 && tab.loading.is_empty()
-                && !tab.view().is_missing(Part::Navigation),
+                && !tab.model().is_missing(Part::Navigation),
             person: form.chosen_through.is_none().then_some(form.person),
             commands: lab.commands().to_vec(),
             position: position(lab),
@@ -52,17 +52,17 @@ impl Laws {
         a_paused_viewer_asks_for_no_frame(before, action, tab);
         a_request_starts_on_the_side_of_its_person(before, action, tab);
         the_answer_shown_is_the_one_in_the_run(tab);
-        super::captions::every_caption_agrees_with_the_run(&tab.view());
+        super::captions::every_caption_agrees_with_the_run(&tab.model());
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
     }
 
     fn the_address_reopens_the_same_run(&mut self, tab: &Tab) {
-        let view = tab.view();
+        let model = tab.model();
         let fragment = tab.fragment();
         let is_saving = tab.has_timer(Timer::SaveAddress) || !tab.loading.is_empty();
-        let lacks_code = view.is_missing(Part::Address) || view.is_missing(Part::Navigation);
-        if !is_paused(&view) || is_saving || lacks_code {
+        let lacks_code = model.is_missing(Part::Address) || model.is_missing(Part::Navigation);
+        if !is_paused(&model) || is_saving || lacks_code {
             return;
         }
         // An untouched opening has no URL of its own, and an unchanged scenario can go by its name.
@@ -84,7 +84,7 @@ impl Laws {
     }
 
     fn no_notice_outlives_its_cause(&mut self, action: &Action, tab: &Tab) {
-        let view = tab.view();
+        let model = tab.model();
         let lab = tab.viewer.lab();
         let notice = tab.notice();
         let is_repeatable = !matches!(action, Action::Scrub(_) | Action::ClickColumn(_));
@@ -92,7 +92,7 @@ impl Laws {
             self.notice = (notice.clone(), position(lab));
         }
         // While the run moves, the view may be a few frames behind it.
-        if view.seeking.is_some() || (view.playing && view.snapshot.frame.now != lab.now()) {
+        if model.seeking.is_some() || (model.playing && model.snapshot.frame.now != lab.now()) {
             return;
         }
         let is_writing = || {
@@ -102,20 +102,20 @@ impl Laws {
         };
         let causes: [(&str, &dyn Fn() -> bool); 10] = [
             ("The last write is still on its way", &is_writing),
-            ("Type a key first", &|| view.form.key.is_empty()),
+            ("Type a key first", &|| model.form.key.is_empty()),
             ("This is the start of the run", &|| lab.written() == 0),
             ("The scheduled command", &|| !lab.refusals().is_empty()),
-            ("You started a new branch", &|| view.snapshot.position.shown > 0),
-            ("No link is cut", &|| view.playing || lab.cluster().cuts().is_empty()),
-            ("The challenge has ended", &|| view.lesson.is_some()),
-            ("is not allowed here", &|| view.lesson.is_some()),
+            ("You started a new branch", &|| model.snapshot.position.shown > 0),
+            ("No link is cut", &|| model.playing || lab.cluster().cuts().is_empty()),
+            ("The challenge has ended", &|| model.lesson.is_some()),
+            ("is not allowed here", &|| model.lesson.is_some()),
             ("No later marks", &|| self.notice.1 == position(lab)),
             ("No earlier marks", &|| self.notice.1 == position(lab)),
         ];
         for (words, holds) in causes {
             assert!(!notice.contains(words) || holds(), "the notice {notice:?} is no longer true");
         }
-        let disappears = view.notice.as_ref().is_some_and(|notice| notice.tone == Tone::Done);
+        let disappears = model.notice.as_ref().is_some_and(|notice| notice.tone == Tone::Done);
         assert!(!disappears || tab.has_timer(Timer::Notice), "{notice:?} would stay for ever");
     }
 }
@@ -125,9 +125,12 @@ fn position(lab: &Lab) -> (Instant, u64) {
 }
 
 /// Whether the view says that nothing moves the run.
-fn is_paused(view: &View) -> bool {
-    let prepares_story = view.story.as_ref().is_some_and(|story| story.told.is_none());
-    !view.playing && view.seeking.is_none() && view.snapshot.replayed.is_none() && !prepares_story
+fn is_paused(model: &ViewModel) -> bool {
+    let prepares_story = model.story.as_ref().is_some_and(|story| story.told.is_none());
+    !model.playing
+        && model.seeking.is_none()
+        && model.snapshot.replayed.is_none()
+        && !prepares_story
 }
 
 fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
@@ -138,7 +141,7 @@ fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
         && before.was_paused
         && has_commands
         && before.could_store
-        && is_paused(&tab.view())
+        && is_paused(&tab.model())
     {
         assert_eq!(position(tab.viewer.lab()), before.position, "the reload");
         // A command that writes no journal entry is repeated as soon as anything else happens at its instant.
@@ -153,7 +156,7 @@ fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
 }
 
 fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab) {
-    if !is_paused(&tab.view()) {
+    if !is_paused(&tab.model()) {
         assert!(tab.wants_frame, "the run would never move");
     } else if before.was_paused && matches!(action, Action::Wait(_) | Action::Settle) {
         assert!(!tab.wants_frame, "a frame in a pause");
@@ -164,7 +167,7 @@ fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab
 }
 
 fn a_request_starts_on_the_side_of_its_person(before: &Before, action: &Action, tab: &Tab) {
-    let view = tab.view();
+    let model = tab.model();
     let commands = tab.viewer.lab().commands();
     let is_request =
         matches!(action, Action::Send(Message::Request(_) | Message::RequestThrough(..)));
@@ -175,8 +178,8 @@ fn a_request_starts_on_the_side_of_its_person(before: &Before, action: &Action, 
     if before.person == Some(Person::FIRST) && matches!(action, Action::Send(Message::Request(_))) {
         assert_eq!(*person, Person::FIRST, "the form named the user");
     }
-    let frame = &view.snapshot.frame;
-    let Some((own_side, other_sides)) = view.snapshot.sides.split_first() else { return };
+    let frame = &model.snapshot.frame;
+    let Some((own_side, other_sides)) = model.snapshot.sides.split_first() else { return };
     for (own, other) in own_side
         .iter()
         .flat_map(|own| other_sides.concat().into_iter().map(move |other| (*own, other)))
@@ -196,10 +199,10 @@ fn a_request_starts_on_the_side_of_its_person(before: &Before, action: &Action, 
 }
 
 fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
-    let view = tab.view();
+    let model = tab.model();
     let lab = tab.viewer.lab();
-    let shown = &view.snapshot;
-    if is_paused(&view) {
+    let shown = &model.snapshot;
+    if is_paused(&model) {
         assert_eq!(
             (shown.frame.now, &shown.frame.digest),
             (lab.now(), &lab.digest().to_string()),
@@ -207,18 +210,18 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
         );
         assert_eq!(
             shown.frame.key.as_ref().map(|key| key.key.as_str()),
-            view.selection.shown_key(),
+            model.selection.shown_key(),
             "the key"
         );
     }
     let Some(answer) = &shown.ring.answer else { return };
     // While time runs, the view may be a few frames behind, but an answer that it shows is final.
-    if view.seeking.is_some() || (!is_paused(&view) && answer.verb.is_none()) {
+    if model.seeking.is_some() || (!is_paused(&model) && answer.verb.is_none()) {
         return;
     }
     let operation = lab.frame(&Focus { key: None, operation: Some(answer.request) }).operation;
     let Some(operation) = operation.filter(|operation| operation.request == answer.request) else {
-        return assert!(!is_paused(&view), "the run has no such operation");
+        return assert!(!is_paused(&model), "the run has no such operation");
     };
     assert_eq!(answer.verb.is_some(), operation.outcome.is_some(), "whether it has ended");
     if let (Operation::Get, Some(values), Some(outcome)) =
@@ -237,8 +240,8 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
 }
 
 fn every_scene_can_be_read(tab: &Tab) {
-    let has_scene = !matches!(tab.view().snapshot.lens, LensFrame::Nothing | LensFrame::Strips(_));
-    if has_scene && tab.view().seeking.is_none() {
+    let has_scene = !matches!(tab.model().snapshot.lens, LensFrame::Nothing | LensFrame::Strips(_));
+    if has_scene && tab.model().seeking.is_none() {
         crate::pictures::assert_readable(tab, "a random visit");
     }
 }

@@ -49,7 +49,7 @@ use crate::state::tour::TourPlace;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
 #[derive(Debug)]
-pub struct View {
+pub struct ViewModel {
     /// The run at the current moment. During a seek, it shows the last moment before the seek.
     pub snapshot: Rc<Snapshot>,
     /// The run's scenario.
@@ -97,7 +97,7 @@ pub struct View {
     pub(crate) parts: Parts,
 }
 
-impl View {
+impl ViewModel {
     /// Whether a lesson fills the side column.
     pub fn is_taught(&self) -> bool {
         self.guide == Some(Guide::Lesson)
