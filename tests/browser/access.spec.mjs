@@ -162,7 +162,7 @@ const disordered = (page) =>
       const heading = named && document.getElementById(named);
       return seen(section) && !section.getAttribute('aria-label') && !heading?.textContent.trim();
     });
-    const panels = [...document.querySelectorAll('.panel, .lens-body section:not(.ring)')];
+    const panels = [...document.querySelectorAll('.panel, .view-body section:not(.ring)')];
     const headless = panels.filter((panel) => seen(panel) && !panel.querySelector('h2, h3, h4'));
     const levels = [...document.querySelectorAll('h1, h2, h3, h4, h5')].filter((heading) => {
       return seen(heading) && !heading.closest('dialog:not([open])');

@@ -2,8 +2,8 @@
 
 use ringside_language::{Label, label, text};
 use ringside_viewer::Shortcut;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::view::ViewKind;
 
 /// The action of a key within the focused component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -235,8 +235,8 @@ const TABLE: &[Row] = &[
         &["Z"],
         label!("open the Hash ring view, like K"),
         &[
-            ("z", PLAIN, Shortcut::ShowLens(Lens::HashRing)),
-            ("Z", PLAIN, Shortcut::ShowLens(Lens::HashRing)),
+            ("z", PLAIN, Shortcut::ShowView(ViewKind::HashRing)),
+            ("Z", PLAIN, Shortcut::ShowView(ViewKind::HashRing)),
         ],
     ),
     page(
@@ -390,7 +390,7 @@ pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
         Presses::Page(presses) => presses.iter().find(|press| (press.0, press.1) == (key, shift)),
         _ => None,
     });
-    table.map(|press| press.2).or_else(|| Lens::of_key(key).map(Shortcut::ShowLens))
+    table.map(|press| press.2).or_else(|| ViewKind::of_key(key).map(Shortcut::ShowView))
 }
 
 /// Returns the letter for a physical key code such as `KeyA`. This is needed while Alt is held, because some systems
@@ -470,8 +470,8 @@ mod tests {
             }
             if group == Group::View {
                 lines.extend(
-                    Lens::ALL.map(|lens| {
-                        format!("| `{}` | open the {} view |", lens.key(), lens.title())
+                    ViewKind::ALL.map(|view| {
+                        format!("| `{}` | open the {} view |", view.key(), view.title())
                     }),
                 );
             }
@@ -487,7 +487,7 @@ mod tests {
                 for (key, shift, shortcut) in presses {
                     assert!(seen.insert((*key, *shift)), "{key} has two actions");
                     assert_eq!(super::shortcut(key, *shift), Some(*shortcut));
-                    assert!(Lens::of_key(key).is_none(), "{key} leads to a lens as well");
+                    assert!(ViewKind::of_key(key).is_none(), "{key} leads to a lens as well");
                 }
             }
             if let Presses::Stage(presses) = row.presses {
@@ -501,10 +501,10 @@ mod tests {
                 }
             }
         }
-        for lens in Lens::ALL {
-            let key = lens.key().to_string();
-            assert_eq!(shortcut(&key, true), Some(Shortcut::ShowLens(lens)));
-            assert_eq!(shortcut(&key.to_ascii_lowercase(), false), Some(Shortcut::ShowLens(lens)));
+        for view in ViewKind::ALL {
+            let key = view.key().to_string();
+            assert_eq!(shortcut(&key, true), Some(Shortcut::ShowView(view)));
+            assert_eq!(shortcut(&key.to_ascii_lowercase(), false), Some(Shortcut::ShowView(view)));
         }
         assert_eq!(shortcut("F5", false), None);
         assert_eq!(within(KeyScope::Panel, "Home"), None);

@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::{hook, use_effect_with};
 
-use crate::components::shell::focus_lens;
+use crate::components::shell::focus_view;
 use crate::keys;
 use crate::runtime::Runtime;
 
@@ -96,8 +96,8 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
         return;
     }
     runtime.send(shortcut);
-    if matches!(shortcut, Shortcut::ShowLens(_)) {
-        focus_lens();
+    if matches!(shortcut, Shortcut::ShowView(_)) {
+        focus_view();
     }
 }
 

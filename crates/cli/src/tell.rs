@@ -56,7 +56,8 @@ struct Step<'a> {
     /// The virtual time of the step.
     at_ms: f64,
     caption: &'a str,
-    lens: Option<View>,
+    #[serde(rename = "lens")]
+    view: Option<View>,
     key: Option<&'a str>,
     /// The playback time at which the step appears, at the default pace.
     shown_at_ms: Option<f64>,
@@ -136,7 +137,7 @@ fn tell_events(
     let steps = captions.iter().map(|(at, caption, key)| Step {
         at_ms: at.as_ms(),
         caption,
-        lens: None,
+        view: None,
         key: key.as_deref(),
         shown_at_ms: None,
     });
@@ -161,7 +162,7 @@ fn steps<'a>(telling: &'a Telling, shown_at_ms: &[f64]) -> Vec<Step<'a>> {
     let step = |(told, shown_at_ms): (&'a ringside_lab::story::ToldStep, &f64)| Step {
         at_ms: told.at.as_ms(),
         caption: &told.step.caption,
-        lens: told.lens,
+        view: told.view,
         key: told.key.as_deref(),
         shown_at_ms: Some(shown_at_ms.round()),
     };

@@ -34,7 +34,6 @@ pub mod answers;
 pub mod axis;
 pub mod export;
 mod lab;
-mod lenses;
 mod observers;
 pub mod orders;
 pub mod plot;
@@ -43,11 +42,10 @@ pub mod scenario;
 pub mod story;
 pub mod timeline;
 pub mod twins;
+mod views;
 pub mod words;
 
 pub use lab::Lab;
-pub use lenses::frame::Focus;
-pub use lenses::*;
 pub use observers::{Anomaly, Interest};
 pub use ringside_checker as checker;
 pub use ringside_sim::{
@@ -66,4 +64,6 @@ pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,
 };
 pub use story::pace;
+pub use views::frame::Focus;
+pub use views::*;
 pub use words::Person;

@@ -204,7 +204,7 @@ impl Clocks {
                 (0, clock) => text!("The first version is written. Its clock is {clock}."),
                 (_, clock) => text!("The second version is written. Its clock is {clock}."),
             },
-            look: Look { lens: Some(View::Versions), key: Some(KEY.to_owned()), nodes: Vec::new() },
+            look: Look { view: Some(View::Versions), key: Some(KEY.to_owned()), nodes: Vec::new() },
             over: None,
             stop: false,
         };

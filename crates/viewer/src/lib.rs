@@ -51,5 +51,5 @@ pub use message::{
 pub use part::Part;
 pub use session::Session;
 pub use state::mechanism::Mechanism;
-pub use view_model::{Guide, LensFrame, Snapshot, ViewModel};
+pub use view_model::{Guide, Snapshot, ViewFrame, ViewModel};
 pub use viewer::Viewer;

@@ -24,7 +24,6 @@ use crate::pictures::kinds::Family;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{Dialog, SidePanel, StalenessChart, Tab};
-use crate::state::lens::Lens;
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -32,6 +31,7 @@ use crate::state::request_form::Verb;
 use crate::state::speed::SpeedChoice;
 use crate::state::theme::Theme;
 use crate::state::time::Stride;
+use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
 use crate::{Part, Timer};
 
@@ -148,11 +148,11 @@ impl Message {
             Self::WorkerAnswer(WorkerKind::Prover, _) => Part::Proofs,
             Self::Window(_) => Part::SecondWindow,
             Self::Diagram(_) => Part::Diagram,
-            Self::Versions(_) => Part::Lens(Lens::Versions),
-            Self::Merkle(_) => Part::Lens(Lens::Merkle),
-            Self::Gossip(_) => Part::Lens(Lens::Gossip),
-            Self::Twins(_) => Part::Lens(Lens::Twins),
-            Self::HashRing(_) => Part::Lens(Lens::HashRing),
+            Self::Versions(_) => Part::View(ViewKind::Versions),
+            Self::Merkle(_) => Part::View(ViewKind::Merkle),
+            Self::Gossip(_) => Part::View(ViewKind::Gossip),
+            Self::Twins(_) => Part::View(ViewKind::Twins),
+            Self::HashRing(_) => Part::View(ViewKind::HashRing),
         })
     }
 }
@@ -237,7 +237,7 @@ pub enum SelectionMessage {
 #[derive(Clone, Copy, Debug)]
 pub enum LayoutMessage {
     /// Opens a view.
-    ShowLens(Lens),
+    ShowView(ViewKind),
     /// Opens a panel instead of the panel that is open, or closes the panel for `None`.
     ShowPanel(Option<SidePanel>),
     /// Opens a dialog, or closes the dialog for `None`.
@@ -357,7 +357,7 @@ pub enum Shortcut {
     /// Slows time down.
     Slower,
     /// Switches to a view.
-    ShowLens(Lens),
+    ShowView(ViewKind),
     /// Sends the request in the form.
     Ask(Verb),
     /// Partitions the selected nodes from the others.

@@ -1,7 +1,7 @@
 //! The parts of the app whose code is loaded when it is first needed.
 
 use crate::state::layout::{Dialog, SidePanel};
-use crate::state::lens::Lens;
+use crate::state::view::ViewKind;
 
 /// A part of the app that is loaded when it is first needed. It brings a [`Feature`](crate::Feature), components, or
 /// both.
@@ -36,17 +36,17 @@ pub enum Part {
     /// A panel.
     Panel(SidePanel),
     /// A view other than the ring.
-    Lens(Lens),
+    View(ViewKind),
 }
 
 impl Part {
     /// Returns the parts whose data this part shows.
     pub(crate) const fn needs(self) -> &'static [Self] {
         match self {
-            Self::Lens(Lens::Staleness) => &[Self::Staleness],
+            Self::View(ViewKind::Staleness) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Panel(SidePanel::Details) => &[Self::Diagram],
-            Self::Lens(Lens::Compare) => &[Self::Staleness, Self::Proofs],
+            Self::View(ViewKind::Compare) => &[Self::Staleness, Self::Proofs],
             Self::Panel(SidePanel::Promises) => &[Self::Readings, Self::Proofs],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],
             _ => &[],

@@ -200,11 +200,11 @@ pub struct Snapshot {
     /// The results of model checking for the current settings.
     pub proofs: Rc<ProofAnswers>,
     /// The data of the open view.
-    pub lens: LensFrame,
+    pub view_frame: ViewFrame,
     /// The diagram of all messages with its settings, while the details of Messages are open.
     pub diagram: Option<(DiagramState, Rc<DiagramFrame>)>,
     /// The caption of the open view, or `None` if the view uses the ring's caption.
-    pub lens_sentence: Option<Sentence>,
+    pub view_sentence: Option<Sentence>,
     /// A caption that overrides both the ring's caption and the open view's caption, if any.
     pub leading_sentence: Option<Sentence>,
     /// The editor of a typed example, while it is open.
@@ -229,7 +229,7 @@ impl PartialEq for Snapshot {
 
 /// The data of the open view.
 #[derive(Debug)]
-pub enum LensFrame {
+pub enum ViewFrame {
     /// The view needs nothing beyond the rest of the snapshot, or it is not loaded yet.
     Nothing,
     /// The messages of the selected operation.
@@ -257,7 +257,7 @@ impl Snapshot {
     pub fn sentence(&self) -> &Sentence {
         self.leading_sentence
             .as_ref()
-            .or(self.lens_sentence.as_ref())
+            .or(self.view_sentence.as_ref())
             .unwrap_or(&self.ring.sentence)
     }
 }

@@ -105,7 +105,7 @@ pub(super) fn time(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
-    html! { <RunPanel scenario={model.scenario.clone()} lens={model.layout.lens} /> }
+    html! { <RunPanel scenario={model.scenario.clone()} view={model.layout.view} /> }
 }
 
 pub(super) fn checklist(_: &Runtime, model: &ViewModel) -> Html {

@@ -20,7 +20,7 @@ use ringside_viewer::features::staleness::Staleness;
 use ringside_viewer::features::twins::Twins;
 use ringside_viewer::features::versions::Versions;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Feature, Part};
 
 use super::{compare, dialogs, panels};
@@ -51,7 +51,7 @@ pub(crate) fn load(part: Part) -> Loading<Code> {
         Part::Dialog(Dialog::Find) => lazy!(panels: Code = both::<Find>(dialogs::find)),
         Part::Dialog(Dialog::Help) => lazy!(input: Code = components(dialogs::help)),
         Part::Panel(panel) => load_panel(panel),
-        Part::Lens(lens) => load_lens(lens),
+        Part::View(view) => load_view(view),
     }
 }
 
@@ -76,17 +76,17 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
 }
 
 /// The views that are a scene share most of their code, and so a file.
-fn load_lens(lens: Lens) -> Loading<Code> {
-    match lens {
-        Lens::Ring => unreachable!("the ring is a part of the first screen"),
-        Lens::Messages => lazy!(views: Code = both::<Messages>(scene_view)),
-        Lens::Versions => lazy!(views: Code = both::<Versions>(scene_view)),
-        Lens::Merkle => lazy!(views: Code = both::<Merkle>(scene_view)),
-        Lens::Gossip => lazy!(views: Code = both::<Gossip>(scene_view)),
-        Lens::Twins => lazy!(views: Code = both::<Twins>(scene_view)),
-        Lens::HashRing => lazy!(views: Code = both::<HashRing>(scene_view)),
-        Lens::Staleness => lazy!(staleness: Code = components(staleness_view)),
-        Lens::Compare => lazy!(staleness: Code = components(compare::compare)),
+fn load_view(view: ViewKind) -> Loading<Code> {
+    match view {
+        ViewKind::Ring => unreachable!("the ring is a part of the first screen"),
+        ViewKind::Messages => lazy!(views: Code = both::<Messages>(scene_view)),
+        ViewKind::Versions => lazy!(views: Code = both::<Versions>(scene_view)),
+        ViewKind::Merkle => lazy!(views: Code = both::<Merkle>(scene_view)),
+        ViewKind::Gossip => lazy!(views: Code = both::<Gossip>(scene_view)),
+        ViewKind::Twins => lazy!(views: Code = both::<Twins>(scene_view)),
+        ViewKind::HashRing => lazy!(views: Code = both::<HashRing>(scene_view)),
+        ViewKind::Staleness => lazy!(staleness: Code = components(staleness_view)),
+        ViewKind::Compare => lazy!(staleness: Code = components(compare::compare)),
     }
 }
 

@@ -4,7 +4,7 @@
 
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Part, ViewModel};
 use yew::prelude::*;
 
@@ -12,7 +12,7 @@ use super::part;
 use crate::browser::address;
 use crate::components::controls::{QuorumPanel, fault_buttons, requests, switches};
 use crate::components::ring::ring;
-use crate::components::shell::{LENS_BODY, LensTabs, PanelFrame, bar, notices, sentence};
+use crate::components::shell::{PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence};
 use crate::components::story::story_bar;
 use crate::components::time::time_line;
 use crate::components::widgets::set_marks;
@@ -27,10 +27,10 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         Some(story) if model.lesson.is_none() => story_bar(runtime, story),
         _ => Html::default(),
     };
-    let lens = model.layout.lens;
+    let view = model.layout.view;
     let class = classes!(
         "screen",
-        (lens != Lens::Ring).then_some("has-lens"),
+        (view != ViewKind::Ring).then_some("has-view"),
         (model.layout.panel.is_some() || model.lesson.is_some()).then_some("has-panel"),
         model.is_taught().then_some("is-taught"),
         (!model.has_picture()).then_some("has-no-picture"),
@@ -41,8 +41,8 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
             <main>
                 { sentence(runtime, model, story_bar) }
                 { side(runtime, model) }
-                <LensTabs {lens} />
-                <div id={LENS_BODY} class="lens-body" role="tabpanel" tabindex="-1" aria-labelledby={lens.tab_id()}>
+                <ViewTabs {view} />
+                <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-labelledby={view.tab_id()}>
                     { picture(runtime, model) }
                 </div>
             </main>
@@ -57,7 +57,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
         <main class={classes!("embedded", (embedding != Embedding::Acting).then_some("is-watched"))}>
             <h1 class="visually-hidden">{ "Ringside" }</h1>
             { sentence(runtime, model, Html::default()) }
-            <div class="lens-body">{ picture(runtime, model) }</div>
+            <div class="view-body">{ picture(runtime, model) }</div>
             if embedding == Embedding::Screen {
                 <output class="visually-hidden" aria-label={text!("Digest")}>{ &model.snapshot.frame.digest }</output>
             } else {
@@ -76,10 +76,10 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
 }
 
 fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
-    match model.layout.lens {
+    match model.layout.view {
         _ if !model.has_picture() => Html::default(),
-        Lens::Ring => ring(runtime, model),
-        lens => part(runtime, model, Part::Lens(lens)),
+        ViewKind::Ring => ring(runtime, model),
+        view => part(runtime, model, Part::View(view)),
     }
 }
 

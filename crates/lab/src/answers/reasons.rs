@@ -5,7 +5,7 @@ use ringside_sim::{Endpoint, EntryKind, Loss, MessageKind, Outcome};
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
 use super::record::Record;
-use crate::lenses::frame::{Ask, OperationFrame, Vote};
+use crate::views::frame::{Ask, OperationFrame, Vote};
 use crate::words::{capital, list};
 
 /// Explains how a request ended. An ordinary success needs no sentence.

@@ -10,7 +10,7 @@ use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{Event, Instant, NodeId, Operation, RequestId, Response, Value};
 
 use super::{Status, value_words};
-use crate::lenses::frame::{OperationFrame, operation_frame};
+use crate::views::frame::{OperationFrame, operation_frame};
 use crate::words::{capital, client_name, client_text, update_order};
 
 /// A request with its journal entries.

@@ -12,7 +12,7 @@ use ringside_sim::{ClientId, Endpoint, Entry, EntryKind, Envelope, MessageId};
 use ringside_sorted::SortedMap;
 use ringside_store::Names;
 
-use crate::lenses::frame::log;
+use crate::views::frame::log;
 use crate::words::{self, Person};
 
 /// A vector clock: the number of known events of each host.

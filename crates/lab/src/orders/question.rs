@@ -6,9 +6,9 @@ use strum::IntoStaticStr;
 
 use super::Script;
 use crate::lab::Lab;
-use crate::lenses::promises::Invariant;
 use crate::observers::{Anomaly, FirstAnomaly};
 use crate::story::{Moment, OfOperation};
+use crate::views::promises::Invariant;
 use crate::words::Person;
 
 /// Something that may happen in some order of messages.

@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 
 use super::Script;
 use crate::lab::Lab;
-use crate::lenses::frame::{Focus, Frame};
 use crate::scenario::check::quorum;
 use crate::scenario::{Clock, Cluster, Command, Event, Service, Skew, Tokens};
+use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
 const MOST_REPLICAS: u16 = 5;

@@ -62,7 +62,8 @@ pub struct Step {
 pub struct Look {
     /// The view of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub lens: Option<View>,
+    #[serde(rename = "lens")]
+    pub view: Option<View>,
     /// The selected key, or `None` for that of the step's operation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,

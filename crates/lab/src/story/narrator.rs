@@ -123,7 +123,7 @@ fn dwell(last: &ToldStep, is_read: bool, lab: &Lab) -> Option<Stretch> {
     match followed {
         Some(request) => Some(lab.pace(Attention::Operation(request))),
         None if is_read => None,
-        None if matches!(last.lens, Some(View::Staleness | View::OverTime | View::Slos)) => {
+        None if matches!(last.view, Some(View::Staleness | View::OverTime | View::Slos)) => {
             Some(lab.pace(Attention::Figures))
         }
         None => {

@@ -45,7 +45,7 @@ pub struct ToldStep {
     /// The key to select. It comes from the step, or else from the step's operation, or else from an earlier step.
     pub key: Option<String>,
     /// The view to show. It comes from the step or from an earlier step, and is `None` if no step so far names a view.
-    pub lens: Option<View>,
+    pub view: Option<View>,
 }
 
 /// A step whose condition was not met before the scenario ended.
@@ -193,9 +193,9 @@ impl Search {
         let from = begun.unwrap_or(at).max(self.last());
         let before = self.steps.last().and_then(|step| step.key.clone());
         let key = step.look.key.clone().or(key).or(before);
-        let lens = step.look.lens.or(self.steps.last().and_then(|step| step.lens));
+        let view = step.look.view.or(self.steps.last().and_then(|step| step.view));
         let shown = if self.introduces_write(&step, request) { from } else { at };
-        self.steps.push(ToldStep { step, at, from, shown, request, key, lens });
+        self.steps.push(ToldStep { step, at, from, shown, request, key, view });
     }
 
     /// Whether a step is the first to mention a successful write. Its caption can then appear early without revealing

@@ -4,8 +4,8 @@ use ringside_language::{count, number, text};
 use ringside_sorted::SortedSet;
 use ringside_store::{Duration, NodeId, Status};
 
-use crate::lenses::frame::{Frame, NodeFrame};
 use crate::observers::instruments::Outcomes;
+use crate::views::frame::{Frame, NodeFrame};
 use crate::words::{joined, levels_words, list, percent};
 
 /// The maximum number of links that are listed by name.

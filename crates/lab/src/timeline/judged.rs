@@ -6,10 +6,10 @@ use ringside_language::text;
 use ringside_store::RequestId;
 
 use super::{Mark, MarkKind, Timeline};
-use crate::lenses::explain::{Explanation, Sentence};
-use crate::lenses::frame::{Focus, Frame, LogLine};
-use crate::lenses::verdict::{Breach, Verdict};
 use crate::observers::Anomaly;
+use crate::views::explain::{Explanation, Sentence};
+use crate::views::frame::{Focus, Frame, LogLine};
+use crate::views::verdict::{Breach, Verdict};
 
 impl Timeline {
     /// Checks the history of a key so far, as [`Lab::verdict`](crate::Lab::verdict) does. The answer that made the

@@ -5,7 +5,7 @@ use ringside_store::{Event, Instant, NodeId, RequestId};
 
 use super::{Sought, Timeline};
 use crate::lab::{KEPT, Lab};
-use crate::lenses::explain::Explanation;
+use crate::views::explain::Explanation;
 
 /// A kind of journal entry that the user can step to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -20,9 +20,9 @@ use ringside_sim::EntryKind;
 use ringside_store::{Instant, RequestId};
 
 use crate::lab::Lab;
-use crate::lenses::verdict::Breach;
 use crate::run::{CommandError, LinkError};
 use crate::scenario::Command;
+use crate::views::verdict::Breach;
 use checkpoints::Checkpoints;
 
 /// The number of entries that one slice of a seek writes before it returns to its caller: a few milliseconds of

@@ -5,7 +5,7 @@ use ringside_store::{Duration, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
-use crate::lenses::sequence::{Sequence, build};
+use crate::views::sequence::{Sequence, build};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
 const MOST_AHEAD: u64 = 30_000;

@@ -164,7 +164,7 @@ impl Run {
         for question in &self.questions {
             if let Some(step) = story.steps.get_mut(question.index()) {
                 step.stop = true;
-                step.look.lens = question.look.lens.or(step.look.lens);
+                step.look.view = question.look.view.or(step.look.view);
                 step.look.nodes.extend(&question.look.nodes);
             }
             // The picture shows the same key at the question and at its answer.

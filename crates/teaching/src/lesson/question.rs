@@ -73,7 +73,7 @@ impl Question {
 
     /// Whether a picture of the run is shown with the question.
     pub fn has_picture(&self) -> bool {
-        self.look.lens.is_some() || self.is_about_run()
+        self.look.view.is_some() || self.is_about_run()
     }
 
     /// Returns the index of the step that shows the answer, if the question specifies that step.

@@ -8,9 +8,9 @@ use ringside_lab::words::list;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};
 
-use crate::state::lens::Lens;
 use crate::state::offer::Offer;
-use crate::{Change, Feature, LensFrame, Mechanism, Message, Session, Snapshot, format};
+use crate::state::view::ViewKind;
+use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame, format};
 
 /// The virtual time for which a line shows that two nodes have gossiped.
 const RECENT: Duration = Duration::from_ms(200);
@@ -169,7 +169,7 @@ impl Gossip {
     /// Returns the observer and the subject of the suspicion chart, or `None` if the chart is not shown.
     fn charted_pair(&self, session: &Session) -> Option<(NodeId, NodeId)> {
         let subject = self.chosen_subject.or(self.subject)?;
-        if session.layout.lens != Lens::Gossip || !session.shows_details() {
+        if session.layout.view != ViewKind::Gossip || !session.shows_details() {
             return None;
         }
         let nodes = session.lab().cluster().nodes().filter(|view| view.id != subject);
@@ -210,7 +210,7 @@ impl Feature for Gossip {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if session.layout.lens != Lens::Gossip {
+        if session.layout.view != ViewKind::Gossip {
             return;
         }
         let lab = session.lab();
@@ -229,9 +229,9 @@ impl Feature for Gossip {
             recent: recent_gossip(lab),
             phi_trace: lab.phi_trace(),
         };
-        snapshot.lens_sentence = Some(caption(&frame));
+        snapshot.view_sentence = Some(caption(&frame));
         session.offer(snapshot, Vec::from_iter(offer(&frame, session.lab())));
-        snapshot.lens = LensFrame::Gossip(Rc::new(frame));
+        snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }
 }
 

@@ -11,8 +11,8 @@ use ringside_lab::words::list;
 use ringside_lab::{NodeId, Token};
 use ringside_language::{count, text};
 
-use crate::state::lens::Lens;
-use crate::{Change, Feature, LensFrame, Message, Session, Snapshot, format};
+use crate::state::view::ViewKind;
+use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame, format};
 
 /// The maximum number of keys that are marked on the ring.
 const MOST_KEYS: usize = 150;
@@ -122,7 +122,7 @@ impl Feature for HashRing {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if session.layout.lens != Lens::HashRing {
+        if session.layout.view != ViewKind::HashRing {
             return;
         }
         let lab = session.lab();
@@ -153,9 +153,9 @@ impl Feature for HashRing {
                 _ => None,
             },
         };
-        snapshot.lens_sentence =
+        snapshot.view_sentence =
             frame.handover.as_deref().map(handover_caption).or_else(|| key.map(walk_caption));
-        snapshot.lens = LensFrame::HashRing(Rc::new(frame));
+        snapshot.view_frame = ViewFrame::HashRing(Rc::new(frame));
     }
 }
 

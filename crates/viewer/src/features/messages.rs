@@ -10,9 +10,9 @@ use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
 
 use crate::state::example::ExamplePlace;
-use crate::state::lens::Lens;
 use crate::state::offer::Offer;
-use crate::{Change, Feature, LensFrame, Session, Snapshot, format};
+use crate::state::view::ViewKind;
+use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 
 /// The data that the Messages view draws.
 #[derive(Clone, Debug, PartialEq)]
@@ -85,7 +85,7 @@ impl Messages {
         let operation =
             snapshot.frame.operation.as_ref().filter(|_| session.selection.operation.is_some());
         let holdings = lab.holdings_of(&session.selection.key);
-        snapshot.lens = LensFrame::Messages(Rc::new(MessagesFrame {
+        snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence: sequence.clone(),
             selected: operation.map(|operation| operation.request),
             is_stale: is_stale(operation),
@@ -102,7 +102,7 @@ impl Feature for Messages {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if session.layout.lens != Lens::Messages {
+        if session.layout.view != ViewKind::Messages {
             *self = Self::default();
             return;
         }
@@ -121,12 +121,12 @@ impl Feature for Messages {
         }
         // If the ring's caption is about an operation, it is the better explanation, so it is kept.
         if snapshot.ring.answer.is_none() {
-            snapshot.lens_sentence = Some(caption(operation.as_ref()));
+            snapshot.view_sentence = Some(caption(operation.as_ref()));
         }
         if operation.is_none() && key.is_some() {
             session.offer(snapshot, vec![Offer::Write, Offer::Read]);
         }
-        snapshot.lens = LensFrame::Messages(Rc::new(MessagesFrame {
+        snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence,
             selected: operation.as_ref().map(|operation| operation.request),
             is_stale: is_stale(operation.as_ref()),

@@ -9,7 +9,7 @@ use ringside_lab::promises::Invariant;
 
 use crate::state::compare;
 use crate::state::layout::{Presentation, SidePanel};
-use crate::state::lens::Lens;
+use crate::state::view::ViewKind;
 use crate::workers::{WorkerKind, decode, encode};
 use crate::{Effect, Feature, Message, Session, Snapshot};
 
@@ -116,7 +116,7 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
             add((in_force, question));
         }
     }
-    if session.layout.lens == Lens::Compare && !session.layout.is_advisor_open {
+    if session.layout.view == ViewKind::Compare && !session.layout.is_advisor_open {
         for row in compare::rows(in_force) {
             for question in COMPARED {
                 add((row, question));

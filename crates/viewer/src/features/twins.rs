@@ -11,11 +11,11 @@ use ringside_lab::{Duration, Instant, NodeId, Quorum};
 use ringside_language::{count, text};
 
 use crate::session::grouped_places;
-use crate::state::lens::Lens;
 use crate::state::offer::Offer;
 use crate::state::timeline_position::RunName;
+use crate::state::view::ViewKind;
 use crate::{
-    Change, Deadline, Feature, LensFrame, Message, Session, Snapshot, TimeMessage, Viewer, format,
+    Change, Deadline, Feature, Message, Session, Snapshot, TimeMessage, ViewFrame, Viewer, format,
 };
 
 /// The minimum real time between two frames while time runs, in milliseconds. Frames are costly, because each holds the
@@ -159,7 +159,7 @@ struct Comparison {
 /// Returns the other run, if the Twins view is open and the other run has caught up with the shown run.
 pub fn other_run(viewer: &Viewer) -> Option<&Companion> {
     let comparison = viewer.feature::<Twins>()?.comparison.as_ref()?;
-    let is_shown = viewer.session().layout.lens == Lens::Twins && comparison.is_in_step;
+    let is_shown = viewer.session().layout.view == ViewKind::Twins && comparison.is_in_step;
     if is_shown { comparison.other.as_ref().ok() } else { None }
 }
 
@@ -291,7 +291,7 @@ impl Feature for Twins {
 
     /// Advances the other run until it has caught up with the shown run, or until the deadline.
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
-        if session.layout.lens != Lens::Twins {
+        if session.layout.view != ViewKind::Twins {
             return;
         }
         if self.comparison.as_ref().is_some_and(|comparison| comparison.chosen != session.twin) {
@@ -307,7 +307,7 @@ impl Feature for Twins {
 
     fn is_busy(&self, session: &Session) -> bool {
         let is_in_step = self.comparison.as_ref().is_some_and(|comparison| comparison.is_in_step);
-        session.layout.lens == Lens::Twins && !is_in_step
+        session.layout.view == ViewKind::Twins && !is_in_step
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -316,7 +316,7 @@ impl Feature for Twins {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let (Lens::Twins, Some(comparison)) = (session.layout.lens, &self.comparison) else {
+        let (ViewKind::Twins, Some(comparison)) = (session.layout.view, &self.comparison) else {
             return;
         };
         let now_ms = session.now_ms();
@@ -325,8 +325,8 @@ impl Feature for Twins {
             self.frame = Rc::new(self.take_frame(session, comparison));
             self.frame_ms = Some(now_ms);
         }
-        snapshot.lens = LensFrame::Twins(self.frame.clone());
-        snapshot.lens_sentence = Some(caption(&self.frame));
+        snapshot.view_frame = ViewFrame::Twins(self.frame.clone());
+        snapshot.view_sentence = Some(caption(&self.frame));
         if !session.lab().load().on {
             session.offer(snapshot, vec![Offer::StartTraffic]);
         }

@@ -21,7 +21,7 @@ pub mod xml;
 
 pub use point::Point;
 
-use crate::{LensFrame, Viewer};
+use crate::{ViewFrame, Viewer};
 use scene::{Scene, Size};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
@@ -30,15 +30,15 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
     let snapshot = &model.snapshot;
     let marks = &snapshot.marks;
     let lab = viewer.lab();
-    Some(match &snapshot.lens {
-        LensFrame::Messages(frame) => messages::draw(frame, lab.now(), marks, size),
-        LensFrame::History(frame) => history::draw(frame, size),
-        LensFrame::Versions(frame) => versions::draw(frame, marks, size),
-        LensFrame::States(frame) => states::draw(frame, marks, size),
-        LensFrame::Merkle(frame) => merkle::draw(frame, lab, marks, size),
-        LensFrame::HashRing(frame) => hash_ring::draw(frame, snapshot, size),
-        LensFrame::Gossip(frame) => gossip::draw(frame, snapshot, lab, size),
-        LensFrame::Twins(frame) => twins::draw(frame, marks, size),
-        LensFrame::Nothing | LensFrame::Strips(_) => return None,
+    Some(match &snapshot.view_frame {
+        ViewFrame::Messages(frame) => messages::draw(frame, lab.now(), marks, size),
+        ViewFrame::History(frame) => history::draw(frame, size),
+        ViewFrame::Versions(frame) => versions::draw(frame, marks, size),
+        ViewFrame::States(frame) => states::draw(frame, marks, size),
+        ViewFrame::Merkle(frame) => merkle::draw(frame, lab, marks, size),
+        ViewFrame::HashRing(frame) => hash_ring::draw(frame, snapshot, size),
+        ViewFrame::Gossip(frame) => gossip::draw(frame, snapshot, lab, size),
+        ViewFrame::Twins(frame) => twins::draw(frame, marks, size),
+        ViewFrame::Nothing | ViewFrame::Strips(_) => return None,
     })
 }

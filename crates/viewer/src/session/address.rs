@@ -82,7 +82,7 @@ impl Session {
         ViewParams {
             scenario: None,
             tour: None,
-            lens: Some(self.layout.lens),
+            view: Some(self.layout.view),
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
             twin: match self.twin {
@@ -103,8 +103,8 @@ impl Session {
         if params.key.is_some() || params.operation.is_some() {
             self.selection.stop_following();
         }
-        if let Some(lens) = params.lens {
-            self.layout.lens = lens;
+        if let Some(view) = params.view {
+            self.layout.view = view;
         }
         if let Some(key) = params.key {
             self.selection.key = key;

@@ -9,8 +9,8 @@ use super::fixed_speed::FixedSpeed;
 use super::playback::Measurement;
 use super::{Playback, Session};
 use crate::Deadline;
-use crate::state::lens::Lens;
 use crate::state::speed::Speed;
+use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 
 /// The factor by which a frame's budget grows while nothing is animated: in a seek, a replay or a measurement.
@@ -117,7 +117,7 @@ impl Session {
             }
             self.pacing.fixed.ran(self.run.timeline.now().since(before).as_us(), speed.ratio());
             self.follow_latest(now_ms);
-        } else if self.layout.lens == Lens::Merkle {
+        } else if self.layout.view == ViewKind::Merkle {
             self.watch_exchanges(paced_ms, deadline);
         } else if self.has_real_time_pace() {
             let due = Duration::from_us((paced_ms * 1e3) as u64);
@@ -157,8 +157,12 @@ impl Session {
     pub(super) fn can_skip_idle_time(&self) -> bool {
         self.speed.is_automatic
             && matches!(
-                self.layout.lens,
-                Lens::Ring | Lens::Messages | Lens::Versions | Lens::HashRing | Lens::Twins
+                self.layout.view,
+                ViewKind::Ring
+                    | ViewKind::Messages
+                    | ViewKind::Versions
+                    | ViewKind::HashRing
+                    | ViewKind::Twins
             )
             && !self.lab().acts_by_itself()
             && !self.run.timeline.is_in_the_past()
@@ -355,13 +359,14 @@ impl Session {
 
     /// Whether the open view would show messages, but hides them because they are too fast.
     pub(crate) const fn are_messages_too_fast(&self) -> bool {
-        self.is_too_fast_to_follow() && matches!(self.layout.lens, Lens::Ring | Lens::HashRing)
+        self.is_too_fast_to_follow()
+            && matches!(self.layout.view, ViewKind::Ring | ViewKind::HashRing)
     }
 
     /// Whether the open view's automatic pace is real time. Charts and slowly growing suspicion are easiest to read at
     /// that speed.
     const fn has_real_time_pace(&self) -> bool {
-        matches!(self.layout.lens, Lens::Staleness | Lens::Gossip)
+        matches!(self.layout.view, ViewKind::Staleness | ViewKind::Gossip)
     }
 
     /// Updates whether messages are too fast to follow. They never are in the slow motion of the automatic pace.

@@ -6,15 +6,15 @@ use super::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::layout::{Presentation, SidePanel, StalenessChart};
-use crate::state::lens::Lens;
 use crate::state::lesson::LessonPlace;
 use crate::state::storage::StorageKey;
+use crate::state::view::ViewKind;
 use crate::{LayoutMessage, Part};
 
 impl Session {
     pub(super) fn handle_layout(&mut self, message: LayoutMessage) {
         match message {
-            LayoutMessage::ShowLens(lens) => self.show_lens(lens),
+            LayoutMessage::ShowView(view) => self.show_view(view),
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
             LayoutMessage::ShowTab(tab) => self.layout.tab = tab,
@@ -39,8 +39,8 @@ impl Session {
     }
 
     /// Opens a view, and stores it for the next visit. The run goes on, and a story waits.
-    pub(crate) fn show_lens(&mut self, lens: Lens) {
-        if lens != self.layout.lens && self.is_story_leading() {
+    pub(crate) fn show_view(&mut self, view: ViewKind) {
+        if view != self.layout.view && self.is_story_leading() {
             if self.lesson.is_some() {
                 // The run must not pass the moment of the next question.
                 self.interrupt_story();
@@ -49,20 +49,20 @@ impl Session {
                 self.leave_story();
             }
         }
-        self.set_lens(lens);
-        self.layout.chosen_lens = lens;
-        self.store(StorageKey::Lens, lens.name());
+        self.set_view(view);
+        self.layout.chosen_view = view;
+        self.store(StorageKey::View, view.name());
     }
 
     /// Opens a view, and closes the details of the view before.
-    pub(crate) fn set_lens(&mut self, lens: Lens) {
+    pub(crate) fn set_view(&mut self, view: ViewKind) {
         let has_details =
             matches!(self.layout.panel, Some(SidePanel::Details | SidePanel::Measurements));
-        if lens != self.layout.lens && has_details {
+        if view != self.layout.view && has_details {
             self.layout.panel = None;
             self.close_explanation();
         }
-        self.layout.lens = lens;
+        self.layout.view = view;
     }
 
     /// Whether the details of the open view are shown.
@@ -72,7 +72,7 @@ impl Session {
 
     /// Whether the zoomable diagram is shown, which comes with the details of Messages.
     pub(crate) fn shows_diagram(&self) -> bool {
-        self.layout.lens == Lens::Messages && self.shows_details()
+        self.layout.view == ViewKind::Messages && self.shows_details()
     }
 
     /// Opens a panel in place of the open one, or closes it.
@@ -135,10 +135,10 @@ impl Session {
     fn required_parts(&self) -> Vec<Part> {
         let layout = &self.layout;
         let mut parts = Vec::new();
-        if layout.lens != Lens::Ring {
-            parts.push(Part::Lens(layout.lens));
+        if layout.view != ViewKind::Ring {
+            parts.push(Part::View(layout.view));
         }
-        if layout.lens == Lens::Compare && layout.is_advisor_open {
+        if layout.view == ViewKind::Compare && layout.is_advisor_open {
             parts.push(Part::Advisor);
         }
         if self.embedding().is_some() {
@@ -157,12 +157,12 @@ impl Session {
 
     /// Whether the open view or panel shows the detailed measurements of staleness.
     pub(crate) fn shows_measurements(&self) -> bool {
-        match (self.layout.lens, self.layout.panel) {
+        match (self.layout.view, self.layout.panel) {
             // The runbook of an alert quotes the measurements.
-            (Lens::Compare, _)
+            (ViewKind::Compare, _)
             | (_, Some(SidePanel::Measurements))
-            | (Lens::Staleness, Some(SidePanel::Objectives)) => true,
-            (Lens::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
+            | (ViewKind::Staleness, Some(SidePanel::Objectives)) => true,
+            (ViewKind::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
             _ => false,
         }
     }

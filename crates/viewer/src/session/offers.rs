@@ -13,10 +13,10 @@ use crate::features::navigation::RunMessage;
 use crate::features::versions::VersionsMessage;
 use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
-use crate::state::lens::Lens;
 use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
 use crate::state::tour::TourPlace;
+use crate::state::view::ViewKind;
 
 /// The separator between the parts of a merged value.
 const MERGED: &str = "+";
@@ -33,9 +33,9 @@ impl Session {
         if self.run.timeline.is_in_the_past() {
             return Vec::new();
         }
-        match self.layout.lens {
-            Lens::Ring => {}
-            Lens::Staleness => return Vec::from_iter(self.offer_in_staleness()),
+        match self.layout.view {
+            ViewKind::Ring => {}
+            ViewKind::Staleness => return Vec::from_iter(self.offer_in_staleness()),
             _ => return Vec::new(),
         }
         if let Some(stage) = self.opening_stage() {
@@ -150,7 +150,9 @@ impl Session {
             Offer::WriteAcross => self.request_across(Verb::Put),
             Offer::Read => self.request(Verb::Get, None),
             Offer::ReadFrom(node) => self.request(Verb::Get, Some(node)),
-            Offer::Merge if self.layout.lens == Lens::Versions => self.post(VersionsMessage::Merge),
+            Offer::Merge if self.layout.view == ViewKind::Versions => {
+                self.post(VersionsMessage::Merge)
+            }
             Offer::Merge => self.merge(),
             Offer::MakeConflict | Offer::UpdateTwice => self.post(VersionsMessage::MakeConflict),
             Offer::LoseWrite | Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::LoseWrite),
@@ -204,7 +206,7 @@ impl Session {
         {
             self.follow_exchange(repair.task);
         }
-        self.show_lens(Lens::Merkle);
+        self.show_view(ViewKind::Merkle);
     }
 
     fn skip_ahead(&mut self) {

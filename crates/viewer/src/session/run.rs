@@ -91,7 +91,7 @@ impl Session {
             _ => None,
         };
         if self.story.is_some() {
-            self.set_lens(self.layout.chosen_lens);
+            self.set_view(self.layout.chosen_view);
         }
         self.end_story();
         self.tour = None;

@@ -9,9 +9,9 @@ use crate::features::example::ExampleMessage;
 use crate::features::lessons::LessonMessage;
 use crate::features::navigation::{RunMessage, StoryMessage};
 use crate::state::layout::{Dialog, SidePanel};
-use crate::state::lens::Lens;
 use crate::state::notice::Notice;
 use crate::state::time::Stride;
+use crate::state::view::ViewKind;
 use crate::{Guide, LayoutMessage, Shortcut, TimeMessage};
 
 impl Session {
@@ -33,7 +33,7 @@ impl Session {
     }
 
     pub(super) fn handle_shortcut(&mut self, shortcut: Shortcut) {
-        let lens = self.layout.lens;
+        let view = self.layout.view;
         match shortcut {
             Shortcut::PlayOrPause => self.set_playing(!self.is_playing()),
             Shortcut::Step { forward } => self.step(Stride::Event, forward),
@@ -44,8 +44,8 @@ impl Session {
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
             Shortcut::Faster => self.set_speed(self.speed.beside(true)),
             Shortcut::Slower => self.set_speed(self.speed.beside(false)),
-            Shortcut::ShowLens(other) => {
-                self.show_lens(if other == lens { Lens::Ring } else { other });
+            Shortcut::ShowView(other) => {
+                self.show_view(if other == view { ViewKind::Ring } else { other });
             }
             Shortcut::Ask(verb) => self.request(verb, None),
             Shortcut::Partition => self.partition_by_rule(),

@@ -16,7 +16,7 @@ use crate::pictures::values::ValueMarks;
 use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::{Ticks, TimelinePosition};
-use crate::{LensFrame, Snapshot, ViewModel};
+use crate::{Snapshot, ViewFrame, ViewModel};
 
 /// The maximum number of messages in flight that a snapshot lists.
 const LISTED_FLIGHTS: usize = 12;
@@ -128,9 +128,9 @@ impl Session {
             readings: Rc::default(),
             predictions: Rc::default(),
             proofs: Rc::default(),
-            lens: LensFrame::Nothing,
+            view_frame: ViewFrame::Nothing,
             diagram: None,
-            lens_sentence: None,
+            view_sentence: None,
             leading_sentence: None,
             example: None,
             lesson: None,

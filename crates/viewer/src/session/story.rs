@@ -8,8 +8,8 @@ use ringside_lab::{ClientId, Duration, RequestId};
 use super::{Arrival, Goal, Playback, Session};
 use crate::Deadline;
 use crate::state::layout::StalenessChart;
-use crate::state::lens::Lens;
 use crate::state::story::{Phase, StoryState, Told};
+use crate::state::view::ViewKind;
 
 /// While a workload runs, a step's operation stays selected at later steps for at most this virtual time.
 const ANSWER_KEPT: Duration = Duration::from_ms(2_000);
@@ -143,8 +143,8 @@ impl Session {
         let own = step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
         let (request, key) =
             own.or_else(|| self.operation_beside(step, &told.telling.steps[..index])).unzip();
-        if let Some(view) = step.lens {
-            self.set_lens(lens_of(view));
+        if let Some(view) = step.view {
+            self.set_view(view_kind_of(view));
             self.layout.staleness_chart = match view {
                 View::Staleness => StalenessChart::AfterWrite,
                 View::Slos => StalenessChart::Slos,
@@ -184,15 +184,15 @@ impl Session {
     }
 }
 
-const fn lens_of(view: View) -> Lens {
+const fn view_kind_of(view: View) -> ViewKind {
     match view {
-        View::Ring => Lens::Ring,
-        View::Diagram => Lens::Messages,
-        View::Versions => Lens::Versions,
-        View::Merkle => Lens::Merkle,
-        View::Gossip => Lens::Gossip,
-        View::Twins => Lens::Twins,
-        View::Ranges => Lens::HashRing,
-        View::Staleness | View::OverTime | View::Slos => Lens::Staleness,
+        View::Ring => ViewKind::Ring,
+        View::Diagram => ViewKind::Messages,
+        View::Versions => ViewKind::Versions,
+        View::Merkle => ViewKind::Merkle,
+        View::Gossip => ViewKind::Gossip,
+        View::Twins => ViewKind::Twins,
+        View::Ranges => ViewKind::HashRing,
+        View::Staleness | View::OverTime | View::Slos => ViewKind::Staleness,
     }
 }

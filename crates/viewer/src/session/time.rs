@@ -6,10 +6,10 @@ use ringside_lab::{Duration, Instant};
 use ringside_language::text;
 
 use super::{Arrival, Goal, Session};
-use crate::state::lens::Lens;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::time::Stride;
+use crate::state::view::ViewKind;
 use crate::{Change, TimeMessage};
 
 /// How far ahead a step searches for its landmark, in virtual time.
@@ -149,7 +149,7 @@ impl Session {
             invariant,
             Invariant::Siblings | Invariant::MonotonicWrites | Invariant::WritesFollowReads
         ) {
-            self.show_lens(Lens::Versions);
+            self.show_view(ViewKind::Versions);
         }
         let mark =
             Mark { at: evidence.at, number: evidence.entry, kind, request: evidence.request };

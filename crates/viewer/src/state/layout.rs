@@ -5,9 +5,9 @@ use ringside_language::text;
 
 use super::disclosures::{Disclosure, Disclosures};
 use super::key_settings::KeySettings;
-use super::lens::Lens;
 use super::storage::{Storage, StorageKey};
 use super::theme::Theme;
+use super::view::ViewKind;
 use crate::pictures::kinds::FamilySet;
 
 /// The default time at which the staleness curve is read out, in milliseconds.
@@ -17,9 +17,9 @@ const FIRST_READ_OUT_MS: f64 = 5.0;
 #[derive(Clone, Copy, Debug)]
 pub struct Layout {
     /// The open view.
-    pub lens: Lens,
+    pub view: ViewKind,
     /// The view that the user has chosen. A story or a link can open a different view.
-    pub(crate) chosen_lens: Lens,
+    pub(crate) chosen_view: ViewKind,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
     /// The open dialog, if any.
@@ -49,13 +49,13 @@ pub struct Layout {
 impl Layout {
     /// Creates the layout from the preferences of earlier visits. Without a stored theme, the system's theme is used.
     pub(crate) fn new(storage: &Storage, prefers_dark: bool) -> Self {
-        let lens = storage.get(StorageKey::Lens).and_then(Lens::find).unwrap_or_default();
+        let view = storage.get(StorageKey::View).and_then(ViewKind::find).unwrap_or_default();
         let disclosures =
             storage.get(StorageKey::Disclosures).map(Disclosures::read).unwrap_or_default();
         let system_theme = if prefers_dark { Theme::Dark } else { Theme::Light };
         Self {
-            lens,
-            chosen_lens: lens,
+            view,
+            chosen_view: view,
             panel: disclosures.is_open(Disclosure::Mechanisms).then_some(SidePanel::Mechanisms),
             dialog: None,
             tab: Tab::Log,

@@ -6,7 +6,7 @@ use super::history::HistoryEntry;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StorageKey {
     /// The view that the user opened last.
-    Lens,
+    View,
     /// The disclosures that are open.
     Disclosures,
     /// The speed.
@@ -28,7 +28,7 @@ pub enum StorageKey {
 impl StorageKey {
     /// All keys.
     pub const ALL: [Self; 9] = [
-        Self::Lens,
+        Self::View,
         Self::Disclosures,
         Self::Speed,
         Self::Theme,
@@ -42,7 +42,7 @@ impl StorageKey {
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Lens => "ringside.lens",
+            Self::View => "ringside.lens",
             Self::Disclosures => "ringside.open",
             Self::Speed => "ringside.speed",
             Self::Theme => "ringside.theme",

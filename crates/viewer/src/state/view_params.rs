@@ -15,9 +15,9 @@ use ringside_lab::twins::Knob;
 use ringside_lab::{Instant, RequestId};
 
 use crate::state::language::Language;
-use crate::state::lens::Lens;
 use crate::state::lesson::LessonPlace;
 use crate::state::speed::SpeedChoice;
+use crate::state::view::ViewKind;
 
 /// How a run is shown: the open view, the selection, the twin, the speed and the position.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -27,7 +27,7 @@ pub struct ViewParams {
     /// The number of a part of the tour, from 1, in a URL that has no run.
     pub tour: Option<usize>,
     /// The open view.
-    pub lens: Option<Lens>,
+    pub view: Option<ViewKind>,
     /// The selected key.
     pub key: Option<String>,
     /// The selected operation, if any.
@@ -71,7 +71,7 @@ impl ViewParams {
                 value.retain(|letter| !letter.is_whitespace());
             }
             match name {
-                "lens" => params.lens = Lens::in_address(&value),
+                "lens" => params.view = ViewKind::in_address(&value),
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
@@ -115,7 +115,7 @@ impl ViewParams {
     /// Returns the link of a run with the parameters appended.
     pub fn behind(&self, run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
-        let lens = self.lens.map(|lens| ("lens", lens.name().to_ascii_lowercase()));
+        let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
         let twin = self.twin.map(|knob| ("twin", format!("{}{IS}{}", knob.name(), knob.value())));
@@ -129,7 +129,7 @@ impl ViewParams {
         let tour = self.tour.map(|part| ("tour", part.to_string()));
         let example = self.example.map(|line| ("example", line.to_string()));
         let parts =
-            [scenario, tour, lens, key, operation, twin, speed, at, lesson, example, language];
+            [scenario, tour, view, key, operation, twin, speed, at, lesson, example, language];
         let parts = parts.into_iter().flatten();
         let parts: Vec<String> =
             parts.map(|(name, value)| format!("{name}={}", escaped(&value))).collect();
@@ -189,8 +189,8 @@ mod tests {
     #[test]
     fn view_parameters_round_trip_for_any_key() {
         for key in ["colour", "a b&c=d?e#f%20", "schlüssel \u{1f511}", ""] {
-            for lens in Lens::ALL {
-                let lens = Some(lens);
+            for view in ViewKind::ALL {
+                let view = Some(view);
                 let key = Some(key.to_owned());
                 let operation = Some(RequestId(7));
                 let twin = Some(Knob::Loss(0.05));
@@ -200,7 +200,7 @@ mod tests {
                 let params = ViewParams {
                     scenario: None,
                     tour: None,
-                    lens,
+                    view,
                     key,
                     operation,
                     twin,
@@ -223,7 +223,7 @@ mod tests {
         let params = ViewParams::read(&clean_link(fragment));
         assert_eq!(params.scenario.as_deref(), Some("two-views"));
         assert_eq!(params.speed, SpeedChoice::read("auto~2"));
-        assert_eq!((params.lens, params.key.as_deref()), (Some(Lens::Gossip), Some("k 1")));
+        assert_eq!((params.view, params.key.as_deref()), (Some(ViewKind::Gossip), Some("k 1")));
         assert_eq!(ViewParams::read(&params.behind("")), params);
         assert_eq!(ViewParams::read("AbC?scenario=two-views").scenario, None, "the run decides");
     }
@@ -273,6 +273,6 @@ mod tests {
             assert_eq!(ViewParams::read(odd), ViewParams::default(), "{odd}");
         }
         let params = ViewParams::read("A?key=%E9&lens=rInG&key=x");
-        assert_eq!((params.lens, params.key.as_deref()), (Some(Lens::Ring), Some("x")));
+        assert_eq!((params.view, params.key.as_deref()), (Some(ViewKind::Ring), Some("x")));
     }
 }

@@ -10,9 +10,9 @@ use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::language::Language;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
-    BrowserMessage, Effect, FormMessage, Guide, HistoryEffect, LensFrame, TimeMessage,
+    BrowserMessage, Effect, FormMessage, Guide, HistoryEffect, TimeMessage, ViewFrame,
 };
 
 use crate::harness::{B, Browser, C, PAGE, Tab, assert_says, at_ms};
@@ -30,15 +30,15 @@ fn run_by_hand() -> Tab {
 #[test]
 fn the_address_holds_the_run_and_its_view_without_a_new_history_entry() {
     let mut tab = run_by_hand();
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     tab.wait_ms(800);
     assert_eq!(tab.history_length(), 1);
     let other = Browser::default().open(&tab.fragment());
     assert_eq!(other.moment(), tab.moment());
     let model = other.model();
     assert_eq!(
-        (model.playing, model.layout.lens, model.form.key.as_str()),
-        (false, Lens::Versions, "note")
+        (model.playing, model.layout.view, model.form.key.as_str()),
+        (false, ViewKind::Versions, "note")
     );
     assert_eq!(other.operation().request, tab.operation().request);
 }
@@ -173,7 +173,7 @@ fn another_seed_opens_another_run_of_the_same_scenario() {
 fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
     let mut tab = run_by_hand();
     tab.type_key("k 1&?#\u{e9}");
-    tab.look(Lens::Twins);
+    tab.look(ViewKind::Twins);
     tab.send(TwinsMessage::Compare(CompareWith::Knob(Knob::W(3))));
     let link = tab.share();
     assert_eq!(
@@ -187,7 +187,7 @@ fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
             (other.moment(), other.model().form.key.as_str()),
             (tab.moment(), "k 1&?#\u{e9}")
         );
-        let LensFrame::Twins(twins) = &other.model().snapshot.lens else {
+        let ViewFrame::Twins(twins) = &other.model().snapshot.view_frame else {
             panic!("the lens is not open")
         };
         assert_eq!(twins.versus, Some(CompareWith::Knob(Knob::W(3))));

@@ -13,10 +13,10 @@ use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::{HistoryEntry, Origin};
 use ringside_viewer::state::key_settings::KeySettings;
 use ringside_viewer::state::language::Language;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::speed::{Speed, SpeedChoice};
 use ringside_viewer::state::theme::Theme;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::state::view_params::{Position, ViewParams};
 
 use crate::harness::{Browser, Tab};
@@ -25,19 +25,19 @@ use crate::harness::{Browser, Tab};
 const LINKS: &str = include_str!("../../../../tests/compatibility/links.txt");
 
 /// The views with their names in URLs and in storage.
-const LENSES: [(&str, &str, Lens); 12] = [
-    ("ring", "Ring", Lens::Ring),
-    ("diagram", "Diagram", Lens::Messages),
-    ("versions", "Versions", Lens::Versions),
-    ("merkle", "Merkle", Lens::Merkle),
-    ("gossip", "Gossip", Lens::Gossip),
-    ("twins", "Twins", Lens::Twins),
-    ("staleness", "Staleness", Lens::Staleness),
-    ("compare", "Compare", Lens::Compare),
-    ("ranges", "Ranges", Lens::HashRing),
-    ("messages", "Diagram", Lens::Messages),
-    ("merkle-trees", "Merkle", Lens::Merkle),
-    ("hash-ring", "Ranges", Lens::HashRing),
+const VIEWS: [(&str, &str, ViewKind); 12] = [
+    ("ring", "Ring", ViewKind::Ring),
+    ("diagram", "Diagram", ViewKind::Messages),
+    ("versions", "Versions", ViewKind::Versions),
+    ("merkle", "Merkle", ViewKind::Merkle),
+    ("gossip", "Gossip", ViewKind::Gossip),
+    ("twins", "Twins", ViewKind::Twins),
+    ("staleness", "Staleness", ViewKind::Staleness),
+    ("compare", "Compare", ViewKind::Compare),
+    ("ranges", "Ranges", ViewKind::HashRing),
+    ("messages", "Diagram", ViewKind::Messages),
+    ("merkle-trees", "Merkle", ViewKind::Merkle),
+    ("hash-ring", "Ranges", ViewKind::HashRing),
 ];
 
 /// The settings of a twin. Their names and values are English in every language.
@@ -149,7 +149,7 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
     let written =
         "lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711";
     let expected = ViewParams {
-        lens: Some(Lens::Twins),
+        view: Some(ViewKind::Twins),
         key: Some("colour".to_owned()),
         operation: Some(RequestId(281_474_976_710_656)),
         twin: Some(Knob::R(2)),
@@ -166,7 +166,7 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
         let tab = open(&format!("{run}?lens=versions&key=cart&speed=1-30"));
         assert_eq!((tab.now(), tab.viewer.lab().digest()), (moment, lab.digest()), "{name}");
         let shown = tab.model();
-        assert_eq!((shown.origin, shown.layout.lens), (Origin::Link, Lens::Versions), "{name}");
+        assert_eq!((shown.origin, shown.layout.view), (Origin::Link, ViewKind::Versions), "{name}");
         assert_eq!(
             (shown.form.key.as_str(), Some(shown.speed)),
             ("cart", expected.speed),
@@ -204,8 +204,8 @@ fn an_address_without_a_run_names_a_scenario_or_a_lesson() {
 
 #[test]
 fn every_value_of_an_address_has_its_meaning() {
-    for (name, _, lens) in LENSES {
-        assert_eq!(view(&format!("?lens={name}")).lens, Some(lens), "lens={name}");
+    for (name, _, view_kind) in VIEWS {
+        assert_eq!(view(&format!("?lens={name}")).view, Some(view_kind), "lens={name}");
     }
     for (twin, knob) in TWINS {
         assert_eq!(view(&format!("?twin={twin}")).twin, Some(knob), "twin={twin}");
@@ -250,8 +250,8 @@ fn stored(name: &'static str, text: &str) -> std::rc::Rc<ringside_viewer::ViewMo
 
 #[test]
 fn stored_preferences_are_read() {
-    for (_, name, lens) in LENSES {
-        assert_eq!(stored("ringside.lens", name).layout.lens, lens);
+    for (_, name, view) in VIEWS {
+        assert_eq!(stored("ringside.lens", name).layout.view, view);
     }
     for (number, disclosure) in DISCLOSURES {
         assert_eq!(

@@ -5,10 +5,10 @@ use std::rc::Rc;
 use ringside_lab::promises::{Finding, Invariant};
 use ringside_lab::{Command, Instant, Lab, NodeId};
 use ringside_viewer::features::versions::{Cell, StatesFrame};
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{LensFrame, Message};
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Message, ViewFrame};
 
 use crate::harness::{Browser, Tab, assert_says};
 
@@ -17,13 +17,13 @@ fn declared(data_type: &str) -> Tab {
     let mut tab = Tab::first_visit();
     tab.drop_file("types.json", &format!(r#"{{"keys": [{{"key": "x", "type": "{data_type}"}}], "cluster": {{"nodes": 3, "r": 3, "w": 1}}}}"#));
     tab.type_key("x");
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     tab
 }
 
 fn states(tab: &Tab) -> Rc<StatesFrame> {
-    match &tab.model().snapshot.lens {
-        LensFrame::States(frame) => frame.clone(),
+    match &tab.model().snapshot.view_frame {
+        ViewFrame::States(frame) => frame.clone(),
         other => panic!("{other:?}"),
     }
 }

@@ -3,9 +3,9 @@
 use ringside_lab::ring::{Topic, Votes};
 use ringside_lab::{Command, Contents, Endpoint, NodeId, Person};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message};
 
 use crate::harness::{Browser, Tab, assert_says};
@@ -256,7 +256,7 @@ fn anti_entropy_repairs_the_key_on_the_ring_and_the_merkle_view_shows_that_excha
         seen.assert_flew("yellow", node);
         assert!(seen.payloads.iter().any(|(contents, _)| *contents == Contents::Hashes));
         take(&mut tab, Offer::CompareTrees);
-        assert_eq!(tab.model().layout.lens, Lens::Merkle);
+        assert_eq!(tab.model().layout.view, ViewKind::Merkle);
         assert_says(
             tab.caption(),
             "Only the key colour was sent. Here the hashes cost more than they save",
@@ -270,7 +270,7 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
         let node = crash(&mut tab);
         write(&mut tab);
         take(&mut tab, Offer::Restart(node));
-        tab.look(Lens::Merkle);
+        tab.look(ViewKind::Merkle);
         assert_says(tab.caption(), "have different roots");
         tab.send(Message::Switch(Mechanism::AntiEntropy, true));
         for _ in 0..1_200 {

@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use ringside_teaching::example::STARTERS;
-use ringside_viewer::LensFrame;
+use ringside_viewer::ViewFrame;
 use ringside_viewer::features::example::{ExampleFrame, ExampleMessage};
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 
 use crate::harness::{Browser, Tab, assert_says};
 
@@ -107,7 +107,7 @@ fn a_history_has_verdicts_and_a_picture() {
         tab.caption(),
         "is not sequentially consistent. The history is causally consistent.",
     );
-    let LensFrame::History(frame) = &tab.model().snapshot.lens else { panic!("no history") };
+    let ViewFrame::History(frame) = &tab.model().snapshot.view_frame else { panic!("no history") };
     assert_eq!(frame.cards.iter().filter(|card| card.is_contradicted).count(), 6);
 }
 
@@ -118,13 +118,17 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
     for text in STARTERS.iter().map(|starter| starter.text).chain([busy]) {
         let mut tab = typed(text);
         assert_eq!(editor(&tab).error, None);
-        for lens in Lens::ALL {
-            tab.look(lens);
+        for view in ViewKind::ALL {
+            tab.look(view);
             for line in 0..=text.lines().count() as u32 {
                 tab.send(ExampleMessage::MoveTo(line));
                 if matches!(
-                    lens,
-                    Lens::Messages | Lens::Versions | Lens::Merkle | Lens::HashRing | Lens::Gossip
+                    view,
+                    ViewKind::Messages
+                        | ViewKind::Versions
+                        | ViewKind::Merkle
+                        | ViewKind::HashRing
+                        | ViewKind::Gossip
                 ) {
                     assert!(tab.scene().texts().count() > 0 || !tab.caption().is_empty());
                 }
@@ -141,7 +145,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
         ] {
             tab.open_panel(panel);
         }
-        tab.look(Lens::Ring);
+        tab.look(ViewKind::Ring);
         tab.click_write();
         assert!(tab.model().snapshot.example.is_none(), "the answers would no longer be true");
         tab.outcome();

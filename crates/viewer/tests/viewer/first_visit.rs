@@ -3,7 +3,7 @@
 use ringside_lab::checklist::{Task, acts};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Effect, Guide, Shortcut, TimeMessage};
 
 use crate::harness::{Browser, Tab, assert_says};
@@ -46,9 +46,12 @@ fn with_reduced_motion_the_visit_opens_at_its_first_answer() {
 #[test]
 fn the_logo_plays_the_opening_again() {
     let mut tab = Tab::scenario("partition");
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     tab.send(RunMessage::OpenFirstVisit);
-    assert_eq!((tab.model().layout.lens, tab.model().guide), (Lens::Ring, Some(Guide::Opening)));
+    assert_eq!(
+        (tab.model().layout.view, tab.model().guide),
+        (ViewKind::Ring, Some(Guide::Opening))
+    );
     tab.wait_until(|model| model.snapshot.opening == Some(OpeningStage::Answered));
     assert_says(tab.caption(), "a stale value");
 }

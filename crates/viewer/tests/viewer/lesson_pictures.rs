@@ -3,9 +3,9 @@
 use ringside_lab::story::View as StoryView;
 use ringside_teaching::lesson::{Condition, LESSONS, Question};
 use ringside_viewer::features::lessons::Stage;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::{LensFrame, Shortcut, ViewModel};
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Shortcut, ViewFrame, ViewModel};
 
 use crate::harness::{Browser, Tab, shown_view};
 use crate::lessons::{section, stage};
@@ -28,7 +28,7 @@ fn sorted(values: impl Iterator<Item = String>) -> Vec<String> {
 
 /// Returns the values that the picture gives as the outcome: the living versions in Versions, and else a read's answer.
 fn shown_values(model: &ViewModel) -> Option<Vec<String>> {
-    if let LensFrame::Versions(frame) = &model.snapshot.lens {
+    if let ViewFrame::Versions(frame) = &model.snapshot.view_frame {
         let lineage = &frame.lineage;
         let current = lineage.current.iter().map(|index| &lineage.versions[*index]);
         return Some(sorted(current.filter_map(|version| version.value.clone())));
@@ -86,13 +86,13 @@ fn check_question(model: &ViewModel, question: &Question) {
     if !question.is_about_run() {
         return;
     }
-    let lens = question.look.lens.unwrap_or_else(|| panic!("{id} names no view"));
-    assert_eq!(shown_view(model), format!("{lens:?}"), "{id}");
-    if matches!(lens, StoryView::Ring | StoryView::Versions) {
+    let story_view = question.look.view.unwrap_or_else(|| panic!("{id} names no view"));
+    assert_eq!(shown_view(model), format!("{story_view:?}"), "{id}");
+    if matches!(story_view, StoryView::Ring | StoryView::Versions) {
         assert_eq!(model.selection.shown_key(), question.look.key.as_deref(), "{id}");
     }
     // The answer to these two is that the living versions stay as they are.
-    if model.layout.lens == Lens::Versions && !matches!(id.as_str(), "after-hints" | "update") {
+    if model.layout.view == ViewKind::Versions && !matches!(id.as_str(), "after-hints" | "update") {
         assert_ne!(
             shows(model, right_condition(question)),
             Some(true),

@@ -4,10 +4,10 @@ use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::lesson::Section;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{BrowserMessage, Effect, LensFrame, Part};
+use ringside_viewer::{BrowserMessage, Effect, Part, ViewFrame};
 
 use crate::harness::{Browser, C, Tab, assert_says};
 
@@ -20,7 +20,7 @@ fn loaded(tab: &Tab) -> Vec<Part> {
 }
 
 #[test]
-fn the_first_minute_loads_no_panel_no_lens_and_one_worker() {
+fn the_first_minute_loads_no_panel_no_view_and_one_worker() {
     let mut tab = Tab::first_visit();
     tab.click_write();
     tab.click_read();
@@ -46,17 +46,18 @@ fn a_message_waits_for_its_part() {
 }
 
 #[test]
-fn a_lens_that_does_not_arrive_is_asked_for_again_only_by_the_user() {
+fn a_view_that_does_not_arrive_is_asked_for_again_only_by_the_user() {
     let mut tab = Tab::quiet();
-    let part = Part::Lens(Lens::Merkle);
+    let part = Part::View(ViewKind::Merkle);
     tab.browser.missing = vec![part];
-    tab.look(Lens::Merkle);
+    tab.look(ViewKind::Merkle);
     assert!(tab.write_at(C, "blue").ok && tab.model().is_missing(part));
     assert_eq!(loaded(&tab).iter().filter(|other| **other == part).count(), 1);
     tab.browser.missing.clear();
     tab.send(BrowserMessage::RetryParts);
     assert!(
-        tab.model().is_ready(part) && matches!(tab.model().snapshot.lens, LensFrame::Merkle(..))
+        tab.model().is_ready(part)
+            && matches!(tab.model().snapshot.view_frame, ViewFrame::Merkle(..))
     );
 }
 

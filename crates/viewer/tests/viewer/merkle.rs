@@ -5,15 +5,15 @@ use std::rc::Rc;
 use ringside_lab::{Command, Instant};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::{LensFrame, Mechanism, Message};
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Mechanism, Message, ViewFrame};
 
 use crate::harness::{Browser, C, Tab, assert_says, at_ms};
 use crate::pictures::assert_readable;
 
 fn merkle(tab: &Tab) -> Rc<MerkleFrame> {
-    let LensFrame::Merkle(frame) = &tab.model().snapshot.lens else {
+    let ViewFrame::Merkle(frame) = &tab.model().snapshot.view_frame else {
         panic!("the trees are not open")
     };
     frame.clone()
@@ -37,7 +37,7 @@ fn watch_repair(tab: &mut Tab) -> Vec<(String, f64)> {
 
 fn with_lost_write() -> Tab {
     let mut tab = Tab::first_visit();
-    tab.look(Lens::Merkle);
+    tab.look(ViewKind::Merkle);
     tab.wait_until(|model| !model.playing);
     tab.take(Offer::AddKeysAndLoseWrite);
     tab
@@ -103,7 +103,7 @@ fn an_exchange_over_one_key_says_that_trees_need_many() {
     tab.write_at(crate::harness::A, "green");
     tab.play_for_ms(1_000);
     tab.send(Command::Heal);
-    tab.look(Lens::Merkle);
+    tab.look(ViewKind::Merkle);
     assert_says(tab.caption(), "Anti-entropy is off");
     assert_says(tab.scene().description, "This leaf has the key colour.");
     tab.take(Offer::SwitchOn(Mechanism::AntiEntropy));
@@ -126,7 +126,7 @@ fn forty_differing_keys_open_two_paths_at_most() {
     }
     tab.play_to(at_ms(8_900));
     tab.set_speed("auto");
-    tab.look(Lens::Merkle);
+    tab.look(ViewKind::Merkle);
     tab.play();
     tab.wait_until(|model| model.snapshot.frame.now > at_ms(9_000));
     watch_repair(&mut tab);
@@ -138,7 +138,7 @@ fn forty_differing_keys_open_two_paths_at_most() {
 #[test]
 fn the_story_shows_its_own_exchange_from_the_roots_down() {
     let mut tab = Browser::default().open("?scenario=anti-entropy");
-    tab.wait_until(|model| model.layout.lens == Lens::Merkle);
+    tab.wait_until(|model| model.layout.view == ViewKind::Merkle);
     let seen = watch_repair(&mut tab);
     for level in 1..6 {
         assert!(
@@ -153,7 +153,7 @@ fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
     let mut tab = Tab::quiet();
     tab.send(Message::Switch(Mechanism::AntiEntropy, true));
     tab.play_for_ms(6_000);
-    tab.look(Lens::Merkle);
+    tab.look(ViewKind::Merkle);
     tab.open_panel(SidePanel::Details);
     let line = merkle(&tab)
         .lines

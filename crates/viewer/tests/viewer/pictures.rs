@@ -4,7 +4,7 @@ use ringside_lab::{BUILT_IN, Command, NodeId};
 use ringside_viewer::Shortcut;
 use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 
 use crate::harness::{Browser, Tab};
 
@@ -16,8 +16,14 @@ const SIZES: [Size; 3] = [
 ];
 /// The maximum number of words in a picture. Its buttons may add ten.
 const MOST_WORDS: usize = 50;
-const VIEWS: [Lens; 6] =
-    [Lens::Messages, Lens::Versions, Lens::Merkle, Lens::HashRing, Lens::Gossip, Lens::Twins];
+const VIEWS: [ViewKind; 6] = [
+    ViewKind::Messages,
+    ViewKind::Versions,
+    ViewKind::Merkle,
+    ViewKind::HashRing,
+    ViewKind::Gossip,
+    ViewKind::Twins,
+];
 
 pub(crate) fn words(scene: &Scene) -> Vec<String> {
     scene.texts().map(|(text, _)| text.words.clone()).collect()
@@ -27,7 +33,7 @@ pub(crate) fn words(scene: &Scene) -> Vec<String> {
 #[track_caller]
 pub(crate) fn assert_readable(tab: &Tab, place: &str) {
     for size in SIZES {
-        let place = format!("{place}, {:?}, {} wide", tab.model().layout.lens, size.width);
+        let place = format!("{place}, {:?}, {} wide", tab.model().layout.view, size.width);
         let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{place}: no picture"));
         assert!(!scene.description.is_empty(), "{place}: no description");
         assert!(!format!("{scene:?}").contains("NaN"), "{place}: {scene:?}");
@@ -56,17 +62,17 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
             tab.model().story.as_ref().map_or(0, ringside_viewer::state::story::StoryState::steps);
         for step in 1..=steps {
             let was_playing = tab.model().playing;
-            for lens in VIEWS {
-                tab.look(lens);
+            for view in VIEWS {
+                tab.look(view);
                 assert_readable(&tab, &format!("{} {step}", built_in.name));
                 assert_eq!(
                     tab.model().playing,
                     was_playing,
-                    "{}: {lens:?} stops time",
+                    "{}: {view:?} stops time",
                     built_in.name
                 );
             }
-            tab.look(Lens::Ring);
+            tab.look(ViewKind::Ring);
             tab.send(Shortcut::Stride { forward: true });
             tab.wait_until(|model| model.seeking.is_none());
         }
@@ -75,11 +81,11 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
 
 #[test]
 fn no_view_stops_a_first_visit() {
-    for lens in VIEWS {
+    for view in VIEWS {
         let mut tab = Tab::first_visit();
-        tab.look(lens);
+        tab.look(view);
         for _ in 0..20 {
-            assert!(tab.model().playing, "{lens:?}");
+            assert!(tab.model().playing, "{view:?}");
             assert_readable(&tab, "a first visit");
             tab.wait_ms(200);
         }
@@ -103,8 +109,8 @@ fn large_clusters_can_be_read() {
         assert_eq!(tab.cluster().nodes.len(), nodes, "{}", tab.notice());
         tab.click_write();
         tab.outcome();
-        for lens in VIEWS {
-            tab.look(lens);
+        for view in VIEWS {
+            tab.look(view);
             assert_readable(&tab, &cluster);
         }
     }
@@ -120,8 +126,8 @@ fn every_view_can_be_read_with_a_client_on_either_side_of_any_partition() {
         tab.send(Command::Partition(side.collect()));
         for coordinator in nodes() {
             tab.write_at(coordinator, "green");
-            for lens in VIEWS {
-                tab.look(lens);
+            for view in VIEWS {
+                tab.look(view);
                 assert_readable(&tab, &format!("partition {bits:05b}, write at {coordinator}"));
             }
         }

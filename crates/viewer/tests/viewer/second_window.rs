@@ -5,7 +5,7 @@ use ringside_viewer::Effect;
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::state::layout::Presentation;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 
 use crate::harness::{B, Browser, C, D, PAGE, Tab, assert_says, at_ms};
 
@@ -34,9 +34,9 @@ fn the_room_sees_the_same_moment_after_commands_and_in_the_past() {
     catch_up(&mut teacher, &mut room);
     assert_eq!(room.moment(), teacher.moment());
     teacher.scrub_to(at_ms(500));
-    teacher.look(Lens::Versions);
+    teacher.look(ViewKind::Versions);
     catch_up(&mut teacher, &mut room);
-    assert_eq!((room.moment(), room.model().layout.lens), (teacher.moment(), Lens::Versions));
+    assert_eq!((room.moment(), room.model().layout.view), (teacher.moment(), ViewKind::Versions));
     teacher.send(Command::Crash(D));
     catch_up(&mut teacher, &mut room);
     assert_eq!(room.moment(), teacher.moment());

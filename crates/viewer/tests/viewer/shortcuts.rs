@@ -3,8 +3,8 @@
 use ringside_lab::Instant;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::state::layout::{Dialog, Presentation, SidePanel};
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{SelectionMessage, Shortcut};
 
 use crate::harness::{A, Tab, assert_says, at_ms};
@@ -50,13 +50,13 @@ fn keys_move_time() {
 }
 
 #[test]
-fn the_key_of_a_lens_opens_it_and_leads_back_to_the_ring() {
+fn the_key_of_a_view_opens_it_and_leads_back_to_the_ring() {
     let mut tab = Tab::quiet();
-    for lens in Lens::ALL {
-        tab.send(Shortcut::ShowLens(lens));
-        assert_eq!(tab.model().layout.lens, lens);
-        tab.send(Shortcut::ShowLens(lens));
-        assert_eq!(tab.model().layout.lens, Lens::Ring);
+    for view in ViewKind::ALL {
+        tab.send(Shortcut::ShowView(view));
+        assert_eq!(tab.model().layout.view, view);
+        tab.send(Shortcut::ShowView(view));
+        assert_eq!(tab.model().layout.view, ViewKind::Ring);
     }
 }
 

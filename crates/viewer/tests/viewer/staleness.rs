@@ -5,9 +5,9 @@ use std::rc::Rc;
 use ringside_lab::axis::Axis;
 use ringside_viewer::pictures::strips::{Strip, Strips};
 use ringside_viewer::state::layout::StalenessChart;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::{LayoutMessage, LensFrame, Mechanism, Message};
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use crate::harness::{Tab, assert_says};
 
@@ -19,7 +19,7 @@ const BEHIND: usize = 3;
 /// Opens the view on a first visit, and takes its offer.
 fn with_traffic() -> Tab {
     let mut tab = Tab::first_visit();
-    tab.look(Lens::Staleness);
+    tab.look(ViewKind::Staleness);
     assert_says(tab.caption(), "There is no traffic.");
     take(&mut tab, Offer::StartTraffic);
     tab
@@ -31,7 +31,9 @@ fn take(tab: &mut Tab, offer: Offer) {
 }
 
 fn chart(tab: &Tab) -> Rc<Strips> {
-    let LensFrame::Strips(strips) = &tab.model().snapshot.lens else { panic!("no live chart") };
+    let ViewFrame::Strips(strips) = &tab.model().snapshot.view_frame else {
+        panic!("no live chart")
+    };
     strips.clone()
 }
 
@@ -97,7 +99,7 @@ fn the_chart_runs_in_real_time_and_marks_a_switch() {
 #[test]
 fn the_chart_keeps_a_point_for_each_second_of_a_long_run() {
     let mut tab = Tab::scenario("healthy");
-    tab.look(Lens::Staleness);
+    tab.look(ViewKind::Staleness);
     tab.set_speed("100");
     for virtual_ms in [590_000, 30_000, 700_000] {
         tab.play_for_ms(virtual_ms);

@@ -2,8 +2,8 @@
 
 use ringside_lab::{BUILT_IN, Lab};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::story::{Phase, Place};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewModel};
 
 use crate::harness::{Browser, Tab, assert_says, shown_view};
@@ -31,8 +31,8 @@ fn check_story(name: &str) {
         tab.wait_until(|model| shown(model) == Some(index));
         let model = tab.model();
         assert_eq!(tab.now(), step.shown, "{name}, step {index}");
-        if let Some(lens) = step.lens {
-            assert_eq!(shown_view(&model), format!("{lens:?}"), "{name}, step {index}");
+        if let Some(story_view) = step.view {
+            assert_eq!(shown_view(&model), format!("{story_view:?}"), "{name}, step {index}");
         }
         if let Some(key) = &step.key {
             assert_eq!(model.selection.shown_key(), Some(key.as_str()), "{name}, step {index}");
@@ -43,14 +43,14 @@ fn check_story(name: &str) {
 }
 
 #[test]
-fn each_caption_of_the_first_stories_has_its_moment_its_lens_and_its_key() {
+fn each_caption_of_the_first_stories_has_its_moment_its_view_and_its_key() {
     for built_in in BUILT_IN.iter().step_by(2) {
         check_story(built_in.name);
     }
 }
 
 #[test]
-fn each_caption_of_the_other_stories_has_its_moment_its_lens_and_its_key() {
+fn each_caption_of_the_other_stories_has_its_moment_its_view_and_its_key() {
     for built_in in BUILT_IN.iter().skip(1).step_by(2) {
         check_story(built_in.name);
     }
@@ -106,10 +106,10 @@ fn the_user_can_look_around_and_continue_the_story() {
     tab.send(StoryMessage::Next);
     tab.send(StoryMessage::Next);
     assert_eq!((shown(&tab.model()), tab.model().playing), (Some(2), true));
-    tab.look(Lens::Messages);
+    tab.look(ViewKind::Messages);
     assert_eq!((phase(&tab), tab.model().playing), (Some(Phase::Left), true));
     tab.send(StoryMessage::Resume(Place::Step(2)));
-    assert_eq!((tab.model().layout.lens, tab.model().playing), (Lens::Ring, true));
+    assert_eq!((tab.model().layout.view, tab.model().playing), (ViewKind::Ring, true));
 }
 
 #[test]

@@ -4,8 +4,8 @@ use ringside_lab::Command;
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::MarkKind;
 use ringside_viewer::features::versions::VersionsMessage;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, Shortcut, TimeMessage};
 
 use crate::harness::{A, C, E, Tab, assert_says};
@@ -18,7 +18,7 @@ fn in_conflict() -> Tab {
     tab.click_partition();
     tab.write_at(C, "red");
     tab.write_at(A, "green");
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     assert_says(tab.caption(), "the writes are concurrent");
     tab
 }
@@ -26,7 +26,7 @@ fn in_conflict() -> Tab {
 #[test]
 fn a_remote_makes_a_conflict_and_merges_it() {
     let mut tab = Tab::first_visit();
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     tab.wait_until(|model| !model.playing);
     assert_says(tab.caption(), "The write of yellow replaces blue.");
     tab.send(Shortcut::Stride { forward: true });
@@ -96,7 +96,7 @@ fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
 fn last_write_wins_shows_timestamps_and_the_lost_write() {
     let mut tab = Tab::quiet();
     tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     tab.take(Offer::MakeConflict);
     tab.play_for_ms(500);
     assert_says(tab.caption(), "Last write wins:");
@@ -109,7 +109,7 @@ fn last_write_wins_shows_timestamps_and_the_lost_write() {
 #[test]
 fn twelve_siblings_with_long_values_are_three_cards_and_a_count() {
     let mut tab = Tab::quiet();
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     for number in 0..12 {
         // None of these writes knows of another, because none has ended.
         let value = format!("a very long value that would fill the whole picture, number {number}");
@@ -134,7 +134,7 @@ fn a_history_of_500_versions_is_three_cards_and_a_count() {
         tab.click_write();
         tab.send(TimeMessage::StepForward(ringside_viewer::state::time::Stride::Operation));
     }
-    tab.look(Lens::Versions);
+    tab.look(ViewKind::Versions);
     let scene = tab.scene();
     assert_eq!(scene.groups.iter().filter(|group| group.key.ends_with("colour")).count(), 3);
     assert_says(&scene.description, "or more earlier");

@@ -11,9 +11,9 @@ use ringside_viewer::features::find::{FindMessage, FindPhase};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::CompareWith;
 use ringside_viewer::state::layout::StalenessChart;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{LayoutMessage, LensFrame, ViewModel};
+use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
 
 use crate::harness::{Tab, assert_says};
 
@@ -71,7 +71,7 @@ fn a_proof_is_remembered() {
 #[test]
 fn the_prediction_follows_r() {
     let mut tab = Tab::scenario("latency-alone");
-    tab.look(Lens::Staleness);
+    tab.look(ViewKind::Staleness);
     tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
     let fresh_at_once = |model: &ViewModel| {
         Some(model.snapshot.predictions.row(model.snapshot.frame.quorum)?.fresh.first()?.1.value)
@@ -123,7 +123,7 @@ fn closing_the_dialog_ends_the_search() {
 #[test]
 fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
     let mut tab = Tab::quiet();
-    tab.look(Lens::Compare);
+    tab.look(ViewKind::Compare);
     tab.send(LayoutMessage::ShowAdvisor(true));
     tab.send(AdvisorMessage::Set(Field::Greatest, "2".to_owned()));
     tab.send(AdvisorMessage::Use(Source::Preset(Preset::LnkdSsd)));
@@ -141,7 +141,7 @@ fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
     tab.send(AdvisorMessage::Select(other));
     tab.send(AdvisorMessage::CompareSelected);
     assert!(
-        matches!(&tab.model().snapshot.lens, LensFrame::Twins(frame) if frame.versus == Some(CompareWith::Advised(other)) && frame.problem.is_none())
+        matches!(&tab.model().snapshot.view_frame, ViewFrame::Twins(frame) if frame.versus == Some(CompareWith::Advised(other)) && frame.problem.is_none())
     );
 }
 
@@ -151,5 +151,5 @@ fn a_file_without_latencies_is_refused_with_its_line() {
     tab.drop_file("notes.txt", "hello");
     tab.run_worker_until(WorkerKind::Advisor, |model| model.notice.is_some());
     assert_says(tab.notice(), "notes.txt was not opened: line 1");
-    assert_eq!(tab.model().layout.lens, Lens::Ring);
+    assert_eq!(tab.model().layout.view, ViewKind::Ring);
 }

@@ -133,16 +133,16 @@ mod tests {
     #[test]
     fn the_first_screen_has_a_sum_of_its_own() {
         let json = r#"{ "index.html": [20, 10, 8], "program-1f/main_bg.wasm": [3000, 1000, 900],
-            "program-1f/split_lenses.wasm": [2000, 900, 800], "languages/de.json": [900, 500, 400] }"#;
+            "program-1f/split_views.wasm": [2000, 900, 800], "languages/de.json": [900, 500, 400] }"#;
         let weights = parse(json).unwrap();
         assert_eq!(weights[0].0, "program/main_bg.wasm", "the largest comes first");
         assert_eq!(sums(&weights).map(|[.., brotli]| brotli), [908, 1708]);
         let table = table(&weights);
-        let [.., first, lens, _, last] = table.lines().collect::<Vec<_>>()[..] else {
+        let [.., first, views_row, _, last] = table.lines().collect::<Vec<_>>()[..] else {
             panic!("{table}")
         };
         assert!(first.starts_with("the first screen") && first.ends_with("0.9 KB"), "{first}");
-        assert!(lens.starts_with("program/split_lenses.wasm"), "{lens}");
+        assert!(views_row.starts_with("program/split_views.wasm"), "{views_row}");
         assert!(last.starts_with("in all") && last.ends_with("1.7 KB"), "{last}");
     }
 

@@ -51,7 +51,7 @@ const LAB: Layered = Layered {
         &["run"],
         &["observers"],
         &["lab"],
-        &["lenses"],
+        &["views"],
         &["timeline"],
         &["twins", "story", "export", "answers"],
         &["orders"],

@@ -84,7 +84,7 @@ fn percentiles(advice: &Advice, row: &Row) -> Html {
     };
     let down = count!(advice.down, ", with # replica down", ", with # replicas down");
     html! {
-        <div class="lens-table" tabindex="0" role="region" aria-label={text!("Predicted percentiles")}>
+        <div class="view-table" tabindex="0" role="region" aria-label={text!("Predicted percentiles")}>
             <table>
                 <thead>
                     <tr>

@@ -50,7 +50,7 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
         None => Html::default(),
     };
     html! {
-        <div class="lens-room advisor">
+        <div class="view-room advisor">
             if state.latencies.is_none() {
                 <p class="sentence">
                     { text!("Which N, R and W meet your SLO, with the latencies that you measured?") }

@@ -46,7 +46,7 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
     let on_press =
         move |it: Quorum| runtime.send(Command::Quorum { n: it.n(), r: it.r(), w: it.w() });
     html! {
-        <div class="lens-room">
+        <div class="view-room">
             <ChoiceTable {heads} {rows} {in_force} {on_press} />
         </div>
     }

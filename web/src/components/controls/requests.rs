@@ -6,8 +6,8 @@ use ringside_lab::ring::Answer;
 use ringside_lab::story::opening::VALUES;
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{FormMessage, LayoutMessage, Message, ViewModel, format};
 use yew::prelude::*;
 
@@ -115,7 +115,7 @@ fn answered(runtime: &Runtime, answer: &Answer) -> Html {
                 { text!("Why?") }
             </button>
             if count > Some(1) {
-                <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowLens(Lens::Versions))}>
+                <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowView(ViewKind::Versions))}>
                     { text!("Keep one, or merge them") }
                 </button>
             }

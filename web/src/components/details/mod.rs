@@ -7,8 +7,8 @@ mod twins;
 mod versions;
 
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::lens::Lens;
-use ringside_viewer::{LensFrame, Message, ViewModel};
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Message, ViewFrame, ViewModel};
 use yew::prelude::*;
 
 use crate::browser::styles;
@@ -21,16 +21,16 @@ const STYLES: &str = include_str!("../../../../static/styles/details.css");
 
 pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
-    let contents = match &model.snapshot.lens {
-        LensFrame::Messages(_) => diagram_details(runtime, model),
-        LensFrame::Versions(frame) => versions::details(runtime, frame),
-        LensFrame::States(frame) => versions::states(frame),
-        LensFrame::Merkle(frame) => merkle::details(runtime, frame),
-        LensFrame::HashRing(frame) => hash_ring::details(&frame.ring, &model.snapshot.frame),
-        LensFrame::Gossip(frame) => gossip::details(runtime, model, frame),
-        LensFrame::Twins(frame) => twins::details(runtime, frame, &model.snapshot.position),
-        _ if model.layout.lens == Lens::Compare => compare_details(model),
-        LensFrame::Nothing | LensFrame::Strips(_) | LensFrame::History(_) => Html::default(),
+    let contents = match &model.snapshot.view_frame {
+        ViewFrame::Messages(_) => diagram_details(runtime, model),
+        ViewFrame::Versions(frame) => versions::details(runtime, frame),
+        ViewFrame::States(frame) => versions::states(frame),
+        ViewFrame::Merkle(frame) => merkle::details(runtime, frame),
+        ViewFrame::HashRing(frame) => hash_ring::details(&frame.ring, &model.snapshot.frame),
+        ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),
+        ViewFrame::Twins(frame) => twins::details(runtime, frame, &model.snapshot.position),
+        _ if model.layout.view == ViewKind::Compare => compare_details(model),
+        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::History(_) => Html::default(),
     };
     html! { <Panel name="details" title={SidePanel::Details.title()}>{ contents }</Panel> }
 }

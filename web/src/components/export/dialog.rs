@@ -6,8 +6,8 @@ use ringside_lab::Scenario;
 use ringside_lab::export::csv;
 use ringside_language::{Label, label, text};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::notice::Notice;
+use ringside_viewer::state::view::ViewKind;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
@@ -28,7 +28,7 @@ pub(crate) struct Props {
     /// The scenario of the shown run.
     pub(crate) scenario: Rc<Scenario>,
     /// The open view.
-    pub(crate) lens: Lens,
+    pub(crate) view: ViewKind,
 }
 
 /// The Export button and its dialog. The dialog's content is rendered only while the dialog is open.
@@ -85,7 +85,7 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
 }
 
 fn body(runtime: &Runtime, props: &Props, close: &Callback<()>) -> Html {
-    let Props { scenario, lens } = props;
+    let Props { scenario, view } = props;
     let on_link = {
         let runtime = runtime.clone();
         close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
@@ -104,7 +104,7 @@ fn body(runtime: &Runtime, props: &Props, close: &Callback<()>) -> Html {
             { part(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
                  you can also drag it onto the app."), scenarios(runtime, scenario, close)) }
             { part(label!("Picture"), text!("The current view, or one of its charts."),
-                html! { <Pictures scenario={scenario.clone()} lens={*lens} /> }) }
+                html! { <Pictures scenario={scenario.clone()} view={*view} /> }) }
             { part(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
              English. If the Twins view is open, the report compares both runs."), reports(runtime, scenario)) }
             { part(label!("Series"), text!("The measurements over virtual time, one line per window."),

@@ -4,15 +4,15 @@ use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::text;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::notice::Notice;
+use ringside_viewer::state::view::ViewKind;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::browser::files;
-use crate::components::shell::LENS_BODY;
+use crate::components::shell::VIEW_BODY;
 use crate::components::widgets::{Choice, Select};
 use crate::graphics::svg;
 use crate::runtime::{Runtime, use_runtime};
@@ -23,16 +23,16 @@ pub(super) struct Props {
     /// The scenario of the shown run.
     pub(super) scenario: Rc<Scenario>,
     /// The open view.
-    pub(super) lens: Lens,
+    pub(super) view: ViewKind,
 }
 
 /// A selector for the view or one of its charts, and one export button per format.
 #[component]
 pub(super) fn Pictures(props: &Props) -> Html {
-    let Props { scenario, lens } = props;
+    let Props { scenario, view } = props;
     let runtime = use_runtime();
     let chosen = use_state(String::new);
-    let shown = shown(*lens);
+    let shown = shown(*view);
     let place = shown.iter().position(|it| it.name == *chosen).unwrap_or_default();
     let choices = shown.iter().map(|it| Choice::new(it.name.clone(), it.title.clone()));
     let choices: Vec<Choice> = choices.collect();
@@ -69,7 +69,7 @@ pub(super) fn Pictures(props: &Props) -> Html {
 /// Saves the picture of the open view as an SVG file, without its buttons.
 pub(crate) fn save_view(runtime: &Runtime) {
     let model = runtime.model();
-    let subjects = shown(model.layout.lens);
+    let subjects = shown(model.layout.view);
     if let Some(subject) = subjects.get(1).or(subjects.first()) {
         save_picture(
             runtime.clone(),
@@ -107,20 +107,20 @@ struct Subject {
 }
 
 /// Lists the elements that can be exported as a picture: the whole view, its picture alone, and each of its charts.
-fn shown(lens: Lens) -> Vec<Subject> {
+fn shown(view: ViewKind) -> Vec<Subject> {
     let document = gloo::utils::document();
     let find = |selector: &str| document.query_selector(selector).ok().flatten();
-    let room = find(&format!("#{LENS_BODY} .ring-box")).filter(|_| lens == Lens::Ring);
-    let whole = room.or_else(|| find(&format!("#{LENS_BODY}")));
+    let room = find(&format!("#{VIEW_BODY} .ring-box")).filter(|_| view == ViewKind::Ring);
+    let whole = room.or_else(|| find(&format!("#{VIEW_BODY}")));
     let whole = whole.map(|element| Subject {
-        name: lens.name().to_owned(),
-        title: lens.title().to_owned(),
+        name: view.name().to_owned(),
+        title: view.title().to_owned(),
         element,
     });
     let alone =
-        find(&format!("#{LENS_BODY} :is(.scene > svg, .curve canvas, .live)")).map(|element| {
+        find(&format!("#{VIEW_BODY} :is(.scene > svg, .curve canvas, .live)")).map(|element| {
             Subject {
-                name: format!("{} picture", lens.name()),
+                name: format!("{} picture", view.name()),
                 title: text!("The picture alone").to_owned(),
                 element,
             }

@@ -8,7 +8,7 @@ use ringside_lab::promises::{Finding, InvariantStatus, Outcome};
 use ringside_language::text;
 use ringside_viewer::features::find::FindMessage;
 use ringside_viewer::features::proofs::ProofAnswers;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
@@ -142,7 +142,7 @@ fn finding(runtime: &Runtime, status: &InvariantStatus) -> Html {
         Finding::Differs { key, .. } => {
             let on_click = Callback::from(move |_: MouseEvent| {
                 runtime.send(SelectionMessage::SetKey(key.clone()));
-                runtime.send(LayoutMessage::ShowLens(Lens::Versions));
+                runtime.send(LayoutMessage::ShowView(ViewKind::Versions));
             });
             html! {
                 <button type="button" class="link-button" title={text!("See the versions on each replica")}

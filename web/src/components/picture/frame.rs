@@ -58,8 +58,8 @@ pub(crate) fn view_frame(
     };
     let is_open = model.layout.panel == Some(details);
     html! {
-        <section class="lens-view" aria-labelledby="view-heading" onkeydown={on_key}>
-            <h2 id="view-heading" class="visually-hidden">{ model.layout.lens.title() }</h2>
+        <section class="view-frame" aria-labelledby="view-heading" onkeydown={on_key}>
+            <h2 id="view-heading" class="visually-hidden">{ model.layout.view.title() }</h2>
             <div class="view-tools">
                 <>{ for tools.into_iter().map(button) }</>
                 // An embedded run has no panels, and a lesson needs their place.

@@ -7,7 +7,7 @@ use ringside_viewer::features::hash_ring::{HashRingFrame, HashRingMessage};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::features::twins::TwinsMessage;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LensFrame, Message, Part, SelectionMessage, ViewModel};
+use ringside_viewer::{Message, Part, SelectionMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 
 use super::frame::{Tool, view_frame};
@@ -16,7 +16,7 @@ use crate::runtime::Runtime;
 
 /// Renders the open view. While the details of Messages are open, the diagram of all messages takes the picture's place.
 pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
-    let tools = match &model.snapshot.lens {
+    let tools = match &model.snapshot.view_frame {
         // A lesson and an embedded run show only the picture.
         _ if model.is_taught() || model.embedding.is_some() => Vec::new(),
         _ if let Some(model) =
@@ -28,8 +28,8 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
                 Tool::choice(name, ExampleMessage::ShowModel(other).into(), other == model)
             }))
         }
-        LensFrame::Messages(_) if model.snapshot.example.is_some() => Vec::new(),
-        LensFrame::Messages(frame) => {
+        ViewFrame::Messages(_) if model.snapshot.example.is_some() => Vec::new(),
+        ViewFrame::Messages(frame) => {
             let [previous, next] = frame
                 .neighbours
                 .map(|request| Some(SelectionMessage::SelectOperation(request?).into()));
@@ -38,9 +38,9 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
                 Tool::action(text!("Next operation"), next),
             ]
         }
-        LensFrame::Merkle(frame) => merkle_tools(frame),
-        LensFrame::HashRing(frame) => hash_ring_tools(frame),
-        LensFrame::Twins(frame) => {
+        ViewFrame::Merkle(frame) => merkle_tools(frame),
+        ViewFrame::HashRing(frame) => hash_ring_tools(frame),
+        ViewFrame::Twins(frame) => {
             let next = frame.sides.is_some().then(|| TwinsMessage::ToNextDifference.into());
             vec![Tool::action(text!("Next difference"), next)]
         }

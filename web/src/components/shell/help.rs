@@ -6,7 +6,7 @@ use ringside_planning::sweep;
 use ringside_teaching::{example, lesson};
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::state::key_settings::KeySettings;
-use ringside_viewer::state::lens::Lens;
+use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
 use crate::browser::version::version;
@@ -79,7 +79,7 @@ fn group(group: Group, on: bool) -> Html {
             <dl>
                 { for rows(group).map(|row| row_of(row, on)) }
                 if group == Group::View {
-                    { for Lens::ALL.into_iter().map(|lens| lens_row(lens, on)) }
+                    { for ViewKind::ALL.into_iter().map(|view| view_row(view, on)) }
                 }
             </dl>
         </section>
@@ -91,8 +91,8 @@ fn row_of(row: &Row, on: bool) -> Html {
     line(row.shown.iter().map(|key| (*key).to_owned()).collect(), row.does.text().to_owned(), off)
 }
 
-fn lens_row(lens: Lens, on: bool) -> Html {
-    line(vec![lens.key().to_string()], format!("{}: {}", lens.title(), lens.words()), !on)
+fn view_row(view: ViewKind, on: bool) -> Html {
+    line(vec![view.key().to_string()], format!("{}: {}", view.title(), view.words()), !on)
 }
 
 fn line(keys: Vec<String>, does: String, off: bool) -> Html {

@@ -5,9 +5,9 @@ use ringside_viewer::features::address::AddressMessage;
 use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::theme::Theme;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -35,8 +35,9 @@ pub(super) fn more(runtime: &Runtime) -> Html {
         Checklist, Faults, Load, Log, Mechanisms, Network, Objectives, Operation, Promises, Run,
         Time,
     };
-    let lens =
-        |lens: &Lens| entry(MORE_MENU, lens.title(), runtime.sends(LayoutMessage::ShowLens(*lens)));
+    let view_entry = |view: &ViewKind| {
+        entry(MORE_MENU, view.title(), runtime.sends(LayoutMessage::ShowView(*view)))
+    };
     let panel = |it: SidePanel| {
         entry(MORE_MENU, it.title(), runtime.sends(LayoutMessage::ShowPanel(Some(it))))
     };
@@ -44,7 +45,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
         <>
             <div>
                 <small>{ text!("Inspect") }</small>
-                { for Lens::ALL[Lens::IN_ROW..].iter().map(lens) }
+                { for ViewKind::ALL[ViewKind::IN_ROW..].iter().map(view_entry) }
                 { for [Operation, Promises, Objectives, Log].map(panel) }
             </div>
             <div>

@@ -2,17 +2,17 @@
 
 mod bar;
 mod help;
-mod lens_tabs;
 mod menus;
 mod notice_bar;
 mod run_panel;
 mod sentence;
 mod side_panel;
+mod view_tabs;
 
 pub(crate) use bar::bar;
 pub(crate) use help::Help;
-pub(crate) use lens_tabs::{LENS_BODY, LensTabs, back_to_ring, focus_lens};
 pub(crate) use notice_bar::notices;
 pub(crate) use run_panel::RunPanel;
 pub(crate) use sentence::{CHOICES, sentence};
 pub(crate) use side_panel::PanelFrame;
+pub(crate) use view_tabs::{VIEW_BODY, ViewTabs, back_to_ring, focus_view};

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use ringside_lab::Scenario;
 use ringside_language::{text, translated};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::notice::Notice;
+use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
 use crate::components::editor::{ScenarioEditor, SeedField};
@@ -20,14 +20,14 @@ use crate::runtime::use_runtime;
 pub(crate) struct Props {
     pub(crate) scenario: Rc<Scenario>,
     /// The open view.
-    pub(crate) lens: Lens,
+    pub(crate) view: ViewKind,
 }
 
 /// The description of the scenario, and the ways to tell, change and save it.
 #[component]
 pub(crate) fn RunPanel(props: &Props) -> Html {
     let runtime = use_runtime();
-    let &Props { ref scenario, lens } = props;
+    let &Props { ref scenario, view } = props;
     let on_set = {
         let runtime = runtime.clone();
         Callback::from(move |seed: u64| {
@@ -45,7 +45,7 @@ pub(crate) fn RunPanel(props: &Props) -> Html {
             <div class="run-buttons">
                 <TellButton scenario={scenario.clone()} />
                 <ScenarioEditor scenario={scenario.clone()} />
-                <ExportDialog scenario={scenario.clone()} {lens} />
+                <ExportDialog scenario={scenario.clone()} {view} />
             </div>
             <p class="description">{ translated(&scenario.description) }</p>
             <SeedField seed={scenario.seed} {on_set} {on_refuse} />

@@ -4,10 +4,10 @@ use ringside_lab::ring::Sentence;
 use ringside_language::{text, translated};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::slide::Slide;
 use ringside_viewer::state::story::Phase;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
@@ -117,7 +117,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     // Versions has the button that merges in its picture.
     let is_in_caption =
-        |offer: &&Offer| **offer != Offer::Merge || model.layout.lens != Lens::Versions;
+        |offer: &&Offer| **offer != Offer::Merge || model.layout.view != ViewKind::Versions;
     // The panel that has the whole summary of a jump names its place too.
     let has_no_panel = model.embedding.is_none() && model.layout.panel != Some(SidePanel::Time);
     let jump = model.time.jump.as_ref().filter(|jump| has_no_panel && !jump.place.is_empty());

@@ -1,7 +1,7 @@
 //! The Staleness view as a whole, and its panel of details.
 
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
-use ringside_viewer::{LayoutMessage, LensFrame, ViewModel};
+use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 
 use super::charts::Charts;
@@ -22,7 +22,7 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
     let chart = html! {
         if shown == StalenessChart::AfterWrite {
             { curve(model) }
-        } else if let LensFrame::Strips(strips) = &model.snapshot.lens {
+        } else if let ViewFrame::Strips(strips) = &model.snapshot.view_frame {
             <LiveChart title={shown.title()} strips={strips.clone()} theme={model.layout.theme} />
         }
     };

@@ -17,7 +17,7 @@ pub(crate) fn text_table(title: &str, heads: &[&str], rows: Vec<Vec<String>>) ->
         }
     };
     html! {
-        <div class="lens-table" tabindex="0" role="group" aria-label={title.to_owned()}>
+        <div class="view-table" tabindex="0" role="group" aria-label={title.to_owned()}>
             <table>
                 <caption>{ title }</caption>
                 <thead><tr>{ for heads.iter().map(|head| html! { <th scope="col">{ *head }</th> }) }</tr></thead>

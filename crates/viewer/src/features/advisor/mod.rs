@@ -15,7 +15,7 @@ pub use form::{AdvisorState, Field, LatencyFile, Source, quorum};
 
 use super::twins::{CompareWith, TwinsMessage};
 use crate::state::history::Origin;
-use crate::state::lens::Lens;
+use crate::state::view::ViewKind;
 use crate::workers::advisor::{AdviceJob, AdvisorAnswer, AdvisorOrder, FileJob};
 use crate::workers::{WorkerKind, decode, encode};
 use crate::{Effect, Feature, Message, Session, Snapshot};
@@ -108,7 +108,7 @@ impl Advisor {
                     Ok(content) => {
                         self.edit(session, Edit::Read(job, content));
                         session.layout.is_advisor_open = true;
-                        session.show_lens(Lens::Compare);
+                        session.show_view(ViewKind::Compare);
                     }
                     Err(reason) => session.refuse_file(&job.name, &reason),
                 }
@@ -158,7 +158,7 @@ impl Advisor {
                 Err(error) => return session.refuse(error.to_string()),
             },
         }
-        session.show_lens(Lens::Twins);
+        session.show_view(ViewKind::Twins);
     }
 }
 
@@ -187,7 +187,7 @@ impl Feature for Advisor {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if session.layout.lens != Lens::Compare || !session.layout.is_advisor_open {
+        if session.layout.view != ViewKind::Compare || !session.layout.is_advisor_open {
             return;
         }
         let state = self.state(session);

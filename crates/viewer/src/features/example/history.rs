@@ -11,8 +11,8 @@ use ringside_teaching::example::TextbookHistory;
 use ringside_teaching::ordering::{headline, notation, sentences};
 
 use super::ExampleFrame;
-use crate::state::lens::Lens;
-use crate::{LensFrame, Session, Snapshot};
+use crate::state::view::ViewKind;
+use crate::{Session, Snapshot, ViewFrame};
 
 /// The limits of the consistency check, which has to finish between two keystrokes.
 const LIMITS: SearchLimits = SearchLimits { steps: 500_000, memory_bytes: 32 << 20 };
@@ -102,8 +102,8 @@ impl History {
             verdict.map(|verdict| sentences(&self.record.history, verdict)).unwrap_or_default();
         frame.notes.truncate(MOST_NOTES);
         frame.notes.extend(self.remark.map(str::to_owned));
-        if session.layout.lens == Lens::Messages {
-            snapshot.lens = LensFrame::History(Rc::new(self.picture(verdict, frame.line)));
+        if session.layout.view == ViewKind::Messages {
+            snapshot.view_frame = ViewFrame::History(Rc::new(self.picture(verdict, frame.line)));
         }
     }
 

@@ -9,7 +9,7 @@ use ringside_teaching::example::{Example, Step};
 
 use super::{ExampleFrame, LineAnswer};
 use crate::session::{Arrival, Goal};
-use crate::state::lens::Lens;
+use crate::state::view::ViewKind;
 use crate::{Deadline, Session, Snapshot, format};
 
 /// The maximum number of requests that the picture shows together.
@@ -286,7 +286,7 @@ impl Lines {
             frame.answers.push(shown);
         }
         frame.is_asking = self.step().is_some_and(|step| self.is_hidden(step.start));
-        if frame.is_asking || matches!(session.layout.lens, Lens::Messages | Lens::Ring) {
+        if frame.is_asking || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring) {
             snapshot.leading_sentence = Some(self.caption(snapshot, frame.is_asking));
         }
     }

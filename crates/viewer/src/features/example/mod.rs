@@ -19,8 +19,8 @@ use ringside_teaching::example::{
 use crate::session::Run;
 use crate::state::example::ExamplePlace;
 use crate::state::history::Origin;
-use crate::state::lens::Lens;
 use crate::state::storage::StorageKey;
+use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 use history::History;
 use lines::Lines;
@@ -170,7 +170,7 @@ impl Editor {
         }
         session.set_lesson(None);
         session.show_panel(None);
-        session.set_lens(Lens::Messages);
+        session.set_view(ViewKind::Messages);
     }
 
     /// Shows the starter example at an index, or the draft for `None`.
@@ -221,7 +221,7 @@ impl Editor {
         let Some(example) = &scenario.example else {
             text!("My example").clone_into(&mut self.title);
             self.understood = None;
-            session.set_lens(Lens::Messages);
+            session.set_view(ViewKind::Messages);
             return self.start(session, None);
         };
         let Ok((content, compiled)) = understand(&example.text, &scenario.title) else { return };
@@ -235,7 +235,7 @@ impl Editor {
         self.understood = Some(Understood { text: self.text.clone(), content });
         session.example = Some(ExamplePlace::default());
         if line == u32::MAX {
-            session.set_lens(Lens::Messages);
+            session.set_view(ViewKind::Messages);
         }
         // A reload must not lose the line that was being typed.
         if let Some(draft) = self

@@ -18,10 +18,10 @@ pub use quiz::Solved;
 
 use super::navigation::RunMessage;
 use crate::state::history::Origin;
-use crate::state::lens::Lens;
 use crate::state::lesson::{LessonPlace, Section};
 use crate::state::notice::Notice;
 use crate::state::story::{Place, StoryState};
+use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 
 /// The number of journal entries that a trial or a grader examines between two deadline checks.
@@ -192,7 +192,7 @@ impl Lessons {
                 let Some(challenge) = &lesson.challenge else { return self.try_freely(session) };
                 if self.open_run(session, challenge.scenario(), Some(place.at(Section::Challenge)))
                 {
-                    session.show_lens(Lens::Ring);
+                    session.show_view(ViewKind::Ring);
                     session.reset_form();
                     session.challenge = Some(Rc::new(challenge.clone()));
                     session.go_to_challenge_start();
@@ -206,7 +206,7 @@ impl Lessons {
         if let Some((lesson, _)) = self.open_lesson(session)
             && self.open_run(session, lesson.free.scenario(), None)
         {
-            session.show_lens(Lens::Ring);
+            session.show_view(ViewKind::Ring);
         }
     }
 
@@ -304,7 +304,7 @@ impl Feature for Lessons {
             LessonMessage::CheckAndShare => self.check(session, true),
             LessonMessage::ShowCalculated(scenario) => {
                 if self.open_run(session, (*scenario).clone(), None) {
-                    session.show_lens(Lens::Versions);
+                    session.show_view(ViewKind::Versions);
                     if session.run.scenario.story.is_some() {
                         session.tell_story();
                     } else {

@@ -12,9 +12,9 @@ use ringside_lab::timeline::Landmark;
 use ringside_lab::{ClientId, Duration, Instant, Lab, RequestId};
 
 use crate::session::{Arrival, Goal};
-use crate::state::lens::Lens;
 use crate::state::offer::Offer;
-use crate::{Change, Feature, LensFrame, Mechanism, Message, Session, Snapshot};
+use crate::state::view::ViewKind;
+use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame};
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
 const AHEAD: Duration = Duration::from_ms(10_000);
@@ -185,7 +185,7 @@ impl Feature for Merkle {
             self.range = None;
         }
         // At this view's automatic pace, the pacing stops following a finished exchange. Otherwise that is done here.
-        let is_paced = session.layout.lens == Lens::Merkle && session.speed.is_automatic;
+        let is_paced = session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
             .is_some_and(|exchange| !session.lab().is_under_way(exchange));
@@ -195,7 +195,7 @@ impl Feature for Merkle {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if session.layout.lens != Lens::Merkle {
+        if session.layout.view != ViewKind::Merkle {
             return;
         }
         let lines = session.lab().exchanges();
@@ -215,9 +215,9 @@ impl Feature for Merkle {
             exchange,
             lines,
         };
-        snapshot.lens_sentence = Some(caption::caption(&frame, settings));
+        snapshot.view_sentence = Some(caption::caption(&frame, settings));
         session.offer(snapshot, offers(&frame, session.lab()));
-        snapshot.lens = LensFrame::Merkle(Rc::new(frame));
+        snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
 }
 

@@ -29,7 +29,7 @@ impl Link {
         if !link.starts_with('?') || view == ViewParams::default() {
             let (lab, moment) = Lab::open_link(&link).map_err(|error| error.to_string())?;
             // A link from the command line has no view. If it carries a typed example, that opens at its end.
-            if view.lens.is_none() && lab.scenario().example.is_some() {
+            if view.view.is_none() && lab.scenario().example.is_some() {
                 view.example.get_or_insert(u32::MAX);
             }
             return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });

@@ -14,10 +14,10 @@ use ringside_language::{text, translated};
 use crate::session::{PreviousRun, Replay, Run};
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
-use crate::state::lens::Lens;
 use crate::state::notice::Notice;
 use crate::state::story::Place;
 use crate::state::tour::TourPlace;
+use crate::state::view::ViewKind;
 use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
 
 /// An action that opens another run, or shares the current run.
@@ -110,7 +110,7 @@ impl Session {
             }
             RunMessage::OpenFirstVisit => {
                 if self.open_with_undo(opening::scenario(), Origin::Own, false) {
-                    self.show_lens(Lens::Ring);
+                    self.show_view(ViewKind::Ring);
                     self.reset_form();
                     self.begin_opening();
                 }
@@ -156,7 +156,7 @@ impl Session {
     fn begin_tour(&mut self, part: usize) {
         self.set_lesson(None);
         self.show_panel(None);
-        self.show_lens(Lens::Ring);
+        self.show_view(ViewKind::Ring);
         self.speed = self.speed.automatic(true);
         self.reset_form();
         self.show_first_value();
@@ -189,7 +189,7 @@ impl Session {
         match run.scenario(question) {
             Ok(scenario) => {
                 self.show_panel(None);
-                self.show_lens(Lens::Ring);
+                self.show_view(ViewKind::Ring);
                 if self.open_with_undo(scenario, Origin::Own, false) {
                     self.tell_story();
                 }

@@ -21,10 +21,10 @@ pub use predictions::{Outcome, Predictions, READ_OUT_MS, times_ms};
 use crate::pictures::strips::Strips;
 use crate::state::compare::rows;
 use crate::state::layout::StalenessChart;
-use crate::state::lens::Lens;
+use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 use crate::workers::decode;
-use crate::{Change, Feature, LensFrame, Message, Session, Snapshot, format};
+use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame, format};
 
 /// The minimum real time between two readings while time runs, in milliseconds.
 const EVERY_MS: f64 = 400.0;
@@ -169,7 +169,8 @@ impl Feature for Staleness {
             return;
         }
         self.read(session);
-        let shows_advisor = session.layout.lens == Lens::Compare && session.layout.is_advisor_open;
+        let shows_advisor =
+            session.layout.view == ViewKind::Compare && session.layout.is_advisor_open;
         if let Some(details) = &self.readings.details
             && !shows_advisor
         {
@@ -182,15 +183,17 @@ impl Feature for Staleness {
             snapshot.readings = self.readings.clone();
             snapshot.predictions = self.predictions.clone();
         }
-        match (session.layout.lens, session.layout.staleness_chart) {
-            (Lens::Compare, _) => snapshot.lens_sentence = Some(compare_sentence(&snapshot.frame)),
-            (Lens::Staleness, StalenessChart::AfterWrite) => {
-                snapshot.lens_sentence = curve_sentence(&snapshot.frame, &self.predictions);
+        match (session.layout.view, session.layout.staleness_chart) {
+            (ViewKind::Compare, _) => {
+                snapshot.view_sentence = Some(compare_sentence(&snapshot.frame))
             }
-            (Lens::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
+            (ViewKind::Staleness, StalenessChart::AfterWrite) => {
+                snapshot.view_sentence = curve_sentence(&snapshot.frame, &self.predictions);
+            }
+            (ViewKind::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
                 let live = self.live(session);
-                snapshot.lens = LensFrame::Strips(live.strips.clone());
-                snapshot.lens_sentence = Some(live.caption.clone());
+                snapshot.view_frame = ViewFrame::Strips(live.strips.clone());
+                snapshot.view_sentence = Some(live.caption.clone());
             }
             _ => {}
         }

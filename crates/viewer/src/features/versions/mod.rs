@@ -18,10 +18,10 @@ pub use states::{Cell, StatesFrame, StatesRow};
 
 use crate::pictures::values::proposed_after;
 use crate::session::merged;
-use crate::state::lens::Lens;
 use crate::state::offer::Offer;
 use crate::state::request_form::{RequestForm, Verb};
-use crate::{Change, Feature, LensFrame, Message, Session, Snapshot};
+use crate::state::view::ViewKind;
+use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame};
 
 /// An action in the Versions view.
 #[derive(Clone, Debug)]
@@ -176,7 +176,7 @@ impl Feature for Versions {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if session.layout.lens != Lens::Versions {
+        if session.layout.view != ViewKind::Versions {
             return;
         }
         if let Some(merge) = session.lab().merge(session.selection.shown_key().unwrap_or_default())
@@ -196,9 +196,9 @@ impl Feature for Versions {
         let merge = self.merge_state(&frame.lineage, snapshot);
         let (sentence, offers) =
             merge.unwrap_or_else(|| (caption::of_versions(&frame), offers(&frame, snapshot)));
-        snapshot.lens_sentence = Some(sentence);
+        snapshot.view_sentence = Some(sentence);
         session.offer(snapshot, offers);
-        snapshot.lens = LensFrame::Versions(Rc::new(frame));
+        snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }
 }
 

@@ -10,7 +10,7 @@ use ringside_lab::{Actor, Dot};
 use ringside_language::text;
 
 use crate::state::offer::Offer;
-use crate::{LensFrame, Session, Snapshot, format};
+use crate::{Session, Snapshot, ViewFrame, format};
 
 /// The states of a counter or a set as a table. Its columns are the nodes of the counter or the members of the set.
 #[derive(Clone, Debug, PartialEq)]
@@ -64,7 +64,7 @@ impl Cell {
 
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut frame = StatesFrame::new(merge);
-    snapshot.lens_sentence = Some(caption(merge, &frame));
+    snapshot.view_sentence = Some(caption(merge, &frame));
     // A story or a lesson shows the merge only when it has happened.
     if (session.slide.is_some() || session.is_story_leading()) && merge.result.nodes.is_empty() {
         frame.result = None;
@@ -80,7 +80,7 @@ pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge
         Relation::Merged | Relation::Updated => Some(Offer::UpdateTwice),
     };
     session.offer(snapshot, Vec::from_iter(offer));
-    snapshot.lens = LensFrame::States(Rc::new(frame));
+    snapshot.view_frame = ViewFrame::States(Rc::new(frame));
 }
 
 impl StatesFrame {

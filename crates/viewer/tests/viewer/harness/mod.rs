@@ -14,8 +14,8 @@ use ringside_viewer::features::{
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::storage::Storage;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::advisor::AdvisorWorker;
 use ringside_viewer::workers::finder::Finder;
 use ringside_viewer::workers::predictor::Predictor;
@@ -342,13 +342,13 @@ fn feature_of(part: Part) -> Option<Box<dyn Feature>> {
         Part::Dialog(Dialog::Find) => Box::new(find::Find::default()),
         Part::Panel(SidePanel::Operation) => Box::new(explanations::Explanations),
         Part::Diagram => Box::new(diagram::Diagram::default()),
-        Part::Lens(Lens::Messages) => Box::new(messages::Messages::default()),
-        Part::Lens(Lens::Versions) => Box::new(versions::Versions::default()),
-        Part::Lens(Lens::Merkle) => Box::new(merkle::Merkle::default()),
-        Part::Lens(Lens::Gossip) => Box::new(gossip::Gossip::default()),
-        Part::Lens(Lens::Twins) => Box::new(twins::Twins::default()),
-        Part::Lens(Lens::HashRing) => Box::new(hash_ring::HashRing::default()),
-        Part::Overlays | Part::Dialog(_) | Part::Panel(_) | Part::Lens(_) => return None,
+        Part::View(ViewKind::Messages) => Box::new(messages::Messages::default()),
+        Part::View(ViewKind::Versions) => Box::new(versions::Versions::default()),
+        Part::View(ViewKind::Merkle) => Box::new(merkle::Merkle::default()),
+        Part::View(ViewKind::Gossip) => Box::new(gossip::Gossip::default()),
+        Part::View(ViewKind::Twins) => Box::new(twins::Twins::default()),
+        Part::View(ViewKind::HashRing) => Box::new(hash_ring::HashRing::default()),
+        Part::Overlays | Part::Dialog(_) | Part::Panel(_) | Part::View(_) => return None,
     })
 }
 

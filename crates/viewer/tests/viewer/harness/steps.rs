@@ -10,11 +10,11 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::time::Stride;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
     FormMessage, LayoutMessage, Message, SelectionMessage, TimeMessage, ViewModel,
 };
@@ -33,9 +33,9 @@ pub(crate) const fn at_ms(virtual_ms: u64) -> Instant {
 
 /// Returns the name that stories have for what is open: the view, or the chart of Staleness.
 pub(crate) fn shown_view(model: &ViewModel) -> String {
-    match (model.layout.lens, model.layout.staleness_chart) {
-        (Lens::Staleness, chart) if chart != StalenessChart::AfterWrite => format!("{chart:?}"),
-        (lens, _) => lens.name().to_owned(),
+    match (model.layout.view, model.layout.staleness_chart) {
+        (ViewKind::Staleness, chart) if chart != StalenessChart::AfterWrite => format!("{chart:?}"),
+        (view, _) => view.name().to_owned(),
     }
 }
 
@@ -118,8 +118,8 @@ impl Tab {
         self.send(Command::Settings(Box::new(settings)));
     }
 
-    pub(crate) fn look(&mut self, lens: Lens) {
-        self.send(LayoutMessage::ShowLens(lens));
+    pub(crate) fn look(&mut self, view: ViewKind) {
+        self.send(LayoutMessage::ShowView(view));
     }
 
     /// Clicks an action that the caption offers.

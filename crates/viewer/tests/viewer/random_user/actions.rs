@@ -15,11 +15,11 @@ use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
-use ringside_viewer::state::lens::Lens;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::story::Place;
 use ringside_viewer::state::time::Stride;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
 use ringside_viewer::{
     BrowserMessage, FormMessage, LayoutMessage, Mechanism, Message, SelectionMessage, Shortcut,
@@ -240,7 +240,7 @@ fn views() -> BoxedStrategy<Action> {
     let panels = panels.map(Some).into_iter().chain([None]);
     prop_oneof![
         1 => one_of(StalenessChart::ALL.map(LayoutMessage::ShowChart)),
-        3 => one_of(Lens::ALL.map(LayoutMessage::ShowLens)),
+        3 => one_of(ViewKind::ALL.map(LayoutMessage::ShowView)),
         1 => one_of(panels.map(LayoutMessage::ShowPanel)),
         1 => one_of(["colour", "k1", ""].map(|key| SelectionMessage::SetKey(key.to_owned()))),
         1 => one_of([true, false].map(SelectionMessage::SetFollowing)),

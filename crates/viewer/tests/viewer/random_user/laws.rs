@@ -2,7 +2,7 @@
 
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
 use ringside_viewer::state::notice::Tone;
-use ringside_viewer::{LensFrame, Message, Part, Timer, ViewModel};
+use ringside_viewer::{Message, Part, Timer, ViewFrame, ViewModel};
 
 use super::actions::Action;
 use crate::harness::{Browser, Tab};
@@ -240,7 +240,8 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
 }
 
 fn every_scene_can_be_read(tab: &Tab) {
-    let has_scene = !matches!(tab.model().snapshot.lens, LensFrame::Nothing | LensFrame::Strips(_));
+    let has_scene =
+        !matches!(tab.model().snapshot.view_frame, ViewFrame::Nothing | ViewFrame::Strips(_));
     if has_scene && tab.model().seeking.is_none() {
         crate::pictures::assert_readable(tab, "a random visit");
     }

@@ -1,0 +1,322 @@
+//! Explanations: the causes of an operation's outcome, in sentences with their evidence in the journal.
+//!
+//! The sentences never describe what usually happens. Each sentence follows from entries in this run's journal, and
+//! cites those entries.
+
+mod anomalies;
+mod delivery;
+mod evidence;
+
+use ringside_language::{Label, label, text};
+use ringside_sim::{ClientId, Entry, Outcome};
+use ringside_store::version::{Siblings, Version};
+use ringside_store::{Instant, NodeId, Operation, RequestId, Response};
+use serde::Serialize;
+
+use crate::lab::Lab;
+use crate::observers::Anomaly;
+use crate::views::frame::{OperationFrame, ReplicaProgress, Vote, operation_frame};
+use crate::words::{capital, client_name, joined, length, moment, operation_name, read_result};
+use delivery::Cause;
+use evidence::Evidence;
+use ringside_sorted::sort_by_key;
+
+/// The explanation of an operation's outcome.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Explanation {
+    /// The operation that is explained.
+    pub request: RequestId,
+    /// The outcome in a few words: `this read was stale`.
+    pub title: &'static str,
+    /// The causes, the earliest first.
+    pub sentences: Vec<Sentence>,
+}
+
+/// One cause of an outcome, with its evidence.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Sentence {
+    /// The cause, as a sentence.
+    pub text: String,
+    /// The numbers of the journal entries that support the sentence.
+    pub entries: Vec<u64>,
+    /// The times of these entries.
+    pub times: Vec<Instant>,
+    /// The nodes that the sentence is about.
+    pub nodes: Vec<NodeId>,
+}
+
+impl Lab {
+    /// Explains the outcome of an operation, or why it has no outcome yet. Returns `None` if the journal no longer has
+    /// the operation's invocation.
+    pub fn explain(&self, request: RequestId) -> Option<Explanation> {
+        let evidence = Evidence::new(self, request)?;
+        let frame = operation_frame(evidence.own())?;
+        let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
+        explanation.begin(&evidence, &frame);
+        match evidence.returned().map(|(entry, outcome)| (entry, outcome.clone())) {
+            Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
+                let anomalies = self.judge.anomalies.of(request);
+                explanation.read(&evidence, &frame, entry, &siblings, anomalies);
+                explanation.went_back(&evidence, anomalies, &siblings);
+            }
+            Some((entry, Outcome::Answered(Response::Stored { version }))) => {
+                explanation.written(&evidence, &frame, entry, &version);
+                explanation.overwritten(self.judge.anomalies.of(request), &version);
+                explanation.lost(self, self.judge.anomalies.of(request), &version);
+            }
+            Some((entry, outcome)) => explanation.failed(&evidence, &frame, entry, &outcome),
+            None => explanation.open(&evidence, &frame),
+        }
+        Some(explanation)
+    }
+}
+
+impl Explanation {
+    fn add(&mut self, text: String, entries: &[&Entry], nodes: &[NodeId]) {
+        let times = entries.iter().map(|entry| entry.at).collect();
+        let entries = entries.iter().map(|entry| entry.number).collect();
+        self.sentences.push(Sentence { text, entries, times, nodes: nodes.to_vec() });
+    }
+
+    /// Adds the opening sentence: the request, its coordinator and the replicas that were asked.
+    fn begin(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
+        let who = capital(&client_name(frame.client));
+        let operation = operation_name(frame.operation);
+        let key = &frame.key;
+        let at = moment(frame.invoked);
+        let asked = text!("{who} began the {operation} of {key} at {at}.");
+        let Some((entry, coordinator)) = evidence.coordinating().zip(frame.coordinator) else {
+            self.add(asked, &[evidence.invoked()], &[]);
+            return;
+        };
+        let replicas: Vec<NodeId> = frame.replicas.iter().map(|replica| replica.node).collect();
+        let coordinated = text!(
+            "{coordinator} coordinated it: it asked {replicas}, and needed {answers}.",
+            replicas = joined(&replicas),
+            answers = answers(frame.needed)
+        );
+        self.add(format!("{asked} {coordinated}"), &[evidence.invoked(), entry], &replicas);
+    }
+
+    fn read(
+        &mut self,
+        evidence: &Evidence<'_>,
+        frame: &OperationFrame,
+        entry: &Entry,
+        answer: &Siblings,
+        anomalies: &[Anomaly],
+    ) {
+        let is_stale = anomalies.iter().any(Anomaly::is_stale);
+        let lit: Vec<NodeId> = frame.lamps.iter().map(|lamp| lamp.node).collect();
+        let text = text!(
+            "The answer from {nodes} completed the quorum at {at}: {result}.",
+            nodes = joined(&lit),
+            at = frame.decided.map_or_else(|| moment(entry.at), moment),
+            result = read_result(answer)
+        );
+        self.add(text, &[entry], &lit);
+        for version in answer.iter() {
+            if let Some(failure) = evidence.failure_of(version.dot) {
+                let text = text!(
+                    "{name} is from a write that failed at {at}. A failed write is not undone.",
+                    name = name(version),
+                    at = moment(failure.at)
+                );
+                self.add(text, &[failure], &[]);
+            }
+        }
+        let Some((acknowledged, newest)) = evidence.newest_before() else {
+            self.nothing_before(is_stale);
+            return;
+        };
+        let write = text!(
+            "{name}, acknowledged to {client} at {at}, {ago} before this read began",
+            name = name(newest),
+            client = client_name(ClientId::of(evidence.request_of(acknowledged))),
+            at = moment(acknowledged.at),
+            ago = length(evidence.invoked().at.since(acknowledged.at))
+        );
+        if is_stale {
+            self.title = STALE.text();
+            self.add(text!("It missed {write}."), &[acknowledged], &[]);
+            let write = evidence.request_of(acknowledged);
+            for node in lit {
+                let (text, entries) = delivery::why_without(
+                    evidence,
+                    node,
+                    newest,
+                    write,
+                    delivery::answer_of(evidence, node),
+                );
+                self.add(text, &entries, &[node]);
+            }
+        } else {
+            self.title = text!("this read was fresh");
+            let text = if answer.iter().any(|held| held.dot == newest.dot) {
+                text!("It returned the latest acknowledged write: {write}.")
+            } else if contains(answer, newest) {
+                text!("It returned a version that replaces the latest acknowledged write: {write}.")
+            } else if answer.values().next().is_none() {
+                text!(
+                    "The latest acknowledged write may have been deleted or have expired by then: {write}."
+                )
+            } else {
+                text!(
+                    "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time."
+                )
+            };
+            self.add(text, &[acknowledged], &[]);
+        }
+        if answer.values().count() > 1 {
+            self.siblings(evidence, answer);
+        }
+    }
+
+    /// Adds the explanation for a read when the journal has no earlier acknowledged write of the key.
+    fn nothing_before(&mut self, is_stale: bool) {
+        let text = if is_stale {
+            self.title = STALE.text();
+            text!("It missed acknowledged writes that are older than the journal.")
+        } else {
+            self.title = text!("there was no write to miss");
+            text!(
+                "The journal has no write to this key that was acknowledged before this read began."
+            )
+        };
+        self.add(text.to_owned(), &[], &[]);
+    }
+
+    /// Adds who wrote each sibling, and why each writer had not read the previous sibling.
+    fn siblings(&mut self, evidence: &Evidence<'_>, answer: &Siblings) {
+        let text = text!(
+            "The versions are siblings: no writer had read the other versions, so none replaces another."
+        );
+        self.add(text.to_owned(), &[], &[]);
+        let live = answer.iter().filter(|version| version.value.is_some());
+        let mut named: Vec<_> =
+            live.filter_map(|version| Some((&**version, evidence.naming(version.dot)?))).collect();
+        sort_by_key(&mut named, |(_, (entry, _))| entry.number);
+        for (version, (entry, node)) in &named {
+            let who = client_name(ClientId::of(evidence.request_of(entry)));
+            let (name, at) = (name(version), moment(entry.at));
+            let text = text!("{name} was written by {who}, through {node} at {at}.");
+            self.add(text, &[*entry], &[*node]);
+        }
+        for pair in named.windows(2) {
+            let [(earlier, (begun, _)), (later, (entry, node))] = pair else { continue };
+            let write = evidence.request_of(begun);
+            let (text, entries) =
+                delivery::why_unseen(evidence, *node, earlier, write, later, entry);
+            self.add(text, &entries, &[*node]);
+        }
+    }
+
+    fn written(
+        &mut self,
+        evidence: &Evidence<'_>,
+        frame: &OperationFrame,
+        entry: &Entry,
+        version: &Version,
+    ) {
+        self.title = text!("this write was acknowledged");
+        let lit: Vec<NodeId> = frame.lamps.iter().map(|lamp| lamp.node).collect();
+        let text = text!(
+            "When the client got its reply at {at}, {nodes} had acknowledged it: {lit} of {asked} replicas.",
+            nodes = joined(&lit),
+            at = moment(entry.at),
+            lit = lit.len(),
+            asked = frame.replicas.len()
+        );
+        self.add(text, &[entry], &lit);
+        for replica in &frame.replicas {
+            if !lit.contains(&replica.node) {
+                let (node, request) = (replica.node, frame.request);
+                let (text, entries) = if delivery::stored(evidence, node, request).is_some() {
+                    not_counted(evidence, frame, replica)
+                } else {
+                    delivery::why_without(evidence, node, version, request, u64::MAX)
+                };
+                self.add(text, &entries, &[node]);
+            }
+        }
+    }
+
+    fn failed(
+        &mut self,
+        evidence: &Evidence<'_>,
+        frame: &OperationFrame,
+        entry: &Entry,
+        outcome: &Outcome,
+    ) {
+        self.title = match outcome {
+            Outcome::Silence => text!("no answer came in time"),
+            Outcome::Refused => text!("no node accepted the request"),
+            Outcome::Answered(_) => text!("this operation did not reach its quorum"),
+        };
+        let words = frame.outcome.as_ref().map_or("", |outcome| outcome.words.as_str());
+        self.add(text!("At {at}: {words}.", at = moment(entry.at)), &[entry], &[]);
+        self.missing(evidence, frame);
+    }
+
+    fn open(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
+        self.title = text!("this operation is still in progress");
+        self.missing(evidence, frame);
+    }
+
+    /// Adds a sentence for every replica that was asked but did not count towards the quorum.
+    fn missing(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
+        for replica in &frame.replicas {
+            if !matches!(replica.vote, Vote::Counted(_)) {
+                let (text, entries) = not_counted(evidence, frame, replica);
+                self.add(text, &entries, &[replica.node]);
+            }
+        }
+    }
+}
+
+/// Explains why a replica that was asked did not count towards the quorum.
+fn not_counted<'lab>(
+    evidence: &Evidence<'lab>,
+    frame: &OperationFrame,
+    replica: &ReplicaProgress,
+) -> Cause<'lab> {
+    let node = replica.node;
+    match replica.vote {
+        Vote::NotNeeded(at) => {
+            let at = moment(at);
+            let text = text!(
+                "{node} answered at {at}, but its data centre had already given enough answers."
+            );
+            (text, Vec::new())
+        }
+        _ => delivery::why_silent(evidence, node, frame),
+    }
+}
+
+/// The title of the explanation of a stale read.
+const STALE: Label = label!("this read was stale");
+
+/// Whether an answer contains a write, or a version causally after it.
+fn contains(answer: &Siblings, write: &Version) -> bool {
+    answer.iter().any(|held| held.dot == write.dot || held.past.contains(write.dot))
+}
+
+/// Names a write by its value and its dot.
+fn name(version: &Version) -> String {
+    match &version.value {
+        Some(value) => format!("{value} ({})", version.dot),
+        None => text!("the delete {dot}", dot = version.dot),
+    }
+}
+
+fn answers(needed: u16) -> String {
+    match needed {
+        1 => text!("one answer").to_owned(),
+        needed => text!("{needed} answers"),
+    }
+}
+
+/// Whether an operation changes the key.
+const fn writes(operation: Operation) -> bool {
+    !matches!(operation, Operation::Get)
+}

@@ -1,0 +1,362 @@
+//! Frames: the state of a run at one time, as plain data.
+
+mod build;
+pub(crate) mod log;
+mod operation;
+mod reader;
+
+pub use crate::observers::instruments::{Outcomes, Totals};
+pub use crate::observers::{
+    AskCounters, DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
+    RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
+};
+pub(crate) use build::FULL_TURN;
+pub use build::Focus;
+pub use log::{LogLine, Tone};
+pub(crate) use operation::{operation_frame, versions};
+pub use reader::Reader;
+
+use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};
+use ringside_store::{
+    Duration, Instant, Level, Levels, NodeId, Operation, Placement, Quorum, RequestId, Settings,
+    Status,
+};
+
+use crate::observers::Anomaly;
+use crate::scenario::{LatencyModel, Legs, Load, Service};
+use crate::views::promises::{CentresPromise, Promise};
+
+/// The state of a run at one moment, apart from the messages in flight.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Frame {
+    /// The virtual time.
+    pub now: Instant,
+    /// The journal's digest so far, as 32 hexadecimal digits.
+    pub digest: String,
+    /// The current N, R and W. With consistency levels, R and W are the numbers of answers that the levels need.
+    pub quorum: Quorum,
+    /// The current consistency levels.
+    pub levels: Levels,
+    /// The placement of replicas in data centres and racks, or `None` if there are no data centres.
+    pub placement: Option<Placement>,
+    /// The guarantees across data centres, or `None` if there are no data centres.
+    pub centres_promise: Option<CentresPromise>,
+    /// The guarantee for reads under the current quorum and consistency levels.
+    pub promise: Promise,
+    /// The latency model between nodes.
+    pub latency: LatencyModel,
+    /// Separate delays for the messages of writes and reads, or `None` if these messages use the general latency model.
+    pub legs: Option<Legs>,
+    /// The regions of the nodes, set directly or by a preset of the legs, or `None` if there is only one region.
+    pub regions: Option<Regions>,
+    /// The share of messages between nodes that are lost, from 0 to 1.
+    pub loss: f64,
+    /// The share of messages between nodes that arrive twice, from 0 to 1.
+    pub duplication: f64,
+    /// The share of messages between nodes that are delayed a second time, from 0 to 1.
+    pub reordering: f64,
+    /// The workload that simulated clients generate.
+    pub load: Load,
+    /// The service time of nodes and the capacity of their mailboxes.
+    pub service: Service,
+    /// The rule by which clients choose a coordinator.
+    pub coordinator: CoordinatorChoice,
+    /// The rate of random faults, from 0 to 1.
+    pub chaos: f64,
+    /// The average time between two random faults, or `None` if there are none.
+    pub chaos_gap: Option<Duration>,
+    /// The number of random faults that are active now.
+    pub chaos_faults: usize,
+    /// The settings of the store.
+    pub settings: Settings,
+    /// The balance of the ring: the nodes' mean share divided by their largest share. 1 is perfect.
+    pub balance: f64,
+    /// The nodes, by number.
+    pub nodes: Vec<NodeFrame>,
+    /// The cut links, as pairs of sender and receiver.
+    pub cuts: Vec<(NodeId, NodeId)>,
+    /// The clogged links, as pairs of sender and receiver.
+    pub clogs: Vec<(NodeId, NodeId)>,
+    /// The links that were made slow or lossy, as pairs of sender and receiver.
+    pub impairments: Vec<((NodeId, NodeId), LinkImpairment)>,
+    /// The links for which the scenario sets a specific loss rate, as pairs of sender and receiver, with that rate.
+    pub own_losses: Vec<((NodeId, NodeId), f64)>,
+    /// The next 20 planned commands, the earliest first.
+    pub plans: Vec<PlanFrame>,
+    /// The total number of planned commands.
+    pub planned: usize,
+    /// The selected key, or `None` if none is selected.
+    pub key: Option<KeyFrame>,
+    /// The selected operation, or `None` if there is none.
+    pub operation: Option<OperationFrame>,
+    /// Counters since the run began.
+    pub totals: Totals,
+    /// Counters of each mechanism.
+    pub mechanisms: Mechanisms,
+}
+
+/// A command that the scenario or the user has planned for later.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PlanFrame {
+    /// The number by which the command can be cancelled.
+    pub number: u32,
+    /// The time at which the command is due.
+    pub at: Instant,
+    /// The description of the command, in the imperative: `crash A`.
+    pub what: String,
+}
+
+/// The state of one node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeFrame {
+    /// The node.
+    pub id: NodeId,
+    /// The number of the node's data centre, from zero. This is also its region in the network.
+    pub centre: u16,
+    /// The number of the node's rack within the data centre, or `None` if the node is alone in its rack.
+    pub rack: Option<u16>,
+    /// Whether the node is running.
+    pub up: bool,
+    /// The number of keys with a live value on the node's disk, even if the node is stopped.
+    pub keys: u32,
+    /// The number of operations that the node is coordinating.
+    pub coordinating: u32,
+    /// The number of times that the node's disk was wiped.
+    pub wipes: u16,
+    /// Whether the node is paused.
+    pub paused: bool,
+    /// The extra time that the node takes for each message.
+    pub slow_by: Duration,
+    /// The number of messages in the node's mailbox.
+    pub waiting: u32,
+    /// How far the node's wall clock is ahead, in microseconds. Negative if the clock is behind.
+    pub skew_us: i64,
+    /// The node's own view of its membership status, as stored on its disk.
+    pub status: Status,
+    /// The members that the node believes to be down.
+    pub suspects: Vec<NodeId>,
+    /// The number of hints that the node keeps for each target.
+    pub hints: Vec<(NodeId, u32)>,
+    /// The total size of the node's hints, in bytes.
+    pub hint_bytes: u64,
+    /// The number of keys for which the node holds only tombstones.
+    pub tombstones: u32,
+    /// The number of ranges that the node still has to fetch.
+    pub fetching: u32,
+}
+
+/// The state of one key: its position, and the versions at each of its replicas.
+#[derive(Clone, Debug, PartialEq)]
+pub struct KeyFrame {
+    /// The key.
+    pub key: String,
+    /// The key's position on the ring, as a fraction of a full turn clockwise from the top: 0 to 1.
+    pub place: f64,
+    /// The key's preference list in ring order, with the versions at each node.
+    pub replicas: Vec<ReplicaFrame>,
+    /// Whether all replicas hold the same versions.
+    pub agreed: bool,
+}
+
+/// The versions of a key at one replica.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReplicaFrame {
+    /// The replica.
+    pub node: NodeId,
+    /// The replica's versions, sorted by dot. Several versions are siblings. An empty list means that the replica has
+    /// never had the key.
+    pub versions: Vec<VersionFrame>,
+}
+
+/// A version, formatted for display.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VersionFrame {
+    /// The dot of the write. For example, `A3` is the third write to the key that A coordinated.
+    pub dot: String,
+    /// The causal past of the write, such as `{A:2, C:1}`.
+    pub past: String,
+    /// The value, or `None` for a tombstone.
+    pub value: Option<String>,
+}
+
+/// The progress of one operation, from the request to the outcome.
+#[derive(Clone, Debug, PartialEq)]
+pub struct OperationFrame {
+    /// The request.
+    pub request: RequestId,
+    /// The client.
+    pub client: ClientId,
+    /// The kind of operation.
+    pub operation: Operation,
+    /// The key.
+    pub key: String,
+    /// The value that a write stores.
+    pub value: Option<String>,
+    /// The time of the client's request.
+    pub invoked: Instant,
+    /// The coordinator, or `None` until a node has accepted the request.
+    pub coordinator: Option<NodeId>,
+    /// The consistency level, or `None` if the answer of any replica counts.
+    pub level: Option<Level>,
+    /// The replicas that were asked, in ring order, each with its progress.
+    pub replicas: Vec<ReplicaProgress>,
+    /// The number of distinct replicas that must answer.
+    pub needed: u16,
+    /// The votes that counted towards the quorum, oldest first. There are at most `needed`.
+    pub lamps: Vec<Lamp>,
+    /// The time at which the coordinator decided the outcome, or `None` if it has not decided yet.
+    pub decided: Option<Instant>,
+    /// The outcome, or `None` until the client has learned of it.
+    pub outcome: Option<OutcomeFrame>,
+    /// The anomalies found in the answer so far. Empty if a single server could have given the answer.
+    pub anomalies: Vec<Anomaly>,
+    /// The hints that the write caused, in the order in which they were requested.
+    pub hints: Vec<HintCaused>,
+    /// The repairs that the read caused, in the order in which they were sent.
+    pub repairs: Vec<RepairCaused>,
+    /// The previous and the next operation that can be shown. For a user's operation, these are the user's too.
+    pub neighbours: [Option<RequestId>; 2],
+    /// The next time limit of the operation, or `None` once it has ended.
+    pub time_limit: Option<TimeLimit>,
+}
+
+/// The deadline at which a coordinator or a client gives up on an operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TimeLimit {
+    /// The coordinator or the client that is waiting.
+    pub waits: Endpoint,
+    /// The time of the deadline.
+    pub at: Instant,
+    /// The total length of the timeout.
+    pub span: Duration,
+}
+
+/// A hint that an operation caused.
+#[derive(Clone, Debug, PartialEq)]
+pub struct HintCaused {
+    /// The replica that the write is for.
+    pub target: NodeId,
+    /// The node that was asked to keep the hint.
+    pub holder: NodeId,
+    /// The reason for the hint, as a clause that can follow "because".
+    pub why: &'static str,
+    /// How far the hint has progressed.
+    pub stage: HintStage,
+}
+
+/// The stage of a hint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HintStage {
+    /// The holder was asked at this time to keep the hint.
+    Asked(Instant),
+    /// The holder has kept the hint since this time.
+    Kept(Instant),
+    /// The hint was handed off to its target at this time.
+    HandedOver(Instant),
+    /// The hint was kept and then dropped, because it expired or its holder lost its disk.
+    Gone,
+    /// The hint was refused, or its message was lost. Holds the reason, as a clause that can follow "because".
+    Refused(&'static str),
+}
+
+/// A read repair of one replica.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RepairCaused {
+    /// The replica.
+    pub replica: NodeId,
+    /// The versions that the replica lacked.
+    pub versions: Vec<VersionFrame>,
+    /// The time at which the repair was sent.
+    pub sent: Instant,
+    /// Whether the read waited for the repair before replying.
+    pub before_reply: bool,
+    /// The time at which the replica applied the repair, or `None` if it has not.
+    pub took: Option<Instant>,
+    /// Whether the repair changed the replica.
+    pub changed: bool,
+    /// The reason why the repair was lost, or `None` if it was not lost.
+    pub lost: Option<Loss>,
+}
+
+/// A replica's vote that counted towards the quorum.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Lamp {
+    /// The replica.
+    pub node: NodeId,
+    /// The time at which the coordinator counted the vote.
+    pub at: Instant,
+}
+
+/// The progress of one replica in an operation.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReplicaProgress {
+    /// The replica.
+    pub node: NodeId,
+    /// Whether the replica is the coordinator itself, which needs no message.
+    pub local: bool,
+    /// The state of the replica's vote.
+    pub vote: Vote,
+    /// The kind of request that the replica was sent.
+    pub ask: Ask,
+    /// The time of the first request to the replica, or `None` if none was sent, as for the coordinator itself.
+    pub asked: Option<Instant>,
+    /// The time at which the replica's digest was counted, or `None` if it sent no digest.
+    pub digest: Option<Instant>,
+    /// The versions in the replica's answer to a read.
+    pub versions: Vec<VersionFrame>,
+    /// The time at which the read repaired the replica, or `None` if it has not.
+    pub repaired: Option<Instant>,
+}
+
+/// The kind of request that a coordinator sends to a replica.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Ask {
+    /// A write.
+    Write,
+    /// A full read of all the replica's versions.
+    #[default]
+    Versions,
+    /// A read of only a digest of the versions.
+    Digest,
+    /// A digest read followed by a full read, because the digests differed.
+    Both,
+    /// A hint: a write to be kept for another replica.
+    Hint,
+}
+
+/// The state of one replica's vote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Vote {
+    /// The replica was asked and has not answered yet.
+    Waiting,
+    /// The replica was asked and has not answered, and no message in flight can bring an answer.
+    Never,
+    /// The request to the replica, or its answer, was lost.
+    Lost {
+        /// The time of the loss.
+        at: Instant,
+        /// The reason for the loss.
+        why: Loss,
+    },
+    /// The answer counted towards the quorum at this time.
+    Counted(Instant),
+    /// The answer arrived at this time, after the outcome was decided.
+    Late(Instant),
+    /// The answer arrived at this time, but the consistency level needed no more answers from that data centre.
+    NotNeeded(Instant),
+}
+
+/// The outcome of an operation.
+#[derive(Clone, Debug, PartialEq)]
+pub struct OutcomeFrame {
+    /// Whether the operation met its quorum.
+    pub ok: bool,
+    /// The time at which the client learned the outcome.
+    pub at: Instant,
+    /// The time that the client waited.
+    pub latency: Duration,
+    /// The description of the outcome, such as `ok: 2 of 3 replicas acknowledged, 2 needed`.
+    pub words: String,
+    /// The versions that a read returned, sorted by dot.
+    pub versions: Vec<VersionFrame>,
+}

@@ -1,0 +1,173 @@
+//! Data for the Hash ring view: replica agreement, the repair backlog, and range transfers.
+
+use std::cmp::Reverse;
+
+use ringside_sim::NodeView;
+use ringside_sorted::SortedMap;
+pub use ringside_staleness::oracle::Agreement;
+use ringside_staleness::oracle::KeyStatus;
+use ringside_store::{Fetch, Instant, Node, NodeId, Position, Status};
+
+use crate::lab::Lab;
+use crate::observers::instruments::RingsideStore;
+use crate::views::frame::FULL_TURN;
+use ringside_sorted::sort_by_key;
+
+/// The data that the Hash ring view needs in addition to a [`Frame`](crate::frame::Frame).
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct HashRingData {
+    /// The keys to draw, clockwise from the top. If there are too many, keys whose replicas disagree are preferred, and
+    /// then the most requested keys.
+    pub keys: Vec<KeyPoint>,
+    /// The number of keys that some replica holds.
+    pub held: u64,
+    /// The number of keys whose replicas differ.
+    pub disagreeing: u64,
+    /// The share and the backlog of each node, in node order.
+    pub nodes: Vec<HashRingNode>,
+    /// The ranges that nodes still have to fetch before they own them.
+    pub fetches: Vec<FetchFrame>,
+}
+
+/// A key on the ring.
+#[derive(Clone, Debug, PartialEq)]
+pub struct KeyPoint {
+    /// The key.
+    pub key: String,
+    /// The key's position, as a fraction of a full turn clockwise from the top: 0 to 1.
+    pub place: f64,
+    /// Whether the key's replicas agree.
+    pub agreement: Agreement,
+    /// The replicas that lack a version that another replica has, in ring order.
+    pub lacking: Vec<NodeId>,
+    /// The number of requests for the key.
+    pub asked: u32,
+}
+
+/// One node's share of the ring, and its repair backlog.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct HashRingNode {
+    /// The node.
+    pub id: NodeId,
+    /// The fraction of the ring for which the node is the first replica, from 0 to 1. The fractions of all nodes add up
+    /// to 1.
+    pub primary: f64,
+    /// The fraction of the ring for which the node is a replica, from 0 to 1. The fractions of all nodes add up to the
+    /// number of replicas.
+    pub share: f64,
+    /// The node's repair backlog: the number of keys for which the node lacks an acknowledged write.
+    pub debt: u32,
+    /// The number of keys in the backlog that are older than the request timeout, and so are not merely in transit.
+    pub overdue: u32,
+}
+
+/// A range that a node still has to fetch before it owns the range.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct FetchFrame {
+    /// The fetching node.
+    pub to: NodeId,
+    /// The sending node, or `None` while the range waits for its turn.
+    pub from: Option<NodeId>,
+    /// The beginning of the range, as a fraction of a full turn.
+    pub start: f64,
+    /// The end of the range, as a fraction of a full turn. It is always above `start`, so it may exceed 1.
+    pub end: f64,
+    /// The fraction of the range that has been fetched, from 0 to 1.
+    pub done: f64,
+}
+
+impl Lab {
+    /// Counts, for each node in node order, the keys that have been in its backlog for longer than the request timeout.
+    pub fn overdue_keys(&self) -> Vec<u32> {
+        let mut overdue = vec![0; self.cluster().nodes().count()];
+        for status in self.judge.instruments.key_statuses() {
+            for (node, since_us) in status.debtors() {
+                overdue[node.index()] += u32::from(self.is_overdue(since_us));
+            }
+        }
+        overdue
+    }
+
+    fn is_overdue(&self, since_us: u64) -> bool {
+        self.now().since(Instant::from_us(since_us)) > self.run.scenario.cluster.request_timeout
+    }
+
+    /// Whether the replicas hold more than one key.
+    pub fn holds_several_keys(&self) -> bool {
+        self.judge.instruments.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
+    }
+
+    /// Returns the data for the Hash ring view, with at most the given number of keys.
+    ///
+    /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
+    pub fn hash_ring_data(&self, most: usize) -> HashRingData {
+        let (mut held, mut disagreeing) = (0, 0);
+        let mut debts: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
+        let mut keys = Vec::new();
+        for status in self.judge.instruments.key_statuses() {
+            for (node, since) in status.debtors() {
+                let debt = debts.entry(node).or_default();
+                debt.0 += 1;
+                debt.1 += u32::from(self.is_overdue(since));
+            }
+            if !status.is_held() {
+                continue;
+            }
+            let is_full = status.is_full();
+            held += 1;
+            disagreeing += u64::from(!is_full);
+            keys.push((is_full, Reverse(status.asked()), status.key().position(), status));
+        }
+        let rank =
+            |it: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| (it.0, it.1, it.2);
+        if most < keys.len() {
+            keys.select_nth_unstable_by_key(most, rank);
+            keys.truncate(most);
+        }
+        sort_by_key(&mut keys, |it| it.2);
+        let node = |id: NodeId| {
+            let (debt, overdue) = debts.get(&id).copied().unwrap_or_default();
+            let [primary, share] = self.shares.of_node(id);
+            HashRingNode { id, primary, share, debt, overdue }
+        };
+        HashRingData {
+            keys: keys.iter().map(|it| key_point(&it.3)).collect(),
+            held,
+            disagreeing,
+            nodes: self.run.cluster.nodes().map(|view| node(view.id)).collect(),
+            fetches: self.fetches(),
+        }
+    }
+
+    fn fetches(&self) -> Vec<FetchFrame> {
+        // A removed node keeps fetching until it learns of its removal, so its fetches are left out here.
+        let ring = self.run.cluster.ring();
+        let takes_part = |view: &NodeView<'_>| {
+            ring.nodes().contains(&view.id) || view.disk.status() == Status::Joining
+        };
+        let running = self.run.cluster.nodes().filter(takes_part).filter_map(|view| view.node);
+        running.flat_map(|node| node.fetches().map(|it| fetch_frame(node, it))).collect()
+    }
+}
+
+fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
+    let (key, agreement) = (status.key(), status.agreement());
+    let lacking = match agreement {
+        Agreement::Full => Vec::new(),
+        Agreement::Behind | Agreement::Apart => status.lacking().collect(),
+    };
+    KeyPoint {
+        key: key.name().to_owned(),
+        place: key.position() as f64 / FULL_TURN,
+        agreement,
+        lacking,
+        asked: status.asked(),
+    }
+}
+
+fn fetch_frame(node: &Node, fetch: Fetch) -> FetchFrame {
+    let Fetch { range, source, reached } = fetch;
+    let (start, width) = (range.start as f64 / FULL_TURN, range.width() as f64);
+    let done = reached.map_or(0.0, |place| place.wrapping_sub(range.start) as f64 / width);
+    FetchFrame { to: node.id(), from: source, start, end: start + width / FULL_TURN, done }
+}

@@ -1,0 +1,101 @@
+//! The ranges that change hands when a node joins or leaves the ring.
+
+use ringside_sim::{EntryKind, Intervention};
+use ringside_sorted::sort_by;
+use ringside_store::{Instant, NodeId, Position, Ring};
+
+use crate::lab::Lab;
+use crate::views::frame::FULL_TURN;
+
+/// The request that a node join the ring or leave it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MemberChange {
+    /// The node.
+    pub node: NodeId,
+    /// Whether the node joins. Otherwise it leaves, or is removed.
+    pub joins: bool,
+    /// The time of the request.
+    pub at: Instant,
+}
+
+/// What a join or a leave does to the owners of the ring (Dynamo, section 4.2). The owner of a range is the node whose
+/// token ends it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Handover {
+    /// The join or the leave.
+    pub change: MemberChange,
+    /// The ranges that get another owner, clockwise.
+    pub transfers: Vec<Transfer>,
+    /// The share of all hashes that would get another owner if the owner were the hash modulo the number of nodes.
+    pub modulo_share: f64,
+}
+
+/// A range that gets another owner.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Transfer {
+    /// The beginning of the range, as a fraction of the full turn.
+    pub start: f64,
+    /// The end of the range. It is above `start`, so it may be above 1.
+    pub end: f64,
+    /// The old owner.
+    pub from: NodeId,
+    /// The new owner.
+    pub to: NodeId,
+}
+
+impl Handover {
+    /// Returns the share of the ring that gets another owner, from 0 to 1.
+    pub fn share(&self) -> f64 {
+        self.transfers.iter().map(|transfer| transfer.end - transfer.start).sum()
+    }
+}
+
+impl Lab {
+    /// Returns the latest join, leave or removal, or `None` if there was none.
+    pub fn last_member_change(&self) -> Option<MemberChange> {
+        self.interventions().rev().find_map(|entry| {
+            let (node, joins) = match entry.kind {
+                EntryKind::Intervention(Intervention::Join(node)) => (node, true),
+                EntryKind::Intervention(
+                    Intervention::Leave(node) | Intervention::Remove { node, .. },
+                ) => (node, false),
+                _ => return None,
+            };
+            Some(MemberChange { node, joins, at: entry.at })
+        })
+    }
+
+    /// Compares the ring of the present members with the node of a change and without it.
+    pub fn handover(&self, change: MemberChange) -> Handover {
+        let cluster = self.cluster();
+        let mut others = cluster.ring().nodes().to_vec();
+        others.retain(|node| *node != change.node);
+        let without = cluster.partitioning().ring(others.iter().copied());
+        let with = cluster.partitioning().ring(others.iter().copied().chain([change.node]));
+        let transfers =
+            if change.joins { transfers(&without, &with) } else { transfers(&with, &without) };
+        // Of n (n + 1) consecutive hashes, only n have the same remainder by n and by n + 1.
+        let modulo_share = others.len() as f64 / (others.len() + 1) as f64;
+        Handover { change, transfers, modulo_share }
+    }
+}
+
+fn transfers(before: &Ring, after: &Ring) -> Vec<Transfer> {
+    let tokens = before.tokens().iter().chain(after.tokens());
+    let mut ends: Vec<Position> = tokens.map(|token| token.position).collect();
+    sort_by(&mut ends, Ord::cmp);
+    ends.dedup();
+    let owner = |ring: &Ring, end| ring.preference_list(end, 1).first().copied();
+    let mut transfers = Vec::new();
+    for (index, &end) in ends.iter().enumerate() {
+        let start = ends[(index + ends.len() - 1) % ends.len()];
+        if let (Some(from), Some(to)) = (owner(before, end), owner(after, end))
+            && from != to
+        {
+            let width = end.wrapping_sub(start) as f64 / FULL_TURN;
+            let start = start as f64 / FULL_TURN;
+            transfers.push(Transfer { start, end: start + width, from, to });
+        }
+    }
+    transfers
+}

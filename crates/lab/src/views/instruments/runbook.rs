@@ -1,0 +1,292 @@
+//! The live figures that are shown beside each runbook entry.
+
+use ringside_language::{count, text};
+use ringside_staleness::Measured;
+use ringside_staleness::slo::RunbookEntry;
+use ringside_store::{Duration, NodeId};
+
+use crate::views::frame::{Frame, NodeFrame};
+use crate::words::{bytes, duration, fixed, length, list, percent, rounded, span};
+
+/// The maximum number of nodes or links that an entry lists by name.
+const NAMED: usize = 4;
+
+/// Returns the live figures for a runbook entry as text, such as `C and D are down`.
+///
+/// The frame and the measurements must come from the same moment of the same run. The text has no full stop, because it
+/// is shown in a table cell.
+pub fn figures(look: RunbookEntry, frame: &Frame, measured: &Measured) -> String {
+    match look {
+        RunbookEntry::LaggingReplicas => lagging_replicas(frame, measured),
+        RunbookEntry::Network => network(frame),
+        RunbookEntry::AntiEntropyBacklog => anti_entropy_backlog(frame, measured),
+        RunbookEntry::Load => load(frame),
+        RunbookEntry::NodesDown => nodes_down(frame),
+        RunbookEntry::WriteLoad => write_load(frame, measured),
+        RunbookEntry::HintQueues => hint_queues(frame, measured),
+        RunbookEntry::MerkleDifferences => merkle_differences(frame, measured),
+        RunbookEntry::RepairThrottle => repair_throttle(frame, measured),
+        RunbookEntry::Partitions => partitions(frame),
+        RunbookEntry::StuckReplica => stuck_replica(frame),
+        RunbookEntry::LostDisks => count!(
+            measured.convergence_ms.lost,
+            "# acknowledged write is lost, W = {w}",
+            "# acknowledged writes are lost, W = {w}",
+            w = frame.quorum.w()
+        ),
+        RunbookEntry::Clocks => clocks(frame),
+    }
+}
+
+fn clocks(frame: &Frame) -> String {
+    let skews =
+        || frame.nodes.iter().filter(|node| !node.status.is_gone()).map(|node| node.skew_us);
+    match skews().max().zip(skews().min()).map_or(0, |(most, least)| most.abs_diff(least)) {
+        0 => text!("all clocks agree").to_owned(),
+        us => text!("clocks differ by up to {time}", time = length(Duration::from_us(us))),
+    }
+}
+
+fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
+    let behind = count!(
+        measured.debt.pairs,
+        "# replica lacks an acknowledged write",
+        "# replicas lack an acknowledged write"
+    );
+    let Some(mean) = measured.replica_lag.mean else { return behind };
+    let n = frame.quorum.n();
+    let at_ack = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");
+    format!("{behind}; {at_ack}")
+}
+
+fn network(frame: &Frame) -> String {
+    let delay = match frame.latency.mean_ms() {
+        Some(mean_ms) => text!("delays of {mean} on average", mean = length(duration(mean_ms))),
+        None => text!("delays whose tail is so long that they have no mean").to_owned(),
+    };
+    let lost = text!("{share} of messages lost", share = percent(frame.loss));
+    let clogs = frame.clogs.len() as u64;
+    let clogged = (clogs > 0).then(|| count!(clogs, "# link clogged", "# links clogged"));
+    let parts = [delay, lost, partitions(frame)];
+    parts.into_iter().chain(clogged).collect::<Vec<_>>().join(", ")
+}
+
+fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
+    let (pairs, rule) = (measured.debt.pairs, frame.settings.anti_entropy);
+    if !rule.on {
+        return count!(
+            pairs,
+            "# replica to repair, and anti-entropy is off",
+            "# replicas to repair, and anti-entropy is off"
+        );
+    }
+    let done = &frame.mechanisms.anti_entropy;
+    count!(
+        pairs,
+        "# replica to repair; an exchange every {period}, {completed} of {begun} completed",
+        "# replicas to repair; an exchange every {period}, {completed} of {begun} completed",
+        period = span(rule.period),
+        completed = done.completed,
+        begun = done.begun
+    )
+}
+
+fn load(frame: &Frame) -> String {
+    let offered = if frame.load.on {
+        text!("{rate} operations a second", rate = rounded(frame.load.rate, 1))
+    } else {
+        text!("no requests except yours").to_owned()
+    };
+    let waiting: u64 = frame.nodes.iter().map(|node| u64::from(node.waiting)).sum();
+    let waiting = count!(waiting, "# message is queued at nodes", "# messages are queued at nodes");
+    let longest = frame.nodes.iter().max_by_key(|node| node.waiting);
+    match longest.filter(|node| node.waiting > 0) {
+        Some(node) => {
+            let most = text!("{most} of them at {node}", most = node.waiting, node = node.id);
+            format!("{offered}; {waiting}, {most}")
+        }
+        None => format!("{offered}; {waiting}"),
+    }
+}
+
+fn nodes_down(frame: &Frame) -> String {
+    let down = |node: &&NodeFrame| !node.up && !node.status.is_gone();
+    let paused = |node: &&NodeFrame| node.up && node.paused;
+    let down = named(frame.nodes.iter().filter(down))
+        .map(|(number, nodes)| count!(number, "{nodes} is down", "{nodes} are down"));
+    let paused = named(frame.nodes.iter().filter(paused))
+        .map(|(number, nodes)| count!(number, "{nodes} is paused", "{nodes} are paused"));
+    let parts: Vec<String> = down.into_iter().chain(paused).collect();
+    if parts.is_empty() { text!("no node is down").to_owned() } else { parts.join("; ") }
+}
+
+fn write_load(frame: &Frame, measured: &Measured) -> String {
+    let rate = if frame.load.on { frame.load.rate * (1.0 - frame.load.read_share) } else { 0.0 };
+    let (n, w) = (frame.quorum.n(), frame.quorum.w());
+    let offered =
+        text!("{rate} writes a second to {n} replicas each, W = {w}", rate = rounded(rate, 1));
+    let failed = measured.quorums.failed_writes;
+    let failed = count!(failed, "# write missed its quorum", "# writes missed their quorum");
+    format!("{offered}; {failed}")
+}
+
+fn hint_queues(frame: &Frame, measured: &Measured) -> String {
+    let queue = &measured.hint_queue;
+    let size = bytes(queue.bytes);
+    let mut words = count!(queue.held, "# hint held ({size})", "# hints held ({size})");
+    if let Some(age_ms) = queue.oldest_ms {
+        words = text!("{words}, the oldest for {age}", age = length(duration(age_ms)));
+    }
+    if frame.settings.hints.on {
+        words
+    } else {
+        format!("{words}; {}", text!("hinted handoff is off"))
+    }
+}
+
+fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
+    let (found, fixed) = (measured.repairs.merkle_found, measured.repairs.merkle_fixed);
+    let words = count!(
+        found,
+        "# key found to differ, {fixed} fixed",
+        "# keys found to differ, {fixed} fixed"
+    );
+    if frame.settings.anti_entropy.on {
+        words
+    } else {
+        format!("{words}; {}", text!("anti-entropy is off"))
+    }
+}
+
+fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
+    let (exchanges, hints) = (frame.settings.anti_entropy, &frame.settings.hints);
+    let exchanges = if exchanges.on {
+        text!("anti-entropy is limited to {rate} keys a second", rate = exchanges.keys_per_second)
+    } else {
+        text!("anti-entropy is off").to_owned()
+    };
+    let handoff = if hints.on {
+        text!("handoff is limited to {rate} keys a second", rate = hints.keys_per_second)
+    } else {
+        text!("handoff is off").to_owned()
+    };
+    let held_back = frame.mechanisms.anti_entropy.throttled;
+    let held_back = count!(held_back, "throttled # time", "throttled # times");
+    let debt = text!(
+        "each second, {accrual} replicas become stale and {payoff} are repaired",
+        accrual = fixed(measured.debt.accrual_per_s, 1),
+        payoff = fixed(measured.debt.payoff_per_s, 1)
+    );
+    format!("{exchanges}, {handoff}, {held_back}; {debt}")
+}
+
+fn partitions(frame: &Frame) -> String {
+    let cuts = &frame.cuts;
+    if cuts.is_empty() {
+        return text!("no link is cut").to_owned();
+    }
+    let links = cuts.iter().take(NAMED).map(|(from, to)| format!("{from} \u{2192} {to}"));
+    let more = (cuts.len() > NAMED).then(|| "\u{2026}".to_owned());
+    let links = links.chain(more).collect::<Vec<_>>().join(", ");
+    count!(cuts.len() as u64, "# link is cut ({links})", "# links are cut ({links})")
+}
+
+fn stuck_replica(frame: &Frame) -> String {
+    let suspects = frame.nodes.iter().filter(|node| {
+        !node.status.is_gone()
+            && (!node.up || node.paused || node.slow_by > Duration::ZERO || is_cut_off(frame, node))
+    });
+    match named(suspects) {
+        Some((number, nodes)) => {
+            count!(number, "{nodes} is not working normally", "{nodes} are not working normally")
+        }
+        None => text!("every node works normally").to_owned(),
+    }
+}
+
+/// Whether more than half of a node's links, counted by direction, are cut.
+fn is_cut_off(frame: &Frame, node: &NodeFrame) -> bool {
+    let others = frame.nodes.iter().filter(|other| !other.status.is_gone()).count() - 1;
+    let cut = frame.cuts.iter().filter(|(from, to)| [from, to].contains(&&node.id)).count();
+    cut > others
+}
+
+/// Returns the number of nodes and their names, such as `C and D`. Many nodes are described by their number instead.
+/// Returns `None` if there are no nodes.
+fn named<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Option<(u64, String)> {
+    let nodes: Vec<NodeId> = nodes.map(|node| node.id).collect();
+    let number = nodes.len() as u64;
+    match nodes.len() {
+        0 => None,
+        1..=NAMED => Some((number, list(&nodes))),
+        _ => Some((number, count!(number, "# node", "# nodes"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::lab::Lab;
+    use crate::scenario::BuiltIn;
+    use crate::scenario::Command;
+    use crate::views::frame::Focus;
+
+    fn lab() -> Lab {
+        let built_in = BuiltIn::find("healthy").expect("a built-in scenario");
+        Lab::open(built_in.scenario().expect("a scenario")).expect("a run")
+    }
+
+    fn line(lab: &Lab, look: RunbookEntry, measured: &Measured) -> String {
+        figures(look, &lab.frame(&Focus::default()), measured)
+    }
+
+    #[test]
+    fn a_healthy_cluster_shows_no_fault() {
+        let (lab, measured) = (lab(), Measured::default());
+        assert_eq!(line(&lab, RunbookEntry::NodesDown, &measured), "no node is down");
+        assert_eq!(line(&lab, RunbookEntry::Partitions, &measured), "no link is cut");
+        assert_eq!(line(&lab, RunbookEntry::Clocks, &measured), "all clocks agree");
+        assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "every node works normally");
+        assert_eq!(
+            line(&lab, RunbookEntry::LaggingReplicas, &measured),
+            "0 replicas lack an acknowledged write"
+        );
+    }
+
+    #[test]
+    fn nodes_and_links_at_fault_are_named() {
+        let (mut lab, measured) = (lab(), Measured::default());
+        let nodes = |numbers: &[u16]| numbers.iter().copied().map(NodeId).collect::<Vec<_>>();
+        lab.command(Command::Partition(nodes(&[0]))).expect("a cut");
+        assert!(
+            line(&lab, RunbookEntry::Partitions, &measured)
+                .starts_with("8 links are cut (A \u{2192} B, ")
+        );
+        assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "A is not working normally");
+        for node in [2, 3] {
+            lab.command(Command::Crash(NodeId(node))).expect("a crash");
+        }
+        assert_eq!(line(&lab, RunbookEntry::NodesDown, &measured), "C and D are down");
+    }
+
+    #[test]
+    fn figures_show_the_measured_values() {
+        let lab = lab();
+        let mut measured = Measured::default();
+        measured.debt.pairs = 1;
+        measured.debt.accrual_per_s = 2.5;
+        measured.replica_lag.mean = Some(1.25);
+        measured.hint_queue.held = 12;
+        measured.hint_queue.bytes = 4_100;
+        measured.hint_queue.oldest_ms = Some(61_000.0);
+        measured.quorums.failed_writes = 2;
+        let hints = "12 hints held (4.1 KB), the oldest for 61.00 s; hinted handoff is off";
+        assert_eq!(line(&lab, RunbookEntry::HintQueues, &measured), hints);
+        let lagging = line(&lab, RunbookEntry::LaggingReplicas, &measured);
+        assert!(lagging.starts_with("1 replica lacks an acknowledged write; when"), "{lagging}");
+        let throttle = line(&lab, RunbookEntry::RepairThrottle, &measured);
+        assert!(throttle.contains("each second, 2.5 replicas become stale"), "{throttle}");
+        let writes = line(&lab, RunbookEntry::WriteLoad, &measured);
+        assert!(writes.ends_with("W = 2; 2 writes missed their quorum"), "{writes}");
+    }
+}

@@ -1,0 +1,132 @@
+//! Checks whether a run has kept its invariants so far.
+
+use ringside_checker::sessions::Guarantee;
+use ringside_language::text;
+use ringside_sim::ClientId;
+
+use super::{Evidence, Finding, Invariant};
+use crate::lab::Lab;
+use crate::observers::{Anomaly, FirstAnomaly};
+use crate::views::verdict::{Breach, Verdict};
+use crate::words::Person;
+
+impl Lab {
+    /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
+    pub(super) fn finding(&self, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
+        let measured =
+            |is: fn(Anomaly) -> bool| self.judge.anomalies.first(is).copied().map(Evidence::from);
+        let broken = |evidence: Option<Evidence>| evidence.map_or(Finding::Holds, Finding::Broken);
+        match invariant {
+            Invariant::Durable => broken(measured(|it| matches!(it, Anomaly::Lost { .. }))),
+            Invariant::Overlap => broken(measured(|it| matches!(it, Anomaly::Stale { .. }))),
+            Invariant::Agreement => self.agreement(verdict.map(|verdict| verdict.key.as_str())),
+            Invariant::ReadYourWrites => broken(measured(|it| it == Anomaly::MissedOwnWrite)),
+            Invariant::MonotonicReads => broken(measured(|it| it == Anomaly::WentBack)),
+            of_key => verdict.map_or_else(
+                || Finding::Unknown(text!("no key is selected").to_owned()),
+                |verdict| judged(of_key, verdict),
+            ),
+        }
+    }
+
+    fn agreement(&self, selected: Option<&str>) -> Finding {
+        let differing = self.judge.instruments.key_statuses().filter(|status| {
+            // All replicas may agree and still lack a write that only a fallback holds.
+            !status.is_full() || status.debtors().next().is_some()
+        });
+        let mut names = differing.map(|status| status.key().name());
+        let Some(first) = names.next() else {
+            return self.false_value().map_or(Finding::Holds, Finding::Broken);
+        };
+        let (mut keys, mut key) = (1, first);
+        for name in names {
+            keys += 1;
+            key = if Some(name) == selected { name } else { key };
+        }
+        Finding::Differs { keys, key: key.to_owned() }
+    }
+
+    /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
+    /// a lost write that is to be expected.
+    fn false_value(&self) -> Option<Evidence> {
+        if self.judge.anomalies.first(|anomaly| matches!(anomaly, Anomaly::Lost { .. })).is_some() {
+            return None;
+        }
+        let cluster = self.cluster();
+        let mut keys = self.judge.instruments.key_statuses().map(|status| status.key());
+        keys.find_map(|key| {
+            let truth = self.judge.instruments.truth.of(key)?;
+            let replica = *cluster.preference_list(key).first()?;
+            let state = cluster.nodes().find(|view| view.id == replica)?.disk.get(key)?.state()?;
+            (!truth.admits(state)).then(|| Evidence {
+                at: self.now(),
+                entry: cluster.journal().written().saturating_sub(1),
+                request: None,
+                key: Some(key.name().to_owned()),
+                why: text!(
+                    "The replicas of {key} agree on {value}, but the key’s updates cannot produce that value.",
+                    value = state.value()
+                ),
+            })
+        })
+    }
+}
+
+/// Returns the finding on a per-key invariant, from the verdict on that key.
+fn judged(invariant: Invariant, verdict: &Verdict) -> Finding {
+    if let (None, Some(why)) = (verdict.linearizable, &verdict.unknown)
+        && (invariant == Invariant::Linearizable || verdict.sessions.is_empty())
+    {
+        return Finding::Unknown(why.clone());
+    }
+    let evidence = match invariant {
+        Invariant::MonotonicWrites => violation(verdict, Guarantee::MonotonicWrites),
+        Invariant::WritesFollowReads => violation(verdict, Guarantee::WritesFollowReads),
+        Invariant::Siblings => {
+            verdict.related.as_ref().map(|it| evidence(verdict, it.read, &it.why))
+        }
+        _ => {
+            let why = verdict.witness.as_ref().map(|witness| witness.why.as_str());
+            verdict.broken_by.map(|breach| evidence(verdict, breach, why.unwrap_or_default()))
+        }
+    };
+    evidence.map_or(Finding::Holds, Finding::Broken)
+}
+
+/// Returns the evidence that a key's history breaks a session guarantee, or `None` if it does not.
+fn violation(verdict: &Verdict, guarantee: Guarantee) -> Option<Evidence> {
+    let session = verdict.sessions.iter().find(|it| it.guarantee == guarantee.name())?;
+    Some(evidence(verdict, session.broken_by?, &session.witness.as_ref()?.why))
+}
+
+fn evidence(verdict: &Verdict, breach: Breach, why: &str) -> Evidence {
+    let Breach { request, at, entry } = breach;
+    let (request, key, why) = (Some(request), Some(verdict.key.clone()), why.to_owned());
+    Evidence { at, entry, request, key, why }
+}
+
+impl From<FirstAnomaly> for Evidence {
+    fn from(FirstAnomaly { at, entry, request, anomaly }: FirstAnomaly) -> Self {
+        let is_write = matches!(anomaly, Anomaly::Lost { .. } | Anomaly::Overwritten { .. });
+        let anomaly = anomaly.words();
+        let why = match (request.map(ClientId::of), is_write) {
+            (Some(client), true) if let Some(person) = Person::of(client) => {
+                text!("{who}\u{2019}s write: {anomaly}.", who = person.name())
+            }
+            (Some(client), false) if let Some(person) = Person::of(client) => {
+                text!("{who}\u{2019}s read: {anomaly}.", who = person.name())
+            }
+            (Some(client), true) if let Some(node) = client.node() => {
+                text!("The write through {node}: {anomaly}.")
+            }
+            (Some(client), false) if let Some(node) = client.node() => {
+                text!("The read through {node}: {anomaly}.")
+            }
+            (Some(ClientId(client)), true) => text!("Client {client}\u{2019}s write: {anomaly}."),
+            (Some(ClientId(client)), false) => text!("Client {client}\u{2019}s read: {anomaly}."),
+            (None, true) => text!("A write: {anomaly}."),
+            (None, false) => text!("A read: {anomaly}."),
+        };
+        Self { at, entry, request, key: None, why }
+    }
+}

@@ -1,0 +1,280 @@
+//! Invariants: what a configuration guarantees, and what has held in the run so far.
+//!
+//! The current settings and the current state of the cluster decide whether an invariant is guaranteed. The whole run
+//! so far decides whether it has held. So a guaranteed invariant may have been broken under earlier settings, and an
+//! invariant can hold without being guaranteed.
+
+mod findings;
+mod reasons;
+
+use ringside_language::{count, text};
+use ringside_store::{Instant, RequestId};
+use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
+
+use crate::lab::Lab;
+use crate::views::verdict::Verdict;
+use crate::words::{client_text, moment};
+
+/// A property of a run that a configuration can guarantee.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum Invariant {
+    /// No acknowledged write is lost.
+    Durable,
+    /// Every read quorum overlaps every write quorum, so no read is stale.
+    Overlap,
+    /// All replicas of a key hold the same versions, once writes have stopped.
+    Agreement,
+    /// Each client's reads return its own earlier writes, or newer versions.
+    ReadYourWrites,
+    /// No client reads a version older than a version that it has already read.
+    MonotonicReads,
+    /// Each client's writes take effect in the order in which it made them.
+    MonotonicWrites,
+    /// Each client's writes are ordered after the versions that it has read.
+    WritesFollowReads,
+    /// The writers of two siblings had not seen each other's version.
+    Siblings,
+    /// The key behaves as if it were stored on a single server.
+    Linearizable,
+}
+
+impl Invariant {
+    /// All invariants in display order: first the invariants over all keys, then the per-key invariants.
+    pub const ALL: [Self; 9] = [
+        Self::Durable,
+        Self::Overlap,
+        Self::Agreement,
+        Self::ReadYourWrites,
+        Self::MonotonicReads,
+        Self::MonotonicWrites,
+        Self::WritesFollowReads,
+        Self::Siblings,
+        Self::Linearizable,
+    ];
+
+    /// Whether the invariant is checked on the history of a single key. The other invariants are measured on all keys.
+    pub const fn is_of_key(self) -> bool {
+        matches!(
+            self,
+            Self::MonotonicWrites | Self::WritesFollowReads | Self::Siblings | Self::Linearizable
+        )
+    }
+
+    /// Returns the invariant's identifier in JSON.
+    pub fn id(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns a short name for the invariant.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Durable => text!("No acknowledged write is lost"),
+            Self::Overlap => text!("Read and write quorums overlap"),
+            Self::Agreement => text!("Replicas agree"),
+            Self::ReadYourWrites => text!("Read your writes"),
+            Self::MonotonicReads => text!("Monotonic reads"),
+            Self::MonotonicWrites => text!("Monotonic writes"),
+            Self::WritesFollowReads => text!("Writes follow reads"),
+            Self::Siblings => text!("Siblings are concurrent"),
+            Self::Linearizable => text!("Linearizable"),
+        }
+    }
+
+    /// Describes the invariant in a sentence.
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Self::Durable => {
+                text!("An acknowledged write can be read until it is replaced.")
+            }
+            Self::Overlap => text!("Every read asks at least one replica that has the last write."),
+            Self::Agreement => text!("Once writes stop, all replicas of a key converge."),
+            Self::ReadYourWrites => text!("A client\u{2019}s reads show its own earlier writes."),
+            Self::MonotonicReads => {
+                text!("A client never reads something older than it has read before.")
+            }
+            Self::MonotonicWrites => {
+                text!("A client\u{2019}s writes take effect in the order in which it made them.")
+            }
+            Self::WritesFollowReads => {
+                text!("A client\u{2019}s writes replace the versions that it had read.")
+            }
+            Self::Siblings => {
+                text!("Of two siblings, neither writer had seen the other\u{2019}s version.")
+            }
+            Self::Linearizable => text!("The key behaves as if it were on a single server."),
+        }
+    }
+}
+
+/// The status of an invariant at one moment of a run.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct InvariantStatus {
+    /// The invariant.
+    pub invariant: Invariant,
+    /// A sentence that explains why the invariant is not guaranteed now, or `None` if it is guaranteed.
+    pub exception: Option<String>,
+    /// Whether the invariant has held so far.
+    pub finding: Finding,
+}
+
+/// Whether an invariant has held in a run.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Finding {
+    /// Nothing in the run so far contradicts the invariant.
+    Holds,
+    /// The run broke the invariant. Holds the first event that did so.
+    Broken(Evidence),
+    /// The replicas of some keys differ now, which may be temporary.
+    Differs {
+        /// The number of keys.
+        keys: u64,
+        /// One of the keys. This is the selected key if its replicas differ.
+        key: String,
+    },
+    /// It is unknown whether the invariant has held, for this reason.
+    Unknown(String),
+}
+
+/// The first event that broke an invariant.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Evidence {
+    /// The time of the event.
+    pub at: Instant,
+    /// The number of the journal entry.
+    pub entry: u64,
+    /// The operation, or `None` if it is not known.
+    pub request: Option<RequestId>,
+    /// The key, if the violation was found by checking that key's history.
+    pub key: Option<String>,
+    /// The event, in a sentence.
+    pub why: String,
+}
+
+/// The summary of an invariant's status that a list shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The invariant is guaranteed, and has held.
+    Kept,
+    /// The invariant was broken, whether or not it is guaranteed.
+    Broken,
+    /// The invariant is not guaranteed, but has held anyway.
+    Unpromised,
+    /// The replicas differ for now, or it is unknown whether the invariant has held.
+    Open,
+}
+
+impl InvariantStatus {
+    /// Combines the guarantee and the finding into one outcome.
+    pub const fn outcome(&self) -> Outcome {
+        match (&self.finding, &self.exception) {
+            (Finding::Holds, None) => Outcome::Kept,
+            (Finding::Holds, Some(_)) => Outcome::Unpromised,
+            (Finding::Broken(_), _) => Outcome::Broken,
+            (Finding::Differs { .. } | Finding::Unknown(_), _) => Outcome::Open,
+        }
+    }
+
+    /// Describes whether the invariant has held so far.
+    pub fn finding_words(&self) -> String {
+        match &self.finding {
+            Finding::Holds if self.invariant == Invariant::Agreement => {
+                text!("All agree now.").to_owned()
+            }
+            Finding::Holds => text!("It has held so far.").to_owned(),
+            Finding::Broken(evidence) => {
+                text!("First broken at {at}. {why}", at = moment(evidence.at), why = evidence.why)
+            }
+            Finding::Differs { keys, key } => {
+                let key = client_text(key);
+                match keys {
+                    1 => text!("The replicas of {key} differ now."),
+                    keys => count!(
+                        keys - 1,
+                        "The replicas of {key} and # other key differ now.",
+                        "The replicas of {key} and # other keys differ now."
+                    ),
+                }
+            }
+            Finding::Unknown(why) => text!("Unknown: {why}."),
+        }
+    }
+
+    /// Describes whether the invariant is guaranteed now, in a sentence or two.
+    pub fn promise_words(&self) -> String {
+        let words = match (&self.exception, &self.finding) {
+            (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
+            // A guaranteed invariant cannot break, so the guarantee did not apply at that time.
+            (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
+            (None, _) if self.invariant == Invariant::Agreement => {
+                text!("Guaranteed once writes stop.")
+            }
+            (None, _) => text!("Guaranteed."),
+        };
+        words.to_owned()
+    }
+}
+
+impl Lab {
+    /// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. The per-key invariants are taken
+    /// from `verdict`, and are left out if it is `None`.
+    ///
+    /// The call visits every key once: a few tenths of a millisecond for a few thousand keys.
+    pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
+        let promise = self.promise();
+        let known = Invariant::ALL.into_iter().filter(|it| verdict.is_some() || !it.is_of_key());
+        let status = |invariant| InvariantStatus {
+            invariant,
+            exception: self.exception(invariant, &promise),
+            finding: self.finding(invariant, verdict),
+        };
+        known.map(status).collect()
+    }
+
+    /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper, because it visits no keys.
+    pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
+        let known = Invariant::ALL.into_iter().filter(|it| verdict.is_some() || !it.is_of_key());
+        let lasting = known.filter(|it| *it != Invariant::Agreement);
+        lasting.filter(|it| matches!(self.finding(*it, verdict), Finding::Broken(_))).count()
+    }
+
+    /// Like [`Lab::invariants`], but checks the history of every key. An invariant is broken if any key has broken it.
+    ///
+    /// The cost grows with the total number of operations.
+    pub fn invariants_of_all_keys(&self) -> Vec<InvariantStatus> {
+        self.invariants_by(&self.verdicts())
+    }
+
+    /// Like [`Lab::invariants_of_all_keys`], for a caller that already has the verdicts on all keys.
+    pub fn invariants_by(&self, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
+        let Some((first, others)) = verdicts.split_first() else { return self.invariants(None) };
+        let mut list = self.invariants(Some(first));
+        for status in &mut list {
+            for verdict in others.iter().filter(|_| status.invariant != Invariant::Agreement) {
+                let finding = std::mem::replace(&mut status.finding, Finding::Holds);
+                status.finding = finding.and(self.finding(status.invariant, Some(verdict)));
+            }
+        }
+        list
+    }
+}
+
+impl Finding {
+    /// Combines the findings on two keys. The earliest violation wins, and any other doubt wins over `Holds`.
+    fn and(self, other: Self) -> Self {
+        match (self, other) {
+            (Self::Broken(one), Self::Broken(other)) => {
+                let is_first = (one.at, one.entry) <= (other.at, other.entry);
+                Self::Broken(if is_first { one } else { other })
+            }
+            (broken @ Self::Broken(_), _) | (_, broken @ Self::Broken(_)) => broken,
+            (Self::Holds, other) => other,
+            (open, _) => open,
+        }
+    }
+}

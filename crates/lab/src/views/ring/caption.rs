@@ -1,0 +1,204 @@
+//! The caption of the Ring view, and the rule that chooses its subject.
+
+use ringside_language::text;
+use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
+use ringside_store::version::Siblings;
+use ringside_store::{Instant, NodeId};
+
+use super::holdings::Holdings;
+use super::join::Join;
+use super::repairs::Repair;
+use crate::lab::Lab;
+use crate::views::frame::{Frame, OperationFrame};
+use crate::words::{client_text, first_few, list, shortened};
+
+/// The maximum number of nodes or values that a caption lists by name.
+const NAMED: usize = 3;
+/// The maximum number of characters of a value or a key in a caption.
+const LETTERS_MAX: usize = 24;
+
+/// A caption of two lines.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Sentence {
+    /// The first line, which says what happens.
+    pub point: String,
+    /// The second line, which gives the reason or the consequence.
+    pub detail: String,
+}
+
+impl Sentence {
+    /// Creates a caption from its two lines.
+    pub fn new(point: impl Into<String>, detail: impl Into<String>) -> Self {
+        Self { point: point.into(), detail: detail.into() }
+    }
+}
+
+/// The kinds of events that captions may describe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Narration {
+    /// Requests, changes to the cluster, and repairs.
+    Everything,
+    /// Requests and changes only, for playback speeds at which a repair's caption would pass too quickly to read.
+    WithoutRepairs,
+}
+
+/// The topic of a caption.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Topic {
+    /// The idle replicas, or a change to the cluster that has no more specific topic.
+    #[default]
+    Cluster,
+    /// The selected operation.
+    Request,
+    /// A crash or a partition that the nodes have not noticed yet.
+    UnnoticedFault,
+    /// A background repair of the key.
+    Repair(Repair),
+    /// A node that joins the cluster.
+    Join(Join),
+}
+
+/// The subject of a caption, with the data needed to describe it.
+pub(super) enum Subject<'run> {
+    /// The selected operation, with the repair that it caused, if any.
+    Request(&'run OperationFrame, Option<Repair>),
+    Repair(Repair),
+    Join(Join),
+    /// A change to the cluster, with its journal entry.
+    Change(&'run Entry, &'run Intervention),
+    Rest,
+}
+
+impl Subject<'_> {
+    pub(super) const fn operation(&self) -> Option<&OperationFrame> {
+        if let Self::Request(operation, _) = self { Some(operation) } else { None }
+    }
+
+    pub(super) const fn repair(&self) -> Option<Repair> {
+        if let Self::Request(_, repair) = self { *repair } else { None }
+    }
+
+    pub(super) fn topic(&self, lab: &Lab) -> Topic {
+        match self {
+            Self::Request(..) => Topic::Request,
+            Self::Repair(repair) => Topic::Repair(*repair),
+            Self::Join(join) => Topic::Join(*join),
+            Self::Change(_, Intervention::Crash(_) | Intervention::Cut(_))
+                if lab.is_fault_unnoticed() =>
+            {
+                Topic::UnnoticedFault
+            }
+            Self::Change(..) | Self::Rest => Topic::Cluster,
+        }
+    }
+}
+
+impl Lab {
+    /// Chooses the subject of the caption.
+    ///
+    /// The selected operation is the subject for as long as its client waits. After that, the subject is the most
+    /// recent of the operation's outcome, a change to the cluster, and a repair of the key. A repair that the operation
+    /// caused is described together with the operation's outcome. A repair that another client caused does not replace
+    /// the outcome.
+    pub(super) fn subject<'run>(
+        &'run self,
+        holdings: &Holdings,
+        operation: Option<&'run OperationFrame>,
+        narration: Narration,
+    ) -> Subject<'run> {
+        let ended = match operation {
+            Some(open @ OperationFrame { outcome: None, .. }) => {
+                return Subject::Request(open, None);
+            }
+            Some(OperationFrame { outcome: Some(outcome), .. }) => outcome.at,
+            None => Instant::ZERO,
+        };
+        let change = self.last_change(ended);
+        let leading = operation.filter(|_| change.is_none());
+        let repair = if narration == Narration::Everything {
+            let is_told = |repair: &Repair| match leading {
+                Some(operation) => {
+                    repair.task == operation.request || ClientId::of(repair.task).is_background()
+                }
+                None => true,
+            };
+            let is_later = |entry: &Entry| match (change, operation) {
+                (Some((change, _)), _) => entry.number > change.number,
+                (None, Some(operation)) => entry.at >= operation.invoked,
+                (None, None) => true,
+            };
+            let under_way = self.repairs_under_way(holdings, operation).into_iter().find(is_told);
+            under_way.or_else(|| self.last_repair(&holdings.key, &is_later, &is_told))
+        } else {
+            None
+        };
+        match (leading, repair, change) {
+            (Some(operation), _, _)
+                if repair.is_none_or(|repair| repair.task == operation.request) =>
+            {
+                Subject::Request(operation, repair)
+            }
+            (_, Some(repair), _) => Subject::Repair(repair),
+            (_, _, Some((_, Intervention::Join(node)))) if let Some(join) = self.join(*node) => {
+                Subject::Join(join)
+            }
+            (_, _, Some((entry, change))) => Subject::Change(entry, change),
+            _ => Subject::Rest,
+        }
+    }
+
+    /// Returns the latest change to the cluster that has a caption, if it happened at `since` or later.
+    fn last_change(&self, since: Instant) -> Option<(&Entry, &Intervention)> {
+        let mut entries = self.interventions().rev().take_while(|entry| entry.at >= since);
+        entries.find_map(|entry| match &entry.kind {
+            EntryKind::Intervention(change) if self.has_caption(entry, change) => {
+                Some((entry, change))
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns the caption for any subject other than a request.
+    pub(super) fn cluster_sentence(
+        &self,
+        frame: &Frame,
+        holdings: &Holdings,
+        subject: &Subject<'_>,
+    ) -> Sentence {
+        match subject {
+            Subject::Repair(repair) => repair.sentence(self, &holdings.key),
+            Subject::Join(join) => join.sentence(frame.settings.streaming.on),
+            Subject::Change(entry, change) => self.change_sentence(frame, holdings, entry, change),
+            Subject::Rest | Subject::Request(..) => self.rest_sentence(holdings),
+        }
+    }
+}
+
+/// Lists nodes by name, such as `A, B and C`. A long list is shortened.
+pub(super) fn names(nodes: &[NodeId]) -> String {
+    if nodes.len() > NAMED { first_few(nodes, NAMED) } else { list(nodes) }
+}
+
+/// Lists values, or gives only their number if there are many.
+pub(super) fn values<'value>(values: impl Iterator<Item = &'value str>) -> String {
+    let values: Vec<String> = values.map(short).collect();
+    match values.len() {
+        0 => text!("nothing").to_owned(),
+        1..=NAMED => list(&values),
+        number => text!("{number} values"),
+    }
+}
+
+/// Lists the values of some versions. Returns "the delete" if all the versions are tombstones.
+pub(super) fn values_of(siblings: &Siblings) -> String {
+    if siblings.is_live() || siblings.is_empty() {
+        values(siblings.values().map(ringside_store::Value::as_str))
+    } else {
+        text!("the delete").to_owned()
+    }
+}
+
+/// Shortens a value or a key for a caption.
+pub(super) fn short(text: &str) -> String {
+    shortened(&client_text(text), LETTERS_MAX)
+}

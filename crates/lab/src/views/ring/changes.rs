@@ -1,0 +1,204 @@
+//! Captions for changes to the cluster: new quorums, faults, and settings that are switched on or off.
+
+use ringside_language::{count, text};
+use ringside_sim::{Entry, EntryKind, Intervention};
+use ringside_store::settings::ReadRepair;
+use ringside_store::{NodeId, Settings};
+
+use super::caption::{Sentence, names, short, values_of};
+use super::holdings::Holdings;
+use crate::lab::Lab;
+use crate::views::frame::Frame;
+use crate::words::Person;
+
+impl Lab {
+    pub(super) fn has_caption(&self, entry: &Entry, change: &Intervention) -> bool {
+        match change {
+            Intervention::Settings(settings) => self.switch_sentence(entry, settings).is_some(),
+            Intervention::Quorum(_)
+            | Intervention::Crash(_)
+            | Intervention::Wipe(_)
+            | Intervention::Restart(_)
+            | Intervention::Cut(_)
+            | Intervention::Heal
+            | Intervention::Join(_) => true,
+            _ => false,
+        }
+    }
+
+    pub(super) fn change_sentence(
+        &self,
+        frame: &Frame,
+        holdings: &Holdings,
+        entry: &Entry,
+        change: &Intervention,
+    ) -> Sentence {
+        let shortage = || shortage(frame, holdings);
+        match change {
+            Intervention::Quorum(_) => Sentence::new(
+                text!(
+                    "A write waits for {w} of {n} replicas, and a read for {r}.",
+                    n = frame.quorum.n(),
+                    r = frame.quorum.r(),
+                    w = frame.quorum.w()
+                ),
+                shortage().unwrap_or_else(|| frame.promise.plain_words().to_owned()),
+            ),
+            Intervention::Crash(node) => Sentence::new(
+                text!("{node} is down. Its disk stays."),
+                shortage().or_else(|| self.suspicion(*node)).unwrap_or_else(|| holdings.words()),
+            ),
+            Intervention::Wipe(node) => Sentence::new(
+                text!("{node} is down, and its disk is empty."),
+                shortage().unwrap_or_else(|| holdings.words()),
+            ),
+            Intervention::Restart(node) => {
+                Sentence::new(text!("{node} is back."), holdings.words())
+            }
+            Intervention::Cut(_) if !frame.cuts.is_empty() => self.partition_sentence(holdings),
+            Intervention::Heal => Sentence::new(text!("The network is healed."), holdings.words()),
+            Intervention::Settings(settings)
+                if let Some(sentence) = self.switch_sentence(entry, settings) =>
+            {
+                sentence
+            }
+            _ => self.rest_sentence(holdings),
+        }
+    }
+
+    /// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
+    pub(super) fn rest_sentence(&self, holdings: &Holdings) -> Sentence {
+        let nodes = self.members().len();
+        let key = short(holdings.key.name());
+        let point = count!(
+            holdings.replicas.len() as u64,
+            "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
+            "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}."
+        );
+        Sentence::new(point, holdings.words())
+    }
+
+    /// Describes whether the other nodes suspect a crashed node. Returns `None` if there is no failure detector.
+    fn suspicion(&self, node: NodeId) -> Option<String> {
+        if !self.cluster().settings().gossip.on {
+            return None;
+        }
+        let mut others = self.cluster().nodes().filter_map(|view| view.node);
+        Some(if others.any(|other| other.believes_up(node)) {
+            text!("Not all nodes have noticed that yet.").to_owned()
+        } else {
+            text!("Its heartbeats have stopped, so the others suspect it.").to_owned()
+        })
+    }
+
+    fn partition_sentence(&self, holdings: &Holdings) -> Sentence {
+        let sides = self.sides();
+        let [first, second, ..] = sides.as_slice() else {
+            return Sentence::new(text!("Some links are cut."), holdings.words());
+        };
+        let reached = |side: &[NodeId]| {
+            holdings.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
+        };
+        let all = holdings.replicas.len();
+        // If the scenario names its own people, they can be on either side, so the caption does not name Ann and Ben.
+        let point = if self.scenario().names.people.is_empty() {
+            text!(
+                "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
+                first = reached(first),
+                second = reached(second)
+            )
+        } else {
+            text!(
+                "A partition: one side has {first} of {all} replicas, and another {second}.",
+                first = reached(first),
+                second = reached(second)
+            )
+        };
+        let cluster = self.cluster();
+        let has_read = |person: Person| {
+            let seen = cluster.client_context(&holdings.key, person.client());
+            holdings.newest.iter().all(|version| seen.contains(version.dot))
+        };
+        let detail = if self.is_fault_unnoticed() {
+            text!("Not all nodes have noticed that yet.").to_owned()
+        } else if self.does_every_node_watch_all_others() {
+            text!("No heartbeat gets across, so the sides suspect each other.").to_owned()
+        } else if self.scenario().names.people.is_empty()
+            && holdings.newest.is_live()
+            && Person::PLAYED.into_iter().all(has_read)
+        {
+            text!("Both have read {value}.", value = values_of(&holdings.newest))
+        } else {
+            holdings.words()
+        };
+        Sentence::new(point, detail)
+    }
+
+    /// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
+    /// repair on or off. Returns `None` for any other settings change.
+    fn switch_sentence(&self, entry: &Entry, settings: &Settings) -> Option<Sentence> {
+        let mut earlier =
+            self.interventions().rev().skip_while(|other| other.number >= entry.number);
+        let before = earlier.find_map(|other| match &other.kind {
+            EntryKind::Intervention(Intervention::Settings(before)) => Some(&**before),
+            _ => None,
+        });
+        let before = before.unwrap_or(&self.scenario().store);
+        let repairs = |settings: &Settings| settings.read_repair != ReadRepair::Off;
+        let (point, detail) = if settings.quorum.sloppy != before.quorum.sloppy {
+            if settings.quorum.sloppy {
+                (
+                    text!("The quorum is sloppy."),
+                    text!("A fallback node votes in place of a suspected replica."),
+                )
+            } else {
+                (text!("The quorum is strict."), text!("Only the replicas of a key can vote."))
+            }
+        } else if settings.hints.on != before.hints.on {
+            if settings.hints.on {
+                (
+                    text!("Hinted handoff is on."),
+                    text!("If a replica misses a write, another node keeps it as a hint."),
+                )
+            } else {
+                (text!("Hinted handoff is off."), text!("No node delivers a write later."))
+            }
+        } else if settings.anti_entropy.on != before.anti_entropy.on {
+            if settings.anti_entropy.on {
+                (
+                    text!("Anti-entropy is on."),
+                    text!("Replicas compare their Merkle trees in the background."),
+                )
+            } else {
+                (text!("Anti-entropy is off."), text!("Replicas do not compare their keys."))
+            }
+        } else if repairs(settings) == repairs(before) {
+            return None;
+        } else if repairs(settings) {
+            (text!("Read repair is on."), text!("A read updates the stale replicas that it finds."))
+        } else {
+            (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
+        };
+        Some(Sentence::new(point, detail))
+    }
+}
+
+/// Returns a warning if too few replicas are up for a strict quorum.
+fn shortage(frame: &Frame, holdings: &Holdings) -> Option<String> {
+    if frame.promise.is_sloppy || frame.promise.is_moving {
+        return None;
+    }
+    let replicas = holdings.replicas.iter().map(|(node, _)| *node);
+    let down: Vec<NodeId> = replicas.filter(|node| !frame.nodes[node.index()].up).collect();
+    if down.is_empty() {
+        return None;
+    }
+    let up = holdings.replicas.len() - down.len();
+    let nodes = names(&down);
+    match (up < usize::from(frame.quorum.w()), up < usize::from(frame.quorum.r())) {
+        (true, true) => Some(text!("Without {nodes}, no write and no read can reach its quorum.")),
+        (true, false) => Some(text!("Without {nodes}, no write can reach its quorum.")),
+        (false, true) => Some(text!("Without {nodes}, no read can reach its quorum.")),
+        (false, false) => None,
+    }
+}

@@ -1,0 +1,152 @@
+//! The earlier writes of a key that explain an operation: those that a read missed, and those that a write replaced.
+
+use std::sync::Arc;
+
+use ringside_sim::{ClientId, EntryKind, Outcome};
+use ringside_store::settings::Order;
+use ringside_store::version::{Dot, Siblings, Version};
+use ringside_store::{Event, Instant, Key, RequestId, Response};
+
+use crate::lab::Lab;
+use crate::views::frame::OperationFrame;
+
+/// The number of earlier operations on the key that are examined.
+const EXAMINED: usize = 12;
+
+/// The facts from earlier operations on a key that explain an operation, as far back as the journal reaches.
+#[derive(Default)]
+pub(super) struct History {
+    /// The last write that was acknowledged before the operation began, and the time of its request.
+    pub(super) last_write: Option<(RequestId, Instant)>,
+    /// For a read: the versions that were acknowledged before it began, and that its answer neither has nor replaces.
+    pub(super) missed: Siblings,
+    /// For a read: whether the missed versions are concurrent with the returned versions, and replace none of them.
+    pub(super) misses_sibling: bool,
+    /// For a read: the returned versions whose writes had failed.
+    pub(super) failed: Siblings,
+    /// For a read with siblings: the latest acknowledged version that all the siblings replace.
+    pub(super) parent: Option<Arc<Version>>,
+    /// The versions that the client's previous operation on the key has read.
+    pub(super) last_read: Siblings,
+    /// For an acknowledged write: its version.
+    pub(super) written: Option<Arc<Version>>,
+}
+
+/// An operation that has ended.
+struct Ended<'journal> {
+    request: RequestId,
+    outcome: &'journal Outcome,
+    invoked: Instant,
+    /// The name of its version, if it is a write that a coordinator has accepted.
+    dot: Option<Dot>,
+}
+
+impl Ended<'_> {
+    const fn acknowledged(&self) -> Option<&Arc<Version>> {
+        match self.outcome {
+            Outcome::Answered(Response::Stored { version }) => Some(version),
+            _ => None,
+        }
+    }
+}
+
+impl Lab {
+    pub(super) fn history(&self, operation: &OperationFrame, key: &Key) -> History {
+        let earlier = self.ended_before(operation.invoked, key);
+        let mut history = History::default();
+        let last_write = earlier.iter().find(|ended| ended.acknowledged().is_some());
+        history.last_write = last_write.map(|write| (write.request, write.invoked));
+        let previous = earlier.iter().find(|ended| ClientId::of(ended.request) == operation.client);
+        if let Some(Outcome::Answered(Response::Found { siblings, .. })) =
+            previous.map(|ended| ended.outcome)
+        {
+            history.last_read = siblings.clone();
+        }
+        match self.outcome_of(operation) {
+            Some(Outcome::Answered(Response::Found { siblings, .. })) => {
+                history.explain_read(siblings, &earlier, self.cluster().settings().versions.order);
+            }
+            Some(Outcome::Answered(Response::Stored { version })) => {
+                history.written = Some(version.clone());
+            }
+            _ => {}
+        }
+        history
+    }
+
+    fn outcome_of(&self, operation: &OperationFrame) -> Option<&Outcome> {
+        operation.outcome.as_ref()?;
+        self.journal(0..u64::MAX).rev().find_map(|entry| match &entry.kind {
+            EntryKind::Returned { request, outcome } if *request == operation.request => {
+                Some(outcome)
+            }
+            _ => None,
+        })
+    }
+
+    /// Lists the latest operations on a key that had ended at a moment, the latest request first.
+    fn ended_before(&self, moment: Instant, key: &Key) -> Vec<Ended<'_>> {
+        let mut found = Vec::new();
+        // The journal is read backwards, so an operation's end comes before its key is known.
+        let mut unplaced: Vec<Ended<'_>> = Vec::new();
+        for entry in self.journal(0..u64::MAX).rev().skip_while(|entry| entry.at > moment) {
+            match &entry.kind {
+                EntryKind::Returned { request, outcome } => {
+                    unplaced.push(Ended {
+                        request: *request,
+                        outcome,
+                        invoked: entry.at,
+                        dot: None,
+                    });
+                }
+                EntryKind::Node { event: Event::Coordinating { request, dot, .. }, .. } => {
+                    if let Some(ended) = unplaced.iter_mut().find(|ended| ended.request == *request)
+                    {
+                        ended.dot = ended.dot.or(*dot);
+                    }
+                }
+                EntryKind::Invoked { request, key: its_key, .. } => {
+                    let Some(index) = unplaced.iter().position(|ended| ended.request == *request)
+                    else {
+                        continue;
+                    };
+                    let ended = Ended { invoked: entry.at, ..unplaced.swap_remove(index) };
+                    // Many reads in a row must not hide the last write.
+                    if its_key == key && (found.len() < EXAMINED || ended.acknowledged().is_some())
+                    {
+                        let is_last = found.len() >= EXAMINED;
+                        found.push(ended);
+                        if is_last {
+                            break;
+                        }
+                    }
+                }
+                _ => {}
+            }
+        }
+        found
+    }
+}
+
+impl History {
+    fn explain_read(&mut self, returned: &Siblings, earlier: &[Ended<'_>], order: Order) {
+        let mut acknowledged = Siblings::new();
+        for version in earlier.iter().filter_map(Ended::acknowledged) {
+            acknowledged.merge(&Siblings::of(version.clone()), order);
+            let is_parent = returned.iter().all(|sibling| sibling.past.contains(version.dot));
+            if returned.len() > 1 && is_parent && self.parent.is_none() {
+                self.parent = Some(version.clone());
+            }
+        }
+        self.missed = acknowledged.lacking(returned, order);
+        let mut all = returned.clone();
+        all.merge(&self.missed, order);
+        self.misses_sibling = all.len() == returned.len() + self.missed.len();
+        for version in returned.iter() {
+            if earlier.iter().any(|write| write.dot == Some(version.dot) && !write.outcome.is_ok())
+            {
+                self.failed.merge(&Siblings::of(version.clone()), order);
+            }
+        }
+    }
+}

@@ -1,0 +1,271 @@
+//! Repairs of a key by read repair, hinted handoff and anti-entropy, both in progress and completed.
+
+use ringside_language::text;
+use ringside_sim::{Contents, Endpoint, Entry, EntryKind, InFlight, MessageKind};
+use ringside_sorted::sort_by_key;
+use ringside_store::settings::ReadRepair;
+use ringside_store::{Event, Key, NodeId, RequestId};
+
+use super::caption::{Sentence, values_of};
+use super::holdings::Holdings;
+use crate::lab::Lab;
+use crate::views::frame::OperationFrame;
+
+/// One step in delivering a key to a replica that lacks it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Repair {
+    /// The repair mechanism and its step.
+    pub kind: RepairKind,
+    /// The client's request or the background task that the step belongs to.
+    pub task: RequestId,
+    /// The sender.
+    pub from: NodeId,
+    /// The receiver.
+    pub to: NodeId,
+}
+
+/// A repair mechanism and one of its steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RepairKind {
+    /// Read repair: a newer version is on its way.
+    ReadRepairSent,
+    /// Read repair: the receiver has stored a newer version. The sender is unknown, so `from` is set to the receiver.
+    ReadRepaired,
+    /// Hinted handoff: a write is on its way to the node that will keep it as a hint.
+    HintSent,
+    /// Hinted handoff: the sender keeps a hint for the receiver.
+    HintKept,
+    /// Hinted handoff: a hint is on its way to its replica.
+    HandoffSent,
+    /// Hinted handoff: the replica has received the hint.
+    HandedOff,
+    /// Anti-entropy: two replicas that disagree about the key compare their Merkle trees.
+    TreesCompared,
+    /// Anti-entropy: the versions of the key are on their way.
+    VersionsSent,
+    /// Anti-entropy: the receiver has stored a newer version.
+    Reconciled,
+}
+
+impl RepairKind {
+    /// Whether this is a step of anti-entropy.
+    pub const fn is_anti_entropy(self) -> bool {
+        matches!(self, Self::TreesCompared | Self::VersionsSent | Self::Reconciled)
+    }
+}
+
+impl Lab {
+    /// Returns the task of a repair of a key that has a message in flight, or `None` if there is no such repair.
+    pub fn repair_task(&self, key: &str) -> Option<RequestId> {
+        let repairs = self.repairs_under_way(&self.key_holdings(&self.key(key)), None);
+        Some(repairs.first()?.task)
+    }
+
+    /// Whether a running node will repair a stale replica of a key in the background, with a hint or by anti-entropy.
+    pub fn is_repair_expected(&self, key: &str) -> bool {
+        let cluster = self.cluster();
+        let holdings = self.key_holdings(&self.key(key));
+        let can_deliver = || {
+            cluster.nodes_and_people().any(|view| {
+                let mut hints = view.disk.hints().of_key(&holdings.key);
+                view.up && hints.any(|(target, ..)| self.can_arrive(view.id, target))
+            })
+        };
+        let can_reconcile = || {
+            holdings.stale().into_iter().any(|stale| {
+                holdings.replicas.iter().any(|(other, _)| {
+                    holdings.lacks(stale, *other)
+                        && self.can_arrive(*other, stale)
+                        && self.can_arrive(stale, *other)
+                })
+            })
+        };
+        let settings = cluster.settings();
+        (settings.hints.on && !cluster.holds_hints() && can_deliver())
+            || (settings.anti_entropy.on && can_reconcile())
+    }
+
+    /// Whether a message would arrive: its link is not cut, and its receiver is running.
+    pub(crate) fn can_arrive(&self, from: NodeId, to: NodeId) -> bool {
+        let cluster = self.cluster();
+        let receiver = cluster.node(to);
+        receiver.is_some_and(|view| view.up && !view.paused)
+            && !cluster.cuts().contains(&(from, to))
+    }
+
+    /// Lists the repairs of a key that have messages in flight, sorted by task. A late answer to `read` also counts as
+    /// a repair if it will update a stale coordinator.
+    pub(super) fn repairs_under_way(
+        &self,
+        holdings: &Holdings,
+        read: Option<&OperationFrame>,
+    ) -> Vec<Repair> {
+        let cluster = self.cluster();
+        let repairs_reads = cluster.settings().read_repair != ReadRepair::Off;
+        let mut repairs = Vec::new();
+        for (flight, contents, key) in cluster.in_flight_with_contents(Some(&holdings.key)) {
+            let InFlight {
+                from: Endpoint::Node(from),
+                to: Endpoint::Node(to),
+                request: task,
+                held: None,
+                ..
+            } = flight
+            else {
+                continue;
+            };
+            let has_key = key == Some(&holdings.key);
+            let kind = match flight.kind {
+                MessageKind::Repair if has_key => RepairKind::ReadRepairSent,
+                MessageKind::ReadAnswer
+                    if repairs_reads
+                        && read.is_some_and(|read| read.request == task)
+                        && holdings.lacks(to, from)
+                        && holdings.is_news(to, &contents) =>
+                {
+                    RepairKind::ReadRepairSent
+                }
+                MessageKind::Hint if has_key => RepairKind::HintSent,
+                // The same kind of message also moves a key to a new owner, which is not a repair.
+                MessageKind::HandOff if has_key && self.keeps_hint(from, to, &holdings.key) => {
+                    RepairKind::HandoffSent
+                }
+                MessageKind::TreeVersions if has_key && holdings.lacks(to, from) => {
+                    RepairKind::VersionsSent
+                }
+                MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions
+                    if holdings.lacks(to, from) || holdings.lacks(from, to) =>
+                {
+                    RepairKind::TreesCompared
+                }
+                _ => continue,
+            };
+            if self.can_arrive(from, to) {
+                repairs.push(Repair { kind, task, from, to });
+            }
+        }
+        sort_by_key(&mut repairs, |repair| (repair.task, repair.to, repair.from));
+        repairs
+    }
+
+    fn keeps_hint(&self, holder: NodeId, target: NodeId, key: &Key) -> bool {
+        let holder = self.cluster().node(holder);
+        holder.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
+    }
+
+    /// Returns the latest completed repair step that `is_told` accepts. Searches the journal backwards for as long as
+    /// `is_later` accepts the entries.
+    pub(super) fn last_repair(
+        &self,
+        key: &Key,
+        is_later: &dyn Fn(&Entry) -> bool,
+        is_told: &dyn Fn(&Repair) -> bool,
+    ) -> Option<Repair> {
+        for entry in self.journal(0..u64::MAX).rev().take_while(|entry| is_later(entry)) {
+            let EntryKind::Node { node, event } = &entry.kind else { continue };
+            let (kind, from, to) = match event {
+                Event::Repaired { key: its, changed: true, .. } if its == key => {
+                    (RepairKind::ReadRepaired, *node, *node)
+                }
+                Event::HintKept { key: its, target, .. }
+                    if its == key && self.keeps_hint(*node, *target, key) =>
+                {
+                    (RepairKind::HintKept, *node, *target)
+                }
+                // The holder drops its hint only when the acknowledgement has come back.
+                Event::AcceptedHandoff { key: its, from, .. }
+                    if its == key && self.keeps_hint(*from, *node, key) =>
+                {
+                    (RepairKind::HandedOff, *from, *node)
+                }
+                Event::HandedOff { key: its, target, hint: true, .. } if its == key => {
+                    (RepairKind::HandedOff, *node, *target)
+                }
+                Event::Exchanged { key: its, peer, changed: true, .. } if its == key => {
+                    (RepairKind::Reconciled, *peer, *node)
+                }
+                _ => continue,
+            };
+            let repair = Repair { kind, task: event.request()?, from, to };
+            if is_told(&repair) {
+                return Some(repair);
+            }
+        }
+        None
+    }
+}
+
+impl Holdings {
+    /// Whether a message carries a value that a replica does not hold.
+    fn is_news(&self, node: NodeId, contents: &Contents) -> bool {
+        let holds = |value| self.at(node).is_some_and(|held| held.values().any(|own| own == value));
+        match contents {
+            Contents::Value(value) => !holds(value),
+            Contents::Siblings(one, other) => !holds(one) || !holds(other),
+            _ => false,
+        }
+    }
+}
+
+impl Repair {
+    /// Describes the step in one line, which names the mechanism.
+    pub(super) fn words(self, lab: &Lab, key: &Key) -> String {
+        let Self { from, to, .. } = self;
+        let receiver = lab.cluster().node(to);
+        let value =
+            values_of(&receiver.and_then(|view| view.disk.get(key).cloned()).unwrap_or_default());
+        match self.kind {
+            RepairKind::ReadRepairSent => {
+                text!("Read repair: {from} sends {to} the version that it lacks.")
+            }
+            RepairKind::ReadRepaired => {
+                text!("Read repair has updated {to}, which now has {value}.")
+            }
+            RepairKind::HintSent => {
+                text!("Hinted handoff: {from} asks {to} to keep the write as a hint.")
+            }
+            RepairKind::HintKept => text!("Hinted handoff: {from} keeps a hint for {to}."),
+            RepairKind::HandoffSent => text!("Hinted handoff: {from} delivers its hint to {to}."),
+            RepairKind::HandedOff => {
+                text!("Hinted handoff has updated {to}, which now has {value}.")
+            }
+            RepairKind::TreesCompared => text!(
+                "Anti-entropy: {one} and {other} compare their Merkle trees.",
+                one = from.min(to),
+                other = from.max(to)
+            ),
+            RepairKind::VersionsSent => {
+                text!("Anti-entropy: {from} sends {to} the version that it lacks.")
+            }
+            RepairKind::Reconciled => {
+                text!("Anti-entropy has updated {to}, which now has {value}.")
+            }
+        }
+    }
+
+    /// Returns the caption for the step: what happens, and why.
+    pub(super) fn sentence(self, lab: &Lab, key: &Key) -> Sentence {
+        let Self { from, to, .. } = self;
+        let detail = match self.kind {
+            RepairKind::ReadRepairSent | RepairKind::ReadRepaired => {
+                text!("A read has found that {to} was stale.")
+            }
+            RepairKind::HintSent | RepairKind::HintKept if lab.cluster().holds_hints() => {
+                text!("In this run, hints are delivered only on request.").to_owned()
+            }
+            RepairKind::HintSent | RepairKind::HintKept => {
+                text!("The hint is delivered once its replica can be reached.").to_owned()
+            }
+            RepairKind::HandoffSent | RepairKind::HandedOff => {
+                text!("{from} has kept a write that had not reached {to}.")
+            }
+            RepairKind::TreesCompared => {
+                text!("They exchange only hashes, until they find the keys that differ.").to_owned()
+            }
+            RepairKind::VersionsSent | RepairKind::Reconciled => {
+                text!("The trees of {from} and {to} showed that this key differed.")
+            }
+        };
+        Sentence::new(self.words(lab, key), detail)
+    }
+}

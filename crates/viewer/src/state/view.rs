@@ -1,0 +1,185 @@
+//! The views of the run that the middle of the app can show.
+
+use ringside_language::text;
+
+/// One of the app's views of a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ViewKind {
+    /// The replicas of the selected key, and the messages between them.
+    #[default]
+    Ring,
+    /// The messages of an operation in space and time.
+    Messages,
+    /// The versions of the selected key and their ancestry.
+    Versions,
+    /// Anti-entropy: two Merkle trees compared.
+    Merkle,
+    /// Gossip: which nodes each node knows and suspects.
+    Gossip,
+    /// Two runs side by side.
+    Twins,
+    /// The staleness curve, the charts and the SLOs.
+    Staleness,
+    /// The table of N, R and W.
+    Compare,
+    /// The ring with its tokens, ranges and keys.
+    HashRing,
+}
+
+impl ViewKind {
+    /// All views, in the order in which they are listed.
+    pub const ALL: [Self; 9] = [
+        Self::Ring,
+        Self::Messages,
+        Self::Versions,
+        Self::Merkle,
+        Self::Staleness,
+        Self::Compare,
+        Self::HashRing,
+        Self::Gossip,
+        Self::Twins,
+    ];
+
+    /// The number of views at the start of the list that always have a tab. The other views are under "More".
+    pub const IN_ROW: usize = 6;
+
+    /// Returns the view's name in URLs and in storage.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Ring => "Ring",
+            Self::Messages => "Diagram",
+            Self::Versions => "Versions",
+            Self::Merkle => "Merkle",
+            Self::Gossip => "Gossip",
+            Self::Twins => "Twins",
+            Self::Staleness => "Staleness",
+            Self::Compare => "Compare",
+            Self::HashRing => "Ranges",
+        }
+    }
+
+    /// Returns the name on the view's tab.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Ring => text!("Ring"),
+            Self::Messages => text!("Messages"),
+            Self::Versions => text!("Versions"),
+            Self::Merkle => text!("Merkle trees"),
+            Self::Gossip => text!("Gossip"),
+            Self::Twins => text!("Twins"),
+            Self::Staleness => text!("Staleness"),
+            Self::Compare => text!("Compare"),
+            Self::HashRing => text!("Hash ring"),
+        }
+    }
+
+    /// Returns the tooltip of the view's tab.
+    pub fn words(self) -> &'static str {
+        match self {
+            Self::Ring => text!("Nodes, messages and the selected key"),
+            Self::Messages => text!("The messages of one operation, in space and time"),
+            Self::Versions => text!("The versions of the selected key, with their vector clocks"),
+            Self::Merkle => text!("Anti-entropy: two replicas compare their Merkle trees"),
+            Self::Gossip => {
+                text!("Failure detection: which nodes each node suspects")
+            }
+            Self::Twins => text!("Two runs side by side that differ in one setting"),
+            Self::Staleness => text!("The staleness curve, charts and alerts"),
+            Self::Compare => text!("The benefits and costs of each choice of R and W"),
+            Self::HashRing => {
+                text!("Consistent hashing: the replicas of a key, and what moves when a node joins")
+            }
+        }
+    }
+
+    /// Returns the keyboard shortcut that opens the view.
+    pub const fn key(self) -> char {
+        match self {
+            Self::Ring => 'R',
+            Self::Messages => 'D',
+            Self::Versions => 'V',
+            Self::Merkle => 'H',
+            Self::Gossip => 'G',
+            Self::Twins => 'T',
+            Self::Staleness => 'S',
+            Self::Compare => 'C',
+            Self::HashRing => 'K',
+        }
+    }
+
+    /// Returns the element id of the view's tab.
+    pub const fn tab_id(self) -> &'static str {
+        match self {
+            Self::Ring => "tab-ring",
+            Self::Messages => "tab-messages",
+            Self::Versions => "tab-versions",
+            Self::Merkle => "tab-merkle",
+            Self::Gossip => "tab-gossip",
+            Self::Twins => "tab-twins",
+            Self::Staleness => "tab-staleness",
+            Self::Compare => "tab-compare",
+            Self::HashRing => "tab-hash-ring",
+        }
+    }
+
+    /// Finds the view that a keyboard key opens, in upper or lower case.
+    pub fn of_key(key: &str) -> Option<Self> {
+        let mut letters = key.chars();
+        let (letter, None) = (letters.next()?, letters.next()) else { return None };
+        Self::ALL.into_iter().find(|view| view.key() == letter.to_ascii_uppercase())
+    }
+
+    /// Returns the next or the previous view. The list wraps around.
+    #[must_use]
+    pub fn beside(self, forward: bool) -> Self {
+        let here = Self::ALL.iter().position(|view| *view == self).unwrap_or_default();
+        let step = if forward { 1 } else { Self::ALL.len() - 1 };
+        Self::ALL[(here + step) % Self::ALL.len()]
+    }
+
+    /// Finds the view that a URL names, by its stored name or by its English title with hyphens.
+    pub(crate) fn in_address(name: &str) -> Option<Self> {
+        let aliases = [
+            ("messages", Self::Messages),
+            ("merkle-trees", Self::Merkle),
+            ("hash-ring", Self::HashRing),
+        ];
+        let mut names = Self::ALL.map(|view| (view.name(), view)).into_iter().chain(aliases);
+        names.find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, view)| view)
+    }
+
+    /// Finds a view by its stored name.
+    pub fn find(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|view| view.name() == name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn each_view_is_found_by_its_own_key() {
+        for view in ViewKind::ALL {
+            assert_eq!(ViewKind::of_key(&view.key().to_string()), Some(view));
+            assert_eq!(ViewKind::of_key(&view.key().to_ascii_lowercase().to_string()), Some(view));
+        }
+        assert_eq!(ViewKind::of_key("Shift"), None);
+        assert_eq!(ViewKind::of_key(""), None);
+        assert_eq!(ViewKind::of_key("é"), None);
+        let names: BTreeSet<_> = ViewKind::ALL.into_iter().map(ViewKind::name).collect();
+        assert_eq!(names.len(), ViewKind::ALL.len());
+    }
+
+    #[test]
+    fn the_list_of_views_wraps_around() {
+        let mut view = ViewKind::default();
+        for _ in ViewKind::ALL {
+            assert_eq!(view.beside(true).beside(false), view);
+            view = view.beside(true);
+        }
+        assert_eq!(view, ViewKind::default());
+    }
+}

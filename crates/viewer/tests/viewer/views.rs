@@ -1,0 +1,273 @@
+//! Messages, the hash ring, Gossip, Twins and Compare.
+
+use std::rc::Rc;
+
+use ringside_lab::twins::Knob;
+use ringside_viewer::features::diagram::{DiagramMessage, Step};
+use ringside_viewer::features::gossip::{GossipFrame, GossipMessage};
+use ringside_viewer::features::hash_ring::HashRingMessage;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::twins::{CompareWith, TwinsFrame, TwinsMessage};
+use ringside_viewer::pictures::scene::{Paint, Shape};
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Mechanism, Message, TimeMessage, ViewFrame, ViewModel};
+
+use crate::harness::{A, B, C, E, Tab, assert_says, at_ms};
+use crate::pictures::words;
+
+fn twins(tab: &Tab) -> Rc<TwinsFrame> {
+    let ViewFrame::Twins(frame) = &tab.model().snapshot.view_frame else {
+        panic!("Twins is not open")
+    };
+    frame.clone()
+}
+
+fn gossip(tab: &Tab) -> Rc<GossipFrame> {
+    let ViewFrame::Gossip(frame) = &tab.model().snapshot.view_frame else {
+        panic!("Gossip is not open")
+    };
+    frame.clone()
+}
+
+#[test]
+fn the_twin_is_at_the_moment_of_the_run_and_gets_its_commands() {
+    let mut tab = Tab::quiet();
+    tab.look(ViewKind::Twins);
+    assert!(matches!(twins(&tab).versus, Some(CompareWith::Knob(Knob::R(_)))));
+    tab.send(TwinsMessage::Compare(CompareWith::Knob(Knob::W(3))));
+    tab.write_at(C, "green");
+    tab.play_for_ms(100);
+    for _ in 0..2 {
+        let sides = twins(&tab).sides.clone().expect("both runs");
+        assert_eq!(
+            sides.each_ref().map(|side| (side.frame.now, side.frame.quorum.w())),
+            [(tab.now(), 2), (tab.now(), 3)]
+        );
+        assert!(
+            sides[1]
+                .frame
+                .operation
+                .as_ref()
+                .is_some_and(|write| write.value.as_deref() == Some("green"))
+        );
+        tab.scrub_to(at_ms(50));
+    }
+}
+
+#[test]
+fn a_twin_that_is_behind_catches_up_in_a_pause_without_frames() {
+    let mut tab = Tab::scenario("partition");
+    tab.set_speed("100");
+    tab.play_to(at_ms(200_000));
+    tab.frame();
+    tab.browser.work_ms.set(30.0);
+    tab.look(ViewKind::Twins);
+    assert!(twins(&tab).part.is_some() && !tab.wants_frame);
+    tab.wait_until(
+        |model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.part.is_none()),
+    );
+    assert!(ringside_viewer::features::twins::other_run(&tab.viewer).is_some());
+    tab.look(ViewKind::Ring);
+    assert!(ringside_viewer::features::twins::other_run(&tab.viewer).is_none());
+}
+
+#[test]
+fn a_branch_is_compared_with_the_run_that_it_left() {
+    let mut tab = Tab::scenario("partition");
+    tab.play_to(at_ms(10_000));
+    tab.scrub_to(at_ms(4_000));
+    tab.set_quorum(3, 1, 1);
+    tab.look(ViewKind::Twins);
+    tab.send(TwinsMessage::Compare(CompareWith::Run(1)));
+    tab.play_to(at_ms(9_000));
+    let first = twins(&tab).first.clone().expect("the runs differ");
+    tab.send(TimeMessage::ToOperation(first.told_both, first.request));
+    assert_eq!((tab.now(), tab.operation().request), (first.told_both, first.request));
+    tab.send(TimeMessage::SwitchBranch(0));
+    assert!(
+        matches!(twins(&tab).versus, Some(CompareWith::Knob(_))),
+        "no run is compared with itself"
+    );
+    tab.send(TwinsMessage::Compare(CompareWith::Run(99)));
+    assert!(twins(&tab).problem.is_some());
+}
+
+#[test]
+fn the_next_difference_shows_two_different_answers() {
+    let mut tab = Tab::scenario("latency-alone");
+    tab.look(ViewKind::Twins);
+    let mut seen = Vec::new();
+    for _ in 0..3 {
+        tab.send(TwinsMessage::ToNextDifference);
+        tab.wait_until(
+            |model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.part.is_none()),
+        );
+        assert_says(tab.caption(), "Only R differs, and so does this answer.");
+        assert!(!seen.contains(&tab.operation().request));
+        seen.push(tab.operation().request);
+    }
+}
+
+#[test]
+fn gossip_leads_from_a_crash_to_a_suspicion_that_all_share() {
+    let mut tab = Tab::first_visit();
+    tab.look(ViewKind::Gossip);
+    assert_says(tab.caption(), "Gossip is off");
+    tab.take(Offer::SwitchOn(Mechanism::Gossip));
+    tab.wait_ms(3_000);
+    assert_says(tab.caption(), "No node suspects C.");
+    tab.take(Offer::Crash(C));
+    assert_says(tab.caption(), "C is silent, and no node suspects it yet.");
+    let level = |tab: &Tab| tab.viewer.lab().suspicion_level(A, C).expect("A monitors C");
+    tab.wait_ms(1_000);
+    let early = level(&tab);
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C)]);
+    assert_says(tab.caption(), "All running nodes suspect C.");
+    assert!(early < 1.0 && level(&tab) >= 1.0, "{early}");
+    assert_eq!(tab.scene().description.matches("C is down").count(), 4);
+    tab.take(Offer::Restart(C));
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Crash(C)]);
+}
+
+#[test]
+fn a_suspicion_is_recorded_only_while_the_details_of_gossip_are_open() {
+    let mut tab = Tab::scenario("failure-detector");
+    tab.look(ViewKind::Gossip);
+    assert!(gossip(&tab).phi_trace.is_none());
+    tab.open_panel(SidePanel::Details);
+    tab.send(GossipMessage::SetSubject(B));
+    tab.send(GossipMessage::SetObserver(E));
+    tab.play_for_ms(1_000);
+    assert_eq!(
+        gossip(&tab).phi_trace.as_ref().map(|trace| (trace.observer, trace.subject)),
+        Some((E, B))
+    );
+    tab.look(ViewKind::Ring);
+    assert_eq!((tab.viewer.lab().watched_phi(), tab.model().layout.panel), (None, None));
+}
+
+#[test]
+fn messages_shows_a_stale_read_with_the_write_that_it_missed() {
+    let mut tab = Tab::first_visit();
+    tab.look(ViewKind::Messages);
+    tab.wait_until(|model| {
+        model.snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning)
+    });
+    let scene = tab.scene();
+    assert_eq!(words(&scene)[..5], ["writer", "A", "C", "E", "reader"], "B and D take no part");
+    for fact in ["written: 2 of 3", "read: blue", "A sent E yellow, which has not arrived."] {
+        assert_says(&scene.description, fact);
+    }
+}
+
+#[test]
+fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
+    let mut tab = Tab::quiet();
+    tab.set_speed("auto");
+    tab.look(ViewKind::Messages);
+    tab.click_write();
+    let arrows = |tab: &Tab| -> Vec<String> {
+        let shapes = tab.scene().groups.into_iter().flat_map(|group| group.shapes);
+        let paths = shapes.filter_map(|shape| {
+            if let Shape::Path(Paint::Strong, path) = shape { Some(path) } else { None }
+        });
+        paths.collect()
+    };
+    tab.wait_until(|model| {
+        model.snapshot.frame.operation.as_ref().is_some_and(|write| write.coordinator.is_some())
+    });
+    let request = arrows(&tab).remove(0);
+    tab.outcome();
+    tab.wait_ms(3_000);
+    assert!(arrows(&tab).contains(&request) && !tab.scene().moves);
+}
+
+#[test]
+fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
+    let mut tab = Tab::quiet();
+    tab.write_at(C, "blue");
+    let write = tab.operation();
+    tab.play_for_ms(5_000);
+    tab.look(ViewKind::Messages);
+    tab.open_panel(SidePanel::Details);
+    let diagram = |tab: &Tab| tab.model().snapshot.diagram.clone().expect("the details are open").1;
+    let (from, to) = diagram(&tab).window;
+    assert!(from <= write.invoked && write.invoked < to);
+    tab.send(DiagramMessage::Step(Step::Before));
+    let last = diagram(&tab).chosen.clone().expect("the last event");
+    tab.send(DiagramMessage::Step(Step::Before));
+    assert!(
+        diagram(&tab)
+            .chosen
+            .as_ref()
+            .is_some_and(|event| event.at <= last.at && event.number != last.number)
+    );
+    tab.send(DiagramMessage::ExplainOperation);
+    assert_eq!(tab.model().time.why.as_ref().map(|why| why.request), Some(write.request));
+    assert!(tab.model().snapshot.diagram.is_some(), "the diagram stays, to show the evidence");
+    tab.send(RunMessage::Reset);
+    assert!(diagram(&tab).chosen.is_none() && !diagram(&tab).chosen_is_gone);
+}
+
+#[test]
+fn the_hash_ring_shows_a_walk_then_a_join_and_after_a_request_the_walk_again() {
+    let mut tab = Tab::first_visit();
+    tab.look(ViewKind::HashRing);
+    assert_says(tab.caption(), "Clockwise from there, C, E and A are its replicas.");
+    assert_says(tab.scene().description, "E again: skipped");
+    tab.send(Message::AddNode);
+    assert_says(
+        tab.caption(),
+        "F joins and takes over 8 ranges: 17% of the ring gets a new owner. With hash mod N, 83% would move.",
+    );
+    tab.send(HashRingMessage::ShowHandover(false));
+    assert_says(tab.caption(), "hashes to a point");
+    tab.send(Message::AddNode);
+    assert_says(tab.caption(), "G joins");
+    tab.play_for_ms(10);
+    tab.click_read();
+    assert_says(tab.caption(), "hashes to a point");
+}
+
+#[test]
+fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
+    let mut tab = Tab::scenario("placed-tokens");
+    tab.look(ViewKind::HashRing);
+    tab.type_key("jack");
+    let words = words(&tab.scene());
+    assert!(
+        ["jack: 168", "100", "300", "500"]
+            .iter()
+            .all(|number| words.iter().any(|word| word == number)),
+        "{words:?}"
+    );
+}
+
+#[test]
+fn the_hash_ring_lists_the_ranges_that_are_handed_over() {
+    let mut tab = Tab::scenario("join-leave");
+    let is_fetching = |model: &ViewModel| matches!(&model.snapshot.view_frame, ViewFrame::HashRing(frame) if !frame.ring.fetches.is_empty());
+    tab.look(ViewKind::HashRing);
+    tab.set_speed("1-3");
+    tab.play_until(is_fetching);
+    tab.play_until(|model| !is_fetching(model));
+}
+
+#[test]
+fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
+    let mut tab = Tab::scenario("latency-alone");
+    tab.look(ViewKind::Compare);
+    let number = |tab: &Tab| tab.model().snapshot.readings.number;
+    let before = number(&tab);
+    tab.play();
+    tab.wait_ms(4_000);
+    tab.pause();
+    assert!((5..=12).contains(&(number(&tab) - before)), "{}", number(&tab) - before);
+    tab.set_quorum(3, 2, 2);
+    tab.play_for_ms(2_000);
+    let details = tab.model().snapshot.readings.details.clone().expect("the lens is open");
+    let in_force = details.by_quorum.iter().find(|figures| figures.quorum == tab.cluster().quorum);
+    assert_eq!(in_force.map(|figures| figures.reads), Some(tab.model().snapshot.reads.1));
+}

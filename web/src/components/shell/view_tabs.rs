@@ -1,0 +1,103 @@
+//! The tabs of the views.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use gloo::timers::callback::Timeout;
+use ringside_language::text;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::state::view::ViewKind;
+use yew::prelude::*;
+
+use super::menus::{MORE_MENU, more};
+use crate::components::widgets::focus;
+use crate::keys;
+use crate::keys::{KeyScope, Navigation};
+use crate::runtime::{Runtime, use_runtime};
+
+/// The id of the element that shows the open view.
+pub(crate) const VIEW_BODY: &str = "view-body";
+
+/// The props of `ViewTabs`.
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    /// The open view.
+    pub(crate) view: ViewKind,
+}
+
+/// A tab for each of the main views and for the open view, and a menu with everything else.
+#[component]
+pub(crate) fn ViewTabs(props: &Props) -> Html {
+    let (runtime, shown) = (use_runtime(), props.view);
+    // An arrow key can move the focus to a tab that is rendered only once its view is open.
+    let wanted = use_memo((), |()| Cell::new(None));
+    use_effect({
+        let wanted = wanted.clone();
+        move || {
+            if wanted.get() == Some(shown) {
+                wanted.set(None);
+                focus_on(shown.tab_id());
+            }
+        }
+    });
+    let has_tab = |(view, place): &(ViewKind, usize)| *place < ViewKind::IN_ROW || *view == shown;
+    let tab = |view: ViewKind| {
+        let chosen = view == shown;
+        let on_click = runtime.sends(LayoutMessage::ShowView(view));
+        html! {
+            <button key={view.name()} type="button" role="tab" id={view.tab_id()}
+                title={format!("{} ({})", view.words(), view.key())}
+                aria-keyshortcuts={format!("Alt+{0} {0}", view.key())}
+                aria-selected={chosen.to_string()} aria-controls={VIEW_BODY}
+                tabindex={if chosen { "0" } else { "-1" }} onclick={on_click}>
+                { view.title() }
+            </button>
+        }
+    };
+    html! {
+        <div class="view-bar">
+            <div role="tablist" aria-label={text!("View")} onkeydown={switch_by_key(&runtime, shown, wanted)}>
+                { for ViewKind::ALL.into_iter().zip(0..).filter(has_tab).map(|(view, _)| tab(view)) }
+            </div>
+            <button type="button" popovertarget={MORE_MENU}>{ text!("More") }</button>
+            { more(&runtime) }
+        </div>
+    }
+}
+
+/// Opens the ring, and moves the focus to it.
+pub(crate) fn back_to_ring(runtime: &Runtime) {
+    runtime.send(LayoutMessage::ShowView(ViewKind::Ring));
+    focus_view();
+}
+
+/// Moves the focus to the view that is about to be rendered. If the focus stayed on the tabs, the arrow keys would
+/// switch tabs instead of stepping through the run.
+pub(crate) fn focus_view() {
+    Timeout::new(0, || focus_on(VIEW_BODY)).forget();
+}
+
+fn focus_on(id: &str) {
+    focus(gloo::utils::document().get_element_by_id(id));
+}
+
+/// Returns the handler of the arrow keys, which lead from tab to tab.
+fn switch_by_key(
+    runtime: &Runtime,
+    shown: ViewKind,
+    wanted: Rc<Cell<Option<ViewKind>>>,
+) -> Callback<KeyboardEvent> {
+    let runtime = runtime.clone();
+    Callback::from(move |event: KeyboardEvent| {
+        let view = match keys::within(KeyScope::Tabs, &event.key()) {
+            Some(Navigation::Previous) => shown.beside(false),
+            Some(Navigation::Next) => shown.beside(true),
+            Some(Navigation::First) => ViewKind::Ring,
+            Some(Navigation::Last) => ViewKind::Ring.beside(false),
+            _ => return,
+        };
+        event.prevent_default();
+        wanted.set(Some(view).filter(|it| *it != shown));
+        runtime.send(LayoutMessage::ShowView(view));
+    })
+}
