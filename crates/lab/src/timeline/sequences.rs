@@ -5,7 +5,7 @@ use ringside_store::{Duration, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
-use crate::views::sequence::{Sequence, build};
+use crate::views::messages::{MessagesData, build};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
 const MOST_AHEAD: u64 = 30_000;
@@ -16,7 +16,7 @@ impl Timeline {
     /// Returns the sequence of some operations. It leaves out those whose beginnings the journal no longer has.
     ///
     /// If an operation is under way, a copy of the run goes on to its end. The run itself does not move.
-    pub fn sequence(&mut self, requests: &[RequestId]) -> Sequence {
+    pub fn messages(&mut self, requests: &[RequestId]) -> MessagesData {
         let mut entries: Vec<Vec<Entry>> =
             requests.iter().map(|request| self.lab().entries_of(*request)).collect();
         let is_under_way = |lab: &Lab| requests.iter().any(|request| lab.is_under_way(*request));
@@ -32,6 +32,6 @@ impl Timeline {
                 });
             }
         }
-        build::sequence(&entries)
+        build::messages_data(&entries)
     }
 }

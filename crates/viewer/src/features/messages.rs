@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::answers::Holdings;
 use ringside_lab::frame::OperationFrame;
+use ringside_lab::messages::MessagesData;
 use ringside_lab::ring::Sentence;
-use ringside_lab::sequence::Sequence;
 use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
 
@@ -18,7 +18,7 @@ use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessagesFrame {
     /// The operations with their messages. It is empty before the first request.
-    pub sequence: Rc<Sequence>,
+    pub sequence: Rc<MessagesData>,
     /// The operation that the picture is about.
     pub selected: Option<RequestId>,
     /// Whether the selected operation is a stale read.
@@ -46,13 +46,13 @@ struct Source {
 /// The feature that builds the Messages view.
 #[derive(Debug, Default)]
 pub struct Messages {
-    built: Option<(Source, Rc<Sequence>)>,
+    built: Option<(Source, Rc<MessagesData>)>,
     /// The cached sequence of a typed example, with the position that it was built for.
-    of_example: Option<(ExamplePlace, Rc<Sequence>)>,
+    of_example: Option<(ExamplePlace, Rc<MessagesData>)>,
 }
 
 impl Messages {
-    fn sequence(&mut self, session: &mut Session, operation: &OperationFrame) -> Rc<Sequence> {
+    fn sequence(&mut self, session: &mut Session, operation: &OperationFrame) -> Rc<MessagesData> {
         let source = Source {
             request: operation.request,
             commands: session.lab().commands().len(),
@@ -63,7 +63,7 @@ impl Messages {
         self.built.take_if(|(built_from, _)| *built_from != source);
         let (_, sequence) = self.built.get_or_insert_with(|| {
             let related = session.lab().related_operations(operation);
-            (source, Rc::new(session.run.timeline.sequence(&related)))
+            (source, Rc::new(session.run.timeline.messages(&related)))
         });
         sequence.clone()
     }
@@ -79,7 +79,7 @@ impl Messages {
         self.of_example.take_if(|(built_for, _)| *built_for != place);
         let (_, sequence) = self
             .of_example
-            .get_or_insert_with(|| (place, Rc::new(session.run.timeline.sequence(&requests))));
+            .get_or_insert_with(|| (place, Rc::new(session.run.timeline.messages(&requests))));
         session.mark_values(snapshot, &values(sequence));
         let lab = session.lab();
         let operation =
@@ -150,7 +150,7 @@ fn is_stale(operation: Option<&OperationFrame>) -> bool {
     })
 }
 
-fn values(sequence: &Sequence) -> Vec<&str> {
+fn values(sequence: &MessagesData) -> Vec<&str> {
     let mut values = Vec::new();
     for arrow in &sequence.messages {
         match &arrow.contents {

@@ -1,6 +1,6 @@
 //! The time axis of a sequence diagram. It keeps the order of events, and shortens long waits.
 
-use ringside_lab::sequence::Sequence;
+use ringside_lab::messages::MessagesData;
 use ringside_lab::{Duration, Instant};
 use ringside_sorted::sort_by;
 
@@ -19,7 +19,7 @@ pub(super) struct Axis {
 }
 
 impl Axis {
-    pub(super) fn new(sequence: &Sequence, left: f64, right: f64) -> Self {
+    pub(super) fn new(sequence: &MessagesData, left: f64, right: f64) -> Self {
         let mut moments: Vec<Instant> = Vec::new();
         for operation in &sequence.operations {
             moments.push(operation.invoked);

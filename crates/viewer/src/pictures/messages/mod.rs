@@ -4,7 +4,7 @@ mod axis;
 mod state;
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::sequence::{Arrow, Ending, Sequence};
+use ringside_lab::messages::{Arrow, Ending, MessagesData};
 use ringside_lab::{ClientId, Contents, Endpoint, Instant, Operation, Person};
 use ringside_language::text;
 use ringside_sorted::sort_by;
@@ -85,7 +85,7 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
 
 /// Returns the lanes from top to bottom: the first client, the nodes, and the other clients.
 fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
-    let Sequence { operations, messages, .. } = &*frame.sequence;
+    let MessagesData { operations, messages, .. } = &*frame.sequence;
     let mut clients: Vec<ClientId> = Vec::new();
     for operation in operations {
         if !clients.contains(&operation.client) {

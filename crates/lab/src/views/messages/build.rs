@@ -4,25 +4,25 @@ use ringside_sim::{Contents, Endpoint, Entry, EntryKind, Envelope, MessageKind, 
 use ringside_sorted::sort_by_key;
 use ringside_store::{Event, NodeId, Operation, Response};
 
-use super::{Access, Arrow, Ending, Sequence};
+use super::{Access, Arrow, Ending, MessagesData};
 use crate::views::frame::operation_frame;
 
 /// Builds the view's data from one list of entries for each operation.
-pub(crate) fn sequence(operations: &[Vec<Entry>]) -> Sequence {
-    let mut sequence = Sequence::default();
+pub(crate) fn messages_data(operations: &[Vec<Entry>]) -> MessagesData {
+    let mut data = MessagesData::default();
     for entries in operations {
         let Some(frame) = operation_frame(entries) else { continue };
-        sequence.operations.push(frame);
+        data.operations.push(frame);
         let steps = Steps { entries };
         for entry in entries {
-            sequence.messages.extend(steps.arrow(entry));
-            sequence.accesses.extend(steps.access(entry));
+            data.messages.extend(steps.arrow(entry));
+            data.accesses.extend(steps.access(entry));
         }
     }
-    sort_by_key(&mut sequence.operations, |operation| operation.invoked);
-    sort_by_key(&mut sequence.messages, |arrow| arrow.sent);
-    sort_by_key(&mut sequence.accesses, |access| access.at);
-    sequence
+    sort_by_key(&mut data.operations, |operation| operation.invoked);
+    sort_by_key(&mut data.messages, |arrow| arrow.sent);
+    sort_by_key(&mut data.accesses, |access| access.at);
+    data
 }
 
 /// The entries of one operation. The journal does not record a message's contents, so they are inferred from the

@@ -35,7 +35,7 @@ fn a_sequence_foresees_each_message_with_its_contents() {
             }
             let request = next_operation(&mut timeline);
             let digest = timeline.lab().digest();
-            let foreseen = timeline.sequence(&[request]);
+            let foreseen = timeline.messages(&[request]);
             assert_eq!(timeline.lab().digest(), digest, "the run does not move");
             while timeline.lab().is_under_way(request) {
                 let flights = timeline.lab().cluster().in_flight_with_contents(None);
@@ -54,7 +54,7 @@ fn a_sequence_foresees_each_message_with_its_contents() {
                 }
                 timeline.step();
             }
-            let afterwards = timeline.sequence(&[request]);
+            let afterwards = timeline.messages(&[request]);
             assert!(foreseen.messages.starts_with(&afterwards.messages), "{name}");
             assert_eq!(foreseen.operations[0].outcome, afterwards.operations[0].outcome, "{name}");
         }
@@ -77,7 +77,7 @@ fn a_stale_read_comes_with_the_write_that_it_missed() {
         }
     };
     let related = timeline.lab().related_operations(&read);
-    let sequence = timeline.sequence(&related);
+    let sequence = timeline.messages(&related);
     let write = sequence
         .operations
         .iter()

@@ -13,7 +13,7 @@ use crate::views::frame::OperationFrame;
 ///
 /// Including the future lets the view keep a fixed time axis while the operations proceed.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Sequence {
+pub struct MessagesData {
     /// The operations as they will end, in the order of their beginnings.
     pub operations: Vec<OperationFrame>,
     /// The messages, in the order in which they are sent.
