@@ -13,8 +13,8 @@ mod checking;
 mod comparison;
 mod crdts;
 mod histories;
-mod instruments;
 mod merkle;
+mod metrics;
 mod orders;
 mod prediction;
 mod quorum_model;
@@ -34,7 +34,7 @@ struct Arguments {
     /// Print JSON instead of a table.
     #[arg(long)]
     json: bool,
-    /// Run only this group: ring, siblings, crdts, merkle, prediction, checking, orders or instruments.
+    /// Run only this group: ring, siblings, crdts, merkle, prediction, checking, orders or metrics.
     #[arg(long, value_name = "GROUP")]
     only: Option<String>,
     /// A Python with numpy; without one the group prediction is left out.
@@ -54,7 +54,7 @@ const GROUPS: [Group; 8] = [
     (prediction::GROUP, |arguments| prediction::comparisons(arguments.python.as_deref())),
     (checking::GROUP, |_| checking::comparisons()),
     (orders::GROUP, |_| orders::comparisons()),
-    (instruments::GROUP, |_| instruments::comparisons()),
+    (metrics::GROUP, |_| metrics::comparisons()),
 ];
 
 fn main() {

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf, absolute};
 
 use clap::{Args, ValueEnum};
 use ringside_lab::Duration;
-use ringside_lab::instruments::Timescale;
+use ringside_lab::staleness::Timescale;
 use ringside_planning::rules::{RulesFormat, RulesTest, Store, rules};
 
 use crate::arguments::ChosenRun;

@@ -1,8 +1,8 @@
 //! The summary of a run, as a table for people and as JSON for programs.
 
 use ringside_lab::answers::{Answer, Recorder};
-use ringside_lab::instruments::{Measured, Operations, Report, RingReport, Updates};
 use ringside_lab::slo::{Alert, Board, ObjectiveStatus, Timescale};
+use ringside_lab::staleness::{Measured, Operations, Report, RingReport, Updates};
 use ringside_lab::words::{
     alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
 };

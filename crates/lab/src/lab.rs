@@ -7,7 +7,7 @@ use ringside_sorted::SortedSet;
 use ringside_store::{Instant, Key, RequestId, Token};
 
 use crate::observers::checklist::Task;
-use crate::observers::instruments::Summary;
+use crate::observers::metrics::Summary;
 use crate::observers::ring::Shares;
 use crate::observers::{Interest, Judge, Mark, Observers, is_about_operations};
 use crate::run::{ByHand, Refusal, Run};

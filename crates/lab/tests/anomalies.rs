@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::frame::{LogLine, OperationFrame, Tone};
-use ringside_lab::instruments::Timescale;
 use ringside_lab::slo::{ObjectiveStatus, Standing};
+use ringside_lab::staleness::Timescale;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 use ringside_lab::{
     Anomaly, BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId, Operation, RequestId,

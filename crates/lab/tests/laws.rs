@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_lab::instruments::Measured;
 use ringside_lab::settings::Order;
+use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::{Mark, MarkKind};
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId, RequestId, Scenario};
 use ringside_store::Key;

@@ -243,7 +243,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 
     #[test]
-    fn instruments_agree_with_the_naive_record(
+    fn metrics_agree_with_the_naive_record(
         seed: u64,
         quorum in (1..4_u16, 1..4_u16),
         on: bool,
@@ -328,7 +328,7 @@ proptest! {
 }
 
 #[test]
-fn instruments_do_not_depend_on_time_slices() {
+fn metrics_do_not_depend_on_time_slices() {
     let run = |most: u64| {
         let mut lab = Lab::open(scenario(3, (1, 1), true, true)).expect("it can be opened");
         for second in 1..=20 {
@@ -338,8 +338,8 @@ fn instruments_do_not_depend_on_time_slices() {
             }
         }
         let boards = [
-            ringside_lab::instruments::Timescale::Full,
-            ringside_lab::instruments::Timescale::Compressed,
+            ringside_lab::staleness::Timescale::Full,
+            ringside_lab::staleness::Timescale::Compressed,
         ]
         .map(|it| lab.board(it));
         (lab.measured(), lab.series(), boards, lab.curve(), lab.by_quorum())

@@ -232,7 +232,7 @@ fn judged(scenario: Scenario) -> [(u64, u64); 2] {
 }
 
 #[test]
-fn the_checker_finds_the_lost_updates_that_the_instruments_count() {
+fn the_checker_finds_the_lost_updates_that_the_metrics_count() {
     let lost_update = || BuiltIn::find("lost-update").expect("built in").scenario().expect("read");
     let [counted, found] = judged(lost_update());
     assert_eq!(counted, found);

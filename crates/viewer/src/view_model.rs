@@ -21,7 +21,7 @@ use crate::features::merkle::MerkleFrame;
 use crate::features::messages::MessagesFrame;
 use crate::features::proofs::ProofAnswers;
 use crate::features::readings::KeyVerdict;
-use crate::features::staleness::{InstrumentReadings, Predictions};
+use crate::features::staleness::{Predictions, StalenessReadings};
 use crate::features::twins::TwinsFrame;
 use crate::features::versions::{StatesFrame, VersionsFrame};
 use crate::part::{Loading, Parts};
@@ -194,7 +194,7 @@ pub struct Snapshot {
     /// Each guarantee with its status in this run, while the Guarantees panel is open.
     pub invariants: Option<Rc<Vec<InvariantStatus>>>,
     /// The detailed measurements of staleness.
-    pub readings: Rc<InstrumentReadings>,
+    pub readings: Rc<StalenessReadings>,
     /// The predictions of PBS.
     pub predictions: Rc<Predictions>,
     /// The results of model checking for the current settings.

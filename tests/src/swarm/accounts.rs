@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::instruments::{Measured, Report};
 use ringside_lab::sorted::SortedMap;
+use ringside_lab::staleness::{Measured, Report};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Entry, Instant, Lab, Operation, RequestId};
 use ringside_sim::EntryKind;

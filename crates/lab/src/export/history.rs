@@ -16,7 +16,7 @@ use ringside_store::{Event as Step, Key, Operation, RequestId, Response};
 use serde::Serialize;
 
 use crate::lab::Lab;
-use crate::observers::instruments::Write as Seen;
+use crate::observers::metrics::Write as Seen;
 use crate::observers::verdict::{is_undone, latest_wins};
 use crate::scenario::Scenario;
 

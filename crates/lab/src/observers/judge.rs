@@ -6,8 +6,8 @@ use ringside_sim::{Cluster, Entry, Journal, Observation};
 use ringside_staleness::slo::Slo;
 use ringside_store::Instant;
 
-use super::instruments::{Instruments, Replicas, Summary};
 use super::marks::MarkLog;
+use super::metrics::{MetricsObserver, Replicas, Summary};
 use super::{Anomalies, Mark, is_about_operations};
 
 /// The measurements of a run, with the anomalies and the marks that follow from them.
@@ -15,7 +15,7 @@ use super::{Anomalies, Mark, is_about_operations};
 pub(crate) struct Judge {
     pub(crate) summary: Summary,
     /// The metrics are boxed, because they are a large part of a run.
-    pub(crate) instruments: Box<Instruments>,
+    pub(crate) metrics: Box<MetricsObserver>,
     pub(crate) anomalies: Anomalies,
     marks: MarkLog,
 }
@@ -28,7 +28,7 @@ impl Judge {
         let (load, settings) = (cluster.load().cloned(), cluster.settings());
         Self {
             summary: Summary::default(),
-            instruments: Box::new(Instruments::new(slo, replicas, quorum, load, settings)),
+            metrics: Box::new(MetricsObserver::new(slo, replicas, quorum, load, settings)),
             anomalies: Anomalies::default(),
             marks: MarkLog::default(),
         }
@@ -36,12 +36,12 @@ impl Judge {
 
     /// Reads an entry of the journal.
     pub(crate) fn observe(&mut self, entry: &Entry) {
-        if self.instruments.close_seconds(entry.at) {
+        if self.metrics.close_seconds(entry.at) {
             self.collect(entry.number.saturating_sub(1), None);
         }
         if is_about_operations(&entry.kind) {
             self.summary.observe(entry);
-            self.instruments.observe(entry);
+            self.metrics.observe(entry);
             self.collect(entry.number, Some(entry));
             self.marks.observe(entry);
         }
@@ -51,13 +51,13 @@ impl Judge {
     pub(crate) fn record(&mut self, observation: Observation) {
         self.summary.record(&observation);
         let before = observation.before.saturating_sub(1);
-        self.instruments.record(observation);
+        self.metrics.record(observation);
         self.collect(before, None);
     }
 
     /// Advances to a moment, after all entries of the journal up to it.
     pub(crate) fn pass(&mut self, now: Instant, journal: &Journal) {
-        self.instruments.pass(now);
+        self.metrics.pass(now);
         self.collect(journal.written().saturating_sub(1), None);
         self.summary.copy_counts(journal);
     }
@@ -77,9 +77,9 @@ impl Judge {
     /// Adds marks for the findings of the metrics since the previous call. `number` is the number of the latest journal
     /// entry. `ended` is that entry, if the findings are about it.
     fn collect(&mut self, number: u64, ended: Option<&Entry>) {
-        if self.instruments.has_findings() {
+        if self.metrics.has_findings() {
             let ended = ended.and_then(|entry| entry.kind.request());
-            self.marks.collect(&mut self.instruments, &mut self.anomalies, number, ended);
+            self.marks.collect(&mut self.metrics, &mut self.anomalies, number, ended);
         }
     }
 }

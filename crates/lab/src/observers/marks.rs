@@ -6,7 +6,7 @@ use ringside_store::{Instant, RequestId};
 use serde::Serialize;
 
 use super::Anomalies;
-use super::instruments::{FoundAnomaly, Instruments};
+use super::metrics::{FoundAnomaly, MetricsObserver};
 
 /// The number of marks that are kept until they are taken.
 const MOST: usize = 10_000;
@@ -116,14 +116,14 @@ impl MarkLog {
     /// that ended with that entry.
     pub(crate) fn collect(
         &mut self,
-        instruments: &mut Instruments,
+        metrics: &mut MetricsObserver,
         anomalies: &mut Anomalies,
         number: u64,
         ended: Option<RequestId>,
     ) {
         let alert = |at| Mark { at, number, kind: MarkKind::Alert, request: None };
-        instruments.take_alerts().into_iter().map(alert).for_each(|mark| self.push(mark));
-        for FoundAnomaly { at, request, anomaly } in instruments.take_anomalies() {
+        metrics.take_alerts().into_iter().map(alert).for_each(|mark| self.push(mark));
+        for FoundAnomaly { at, request, anomaly } in metrics.take_anomalies() {
             let request = request.or(ended);
             if let Some(request) = request {
                 anomalies.add(request, anomaly);

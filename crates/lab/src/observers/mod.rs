@@ -6,7 +6,6 @@
 mod anomalies;
 pub(crate) mod checklist;
 pub(crate) mod gossip;
-pub(crate) mod instruments;
 mod interest;
 mod interventions;
 mod judge;
@@ -14,6 +13,7 @@ mod line;
 mod marks;
 mod mechanisms;
 pub(crate) mod merkle;
+pub(crate) mod metrics;
 mod operations;
 pub(crate) mod ring;
 pub(crate) mod verdict;

@@ -4,7 +4,7 @@ use ringside_language::{count, number, text};
 use ringside_sorted::SortedSet;
 use ringside_store::{Duration, NodeId, Status};
 
-use crate::observers::instruments::Outcomes;
+use crate::observers::metrics::Outcomes;
 use crate::views::frame::{Frame, NodeFrame};
 use crate::words::{joined, levels_words, list, percent};
 

@@ -8,7 +8,7 @@ use ringside_staleness::slo::Slo;
 use ringside_staleness::{Finding, Gauges, Histogram, Meters, Sessions, Staleness, Tallies};
 use ringside_store::{Ring, Settings};
 
-use crate::observers::instruments::{Replicas, RingsideStore, Rules};
+use crate::observers::metrics::{Replicas, RingsideStore, Rules};
 
 /// The measurements of one run, over the operations that both runs have answered.
 #[derive(Clone, Debug, PartialEq)]

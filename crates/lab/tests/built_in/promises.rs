@@ -1,6 +1,6 @@
 //! Anomalies that a quorum permits: each scenario shows one, and its remedy removes it.
 
-use ringside_lab::instruments::Updates;
+use ringside_lab::staleness::Updates;
 use ringside_lab::{Duration, Focus, Instant, Operation};
 
 use super::observe::{run, run_until, run_with, scenario_with};

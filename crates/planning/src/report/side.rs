@@ -6,7 +6,7 @@ use ringside_staleness::pbs::{Quantile, Share};
 use super::document::Table;
 use super::forecast::Forecast;
 use ringside_lab::Lab;
-use ringside_lab::instruments::{CurvePoint, Report as Counts};
+use ringside_lab::staleness::{CurvePoint, Report as Counts};
 use ringside_lab::verdict::Verdict;
 use ringside_lab::words::{duration, length, percent, thousands};
 

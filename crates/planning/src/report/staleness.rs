@@ -7,8 +7,8 @@ use super::document::{Block, Table};
 use super::forecast::Forecast;
 use super::side::{NOTHING, Side, quantile, share, time};
 use ringside_lab::axis::Axis;
-use ringside_lab::instruments::{CurvePoint, Operations};
 use ringside_lab::plot::{Line, Plot, Point, Points};
+use ringside_lab::staleness::{CurvePoint, Operations};
 use ringside_lab::words::{duration, length, percent, span, thousands};
 
 /// The bounds of the table's rows, as milliseconds after a write.

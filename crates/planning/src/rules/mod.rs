@@ -78,7 +78,7 @@ impl RulesFormat {
 /// ```
 /// use ringside_lab::BuiltIn;
 /// use ringside_planning::rules::{RulesFormat, Store, rules};
-/// use ringside_lab::instruments::Timescale;
+/// use ringside_lab::staleness::Timescale;
 ///
 /// let scenario = BuiltIn::find("partition").unwrap().scenario().unwrap();
 /// let text = rules(&scenario, RulesFormat::Prometheus, Store::Cassandra, Timescale::Full);

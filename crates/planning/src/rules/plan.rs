@@ -6,7 +6,7 @@ use super::names::{decimal, duration, name};
 use super::sli::{Sli, allowed};
 use super::store::Store;
 use ringside_lab::Scenario;
-use ringside_lab::instruments::COMPRESSION;
+use ringside_lab::staleness::COMPRESSION;
 use ringside_lab::words::{capital, indicator_name, indicator_value, runbook_words};
 use ringside_staleness::slo::Timescale;
 

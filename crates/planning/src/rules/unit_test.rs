@@ -12,7 +12,7 @@ use super::yaml::{Yaml, comment};
 use ringside_lab::Interest;
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
-use ringside_lab::instruments::{COMPRESSION, Metrics, SECOND_US};
+use ringside_lab::staleness::{COMPRESSION, Metrics, SECOND_US};
 use ringside_staleness::slo::Timescale;
 
 /// The minimum number of equal steps that are abbreviated as `start+stepxcount`.
@@ -27,7 +27,7 @@ const SHORTEST_RUN: usize = 4;
 ///
 /// ```
 /// use ringside_planning::rules::{RulesTest, Store};
-/// use ringside_lab::instruments::Timescale;
+/// use ringside_lab::staleness::Timescale;
 /// use ringside_lab::{BuiltIn, Instant, Lab};
 ///
 /// let lab = Lab::open(BuiltIn::find("partition").unwrap().scenario().unwrap()).unwrap();

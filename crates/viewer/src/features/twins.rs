@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::instruments::Measured;
 use ringside_lab::ring::{Narration, RingFrame, Sentence};
+use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Answered, Companion, Difference, Knob, Twins as Pair, Unpaired};
 use ringside_lab::{Duration, Instant, NodeId, Quorum};

@@ -1,6 +1,6 @@
 //! The open view, panel and dialog, and the display preferences.
 
-use ringside_lab::instruments::Timescale;
+use ringside_lab::staleness::Timescale;
 use ringside_language::text;
 
 use super::disclosures::{Disclosure, Disclosures};

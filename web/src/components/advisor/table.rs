@@ -1,7 +1,7 @@
 //! The rows of the table of N, R and W under measured latencies.
 
 use ringside_lab::Quorum;
-use ringside_lab::instruments::QuorumFigures;
+use ringside_lab::staleness::QuorumFigures;
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, Band, FreshAfter, Row};
 use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, quorum};

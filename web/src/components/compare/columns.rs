@@ -1,7 +1,7 @@
 //! The columns that the table has under any delays.
 
 use ringside_lab::Quorum;
-use ringside_lab::instruments::QuorumFigures;
+use ringside_lab::staleness::QuorumFigures;
 use ringside_language::text;
 
 use ringside_viewer::format;

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::instruments::{Measured, runbook};
 use ringside_lab::slo::{Alert, ObjectiveStatus, RunbookEntry};
+use ringside_lab::staleness::{Measured, runbook};
 use ringside_lab::words::{
     alert_end, indicator_name, indicator_value, runbook_words, severity_name,
 };

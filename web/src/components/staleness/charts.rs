@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_viewer::features::staleness::InstrumentReadings;
+use ringside_viewer::features::staleness::StalenessReadings;
 use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
@@ -12,7 +12,7 @@ use crate::graphics::charts::{CHARTS, OverTime, Source, Table, closed};
 /// The props of `Charts`.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
-    pub(super) readings: Rc<InstrumentReadings>,
+    pub(super) readings: Rc<StalenessReadings>,
     /// The colours.
     pub(super) theme: Theme,
     /// Whether time runs.

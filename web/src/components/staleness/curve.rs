@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Quorum;
 use ringside_lab::promises::Exception;
 use ringside_language::{count, text};
-use ringside_viewer::features::staleness::{Details, InstrumentReadings, Predictions};
+use ringside_viewer::features::staleness::{Details, Predictions, StalenessReadings};
 use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
@@ -60,7 +60,7 @@ fn exceptions(details: &Details, quorum: Quorum) -> &[Exception] {
 /// The props of `CurveDetails`.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
-    pub(super) readings: Rc<InstrumentReadings>,
+    pub(super) readings: Rc<StalenessReadings>,
     /// The predictions of PBS.
     pub(super) predictions: Rc<Predictions>,
     /// The time since the write at which the curve is read out, in milliseconds.

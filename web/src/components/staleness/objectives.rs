@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::instruments::Timescale;
 use ringside_lab::slo::{AlertRule, Lasting, Objective, ObjectiveStatus, Severity};
+use ringside_lab::staleness::Timescale;
 use ringside_lab::words::{indicator_name, indicator_value, severity_name};
 use ringside_language::text;
 use ringside_viewer::format::{capital, moment_ms, span_ms};

@@ -2,9 +2,9 @@
 //! start of the read.
 
 use ringside_lab::axis::{Axis, step};
-use ringside_lab::instruments::CurvePoint;
 use ringside_lab::pbs::Share;
 use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
+use ringside_lab::staleness::CurvePoint;
 use ringside_language::{count, text};
 use ringside_viewer::features::staleness::READ_OUT_MS;
 use ringside_viewer::format;

@@ -1,7 +1,7 @@
 //! The charts of metrics over virtual time. Each point comes from one time window of the run.
 
-use ringside_lab::instruments::{Measured, Window};
 use ringside_lab::slo::{Board, Indicator, ObjectiveStatus};
+use ringside_lab::staleness::{Measured, Window};
 use ringside_language::{Label, count, label, text};
 
 use ringside_lab::axis::Axis;
@@ -330,7 +330,7 @@ fn known(ms: Option<f64>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ringside_lab::instruments::Ages;
+    use ringside_lab::staleness::Ages;
 
     use super::*;
 

@@ -11,7 +11,7 @@ use super::{
     TimeLimit, operation_frame, versions,
 };
 use crate::lab::Lab;
-use crate::observers::instruments::RingReport;
+use crate::observers::metrics::RingReport;
 use crate::run::Due;
 
 /// The number of positions on the ring.
@@ -66,7 +66,7 @@ impl Lab {
             planned: self.run.schedule.iter().len(),
             key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| self.key_frame(key)),
             operation: self.operation_frame(focus.operation),
-            totals: self.judge.summary.totals(self.judge.instruments.stale_reads()),
+            totals: self.judge.summary.totals(self.judge.metrics.stale_reads()),
             mechanisms: self.judge.summary.mechanisms().clone(),
         }
     }

@@ -5,7 +5,7 @@ pub(crate) mod log;
 mod operation;
 mod reader;
 
-pub use crate::observers::instruments::{Outcomes, Totals};
+pub use crate::observers::metrics::{Outcomes, Totals};
 pub use crate::observers::{
     AskCounters, DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
     RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,

@@ -85,7 +85,7 @@ impl Lab {
                 Needed::OfCentres(_) => needed.is_met_by(replicas),
             })
         };
-        let can_miss = self.judge.instruments.key_statuses().filter(|status| {
+        let can_miss = self.judge.metrics.key_statuses().filter(|status| {
             if status.is_lost() {
                 return true;
             }

@@ -132,7 +132,7 @@ impl Lab {
     /// Checks the history of every key so far, in the order of the keys' first use. The cost grows with the total
     /// number of operations.
     pub fn verdicts(&self) -> Vec<Verdict> {
-        let keys = self.judge.instruments.key_statuses().map(|status| status.key().name());
+        let keys = self.judge.metrics.key_statuses().map(|status| status.key().name());
         keys.filter_map(|key| self.verdict(key)).collect()
     }
 

@@ -9,7 +9,7 @@ use ringside_store::version::{Dot, Siblings, Version, VersionVector};
 use ringside_store::{NodeId, Value};
 
 use crate::lab::Lab;
-use crate::observers::instruments::TrueValue;
+use crate::observers::metrics::TrueValue;
 use crate::observers::versions::VersionEvent;
 
 /// A counter or a set, with the states that it comes from.
@@ -138,7 +138,7 @@ impl Lab {
         }
         let inputs =
             inputs.0.into_iter().map(|(version, nodes)| describe(&Siblings::of(version), &nodes));
-        let truth = self.judge.instruments.truth.of(&key).cloned().unwrap_or_default();
+        let truth = self.judge.metrics.truth.of(&key).cloned().unwrap_or_default();
         Some(Merge {
             key: key.name().to_owned(),
             data_type,

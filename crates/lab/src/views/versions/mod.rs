@@ -8,7 +8,7 @@ mod merge;
 pub use last_write_wins::{Dropped, LatestWins};
 pub use merge::{HeldState, Merge, Relation};
 
-pub use crate::observers::instruments::TrueValue;
+pub use crate::observers::metrics::TrueValue;
 
 use ringside_language::text;
 use ringside_sim::ClientId;

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_lab::instruments::QuorumFigures;
 use ringside_lab::pbs::{Legs, Preset, ReadsTo};
 use ringside_lab::slo::Slo;
+use ringside_lab::staleness::QuorumFigures;
 use ringside_lab::{Duration, Lab, Quorum, Scenario};
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, Deployment, Objective, Row};

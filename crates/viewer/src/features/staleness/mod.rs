@@ -6,12 +6,12 @@ mod predictions;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::instruments::{
-    CurvePoint, Measured, ModelParameters, QuorumFigures, Timescale, Window,
-};
 use ringside_lab::promises::{Promise, Strength};
 use ringside_lab::ring::Sentence;
 use ringside_lab::slo::Board;
+use ringside_lab::staleness::{
+    CurvePoint, Measured, ModelParameters, QuorumFigures, Timescale, Window,
+};
 use ringside_lab::{Instant, Lab, Quorum};
 use ringside_language::text;
 
@@ -36,14 +36,14 @@ const LIVE_EVERY_MS: f64 = 100.0;
 /// The staleness metrics at one moment. Two readings are compared by number, because their contents are too large to
 /// compare on every render.
 #[derive(Clone, Debug, Default)]
-pub struct InstrumentReadings {
+pub struct StalenessReadings {
     /// A number unique to these readings.
     pub number: u64,
     /// The detailed readings, while a view shows them.
     pub details: Option<Details>,
 }
 
-impl PartialEq for InstrumentReadings {
+impl PartialEq for StalenessReadings {
     fn eq(&self, other: &Self) -> bool {
         self.number == other.number
     }
@@ -91,7 +91,7 @@ struct Live {
 /// The feature that takes the detailed readings, and requests predictions from the worker.
 #[derive(Debug, Default)]
 pub struct Staleness {
-    readings: Rc<InstrumentReadings>,
+    readings: Rc<StalenessReadings>,
     /// The run's position and the timescale of the latest readings, or `None` if the readings are outdated.
     read_at: Option<(Position, Timescale)>,
     /// The real time of the latest readings, in milliseconds.
@@ -119,7 +119,7 @@ impl Staleness {
             self.read_ms = now_ms;
             let details = Some(details(session.lab(), timescale));
             self.readings =
-                Rc::new(InstrumentReadings { number: self.readings.number + 1, details });
+                Rc::new(StalenessReadings { number: self.readings.number + 1, details });
         }
     }
 

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
-use ringside_lab::instruments::ModelParameters;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
+use ringside_lab::staleness::ModelParameters;
 
 use crate::state::compare;
 use crate::workers::forecast::{Answer, Forecast, Job, Order, Purpose};

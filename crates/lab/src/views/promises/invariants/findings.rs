@@ -30,7 +30,7 @@ impl Lab {
     }
 
     fn agreement(&self, selected: Option<&str>) -> Finding {
-        let differing = self.judge.instruments.key_statuses().filter(|status| {
+        let differing = self.judge.metrics.key_statuses().filter(|status| {
             // All replicas may agree and still lack a write that only a fallback holds.
             !status.is_full() || status.debtors().next().is_some()
         });
@@ -53,9 +53,9 @@ impl Lab {
             return None;
         }
         let cluster = self.cluster();
-        let mut keys = self.judge.instruments.key_statuses().map(|status| status.key());
+        let mut keys = self.judge.metrics.key_statuses().map(|status| status.key());
         keys.find_map(|key| {
-            let truth = self.judge.instruments.truth.of(key)?;
+            let truth = self.judge.metrics.truth.of(key)?;
             let replica = *cluster.preference_list(key).first()?;
             let state = cluster.nodes().find(|view| view.id == replica)?.disk.get(key)?.state()?;
             (!truth.admits(state)).then(|| Evidence {

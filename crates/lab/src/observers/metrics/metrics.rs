@@ -3,7 +3,7 @@
 use ringside_staleness::Finding;
 use ringside_store::Instant;
 
-use super::{Instruments, SECOND_US};
+use super::{MetricsObserver, SECOND_US};
 
 /// Counters of a run that never fall, as a monitoring system collects them.
 #[derive(Clone, Debug)]
@@ -69,7 +69,7 @@ impl Buckets {
     }
 }
 
-impl Instruments {
+impl MetricsObserver {
     /// Counts the findings from now on in these metrics too.
     pub(crate) fn export(&mut self, metrics: Metrics) {
         self.metrics = Some(metrics);

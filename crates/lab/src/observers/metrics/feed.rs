@@ -3,11 +3,11 @@
 use ringside_sim::{Entry, EntryKind, Intervention, Observation, ObservationKind};
 use ringside_store::{Event, Instant};
 
-use super::Instruments;
+use super::MetricsObserver;
 use super::operations::Rules;
 use super::store_adapter::Replicas;
 
-impl Instruments {
+impl MetricsObserver {
     /// Processes an observation.
     pub(crate) fn record(&mut self, observation: Observation) {
         let at = observation.at;

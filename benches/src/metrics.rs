@@ -7,7 +7,7 @@ use ringside_tests::throughput;
 use crate::comparison::Comparison;
 
 /// The name of this group in the table.
-pub(crate) const GROUP: &str = "instruments";
+pub(crate) const GROUP: &str = "metrics";
 
 const ROUNDS: u32 = 5;
 /// The workload's operations per second.

@@ -41,7 +41,7 @@ pub const SECOND_US: u64 = 1_000_000;
 
 /// The observer that measures staleness, convergence and SLOs in a run.
 #[derive(Clone, Debug)]
-pub(crate) struct Instruments {
+pub(crate) struct MetricsObserver {
     pub(crate) monitor: Monitor<RingsideStore>,
     pub(crate) quorums: QuorumMeter,
     pub(crate) updates: UpdateMeter,
@@ -74,7 +74,7 @@ pub(crate) struct FoundAnomaly {
     pub(crate) anomaly: Anomaly,
 }
 
-impl Instruments {
+impl MetricsObserver {
     /// Creates the observer for a run at time zero.
     pub(crate) fn new(
         slo: Slo,
