@@ -85,8 +85,8 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(panel).toContainText('None yet');
   await runTo(page, 8);
   await expect(values.last()).toContainText(/warning|page/);
-  await expect(panel.locator('.objective-budget')).toHaveCount(4);
-  await expect(panel.locator('.objective-budget').first()).toContainText(/\d%/);
+  await expect(panel.locator('.slo-budget')).toHaveCount(4);
+  await expect(panel.locator('.slo-budget').first()).toContainText(/\d%/);
   const alert = page
     .getByRole('list', { name: 'Active alerts' })
     .getByRole('listitem')

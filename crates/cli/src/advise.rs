@@ -10,7 +10,7 @@ use clap::Args;
 use ringside_lab::pbs::ReadsTo;
 use ringside_lab::words::{count, indicator_name};
 use ringside_lab::{BuiltIn, Duration, Scenario};
-use ringside_planning::advisor::{Advice, Advisor, Deployment, Objective, Row};
+use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Deployment, Row};
 
 use crate::changes::Changes;
 use crate::cluster::Cluster;
@@ -37,7 +37,7 @@ pub(crate) struct Advise {
     latency: LatencyArguments,
 
     /// The SLO, such as "99% fresh after 10ms, read p99.9 <= 20ms, replicas >= 2", or a scenario that has one
-    #[arg(long, value_name = "SLO", default_value_t = Objective::default().to_string())]
+    #[arg(long, value_name = "SLO", default_value_t = AdvisorSlo::default().to_string())]
     slo: String,
 
     /// The values of N to consider, such as 3 or 1..5, in one data centre [default: 1..7, at most --nodes]
@@ -108,8 +108,8 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     deployment.value_bytes = arguments.value_bytes;
     let most = deployment.most_replicas().clamp(1, MOST_REPLICAS);
     let n = arguments.n.clone().unwrap_or(1..=most);
-    let objective = objective(&arguments.slo)?;
-    let advisor = Advisor::new(deployment, objective, n, arguments.down, arguments.seed);
+    let slo = read_slo(&arguments.slo)?;
+    let advisor = Advisor::new(deployment, slo, n, arguments.down, arguments.seed);
     let advisor = advisor.map_err(|error| match error.field() {
         None => format!("--latency {}: {error}", latencies.name),
         Some(path) => format!("--{}: {}", path.replace('_', "-"), error.reason),
@@ -139,7 +139,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
 }
 
 /// Parses the value of `--slo`, which is either an SLO as text or the name of a scenario that has an SLO.
-fn objective(text: &str) -> Result<Objective, Problem> {
+fn read_slo(text: &str) -> Result<AdvisorSlo, Problem> {
     let path = Path::new(text);
     if BuiltIn::find(text).is_none() && !input::is_standard(path) && !path.exists() {
         return text.parse().map_err(|error| format!("--slo: {error}"));
@@ -147,14 +147,14 @@ fn objective(text: &str) -> Result<Objective, Problem> {
     let source = Source::read(text, &Changes::default())?;
     let scenario = Scenario::from_value(source.scenario()?);
     let scenario = scenario.map_err(|error| format!("--slo {}", source.problem(&error)))?;
-    let (objective, left_out) = Objective::of_slo(&scenario.slo);
+    let (slo, left_out) = AdvisorSlo::of_slo(&scenario.slo);
     for indicator in left_out {
         note(&format!(
             "{text}: {} is ignored, because it cannot be predicted",
             indicator_name(indicator)
         ));
     }
-    objective.ok_or_else(|| format!("--slo {text}: none of its SLOs can be predicted"))
+    slo.ok_or_else(|| format!("--slo {text}: none of its SLOs can be predicted"))
 }
 
 /// Parses a range of replica counts, such as `3` or `1..5`. Both ends are included.
@@ -190,7 +190,7 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
         .map_or("", |_| "; a coordinator that is a replica answers itself at once");
     let mut lines = vec![
         format!("{}; reads ask {asked}{own}", names.join("; ")),
-        format!("{}{down}", advice.objective),
+        format!("{}{down}", advice.slo),
         format!(
             "{met} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
             count(advice.rows.len() as u64, "choice"),

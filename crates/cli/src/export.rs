@@ -46,7 +46,7 @@ pub(crate) struct Export {
     compressed: bool,
 }
 
-/// The format of exported objectives.
+/// The format of exported SLOs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Format {
     /// Recording and alert rules for Prometheus

@@ -1,7 +1,7 @@
 //! The summary of a run, as a table for people and as JSON for programs.
 
 use ringside_lab::answers::{Answer, Recorder};
-use ringside_lab::slo::{Alert, Board, ObjectiveStatus, Timescale};
+use ringside_lab::slo::{Alert, Board, TargetStatus, Timescale};
 use ringside_lab::staleness::{Measured, Operations, Report, RingReport, Updates};
 use ringside_lab::words::{
     alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
@@ -54,7 +54,8 @@ struct Boards {
 struct BoardOutput {
     window_ms: f64,
     compression: f64,
-    objectives: Vec<ObjectiveStatus>,
+    #[serde(rename = "objectives")]
+    slo_targets: Vec<TargetStatus>,
     alerts: Vec<AlertOutput>,
 }
 
@@ -66,13 +67,13 @@ struct AlertOutput {
 }
 
 impl From<Board> for BoardOutput {
-    fn from(Board { window_ms, compression, objectives, alerts }: Board) -> Self {
+    fn from(Board { window_ms, compression, objectives: slo_targets, alerts }: Board) -> Self {
         let output =
             |alert: Alert| AlertOutput { ended_by: alert.ended_by.as_ref().map(alert_end), alert };
         Self {
             window_ms,
             compression,
-            objectives,
+            slo_targets,
             alerts: alerts.into_iter().map(output).collect(),
         }
     }
@@ -172,7 +173,7 @@ pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
         ]);
         lines.extend(staleness(lab));
         lines.extend(anomalies(lab));
-        lines.extend(objectives(lab));
+        lines.extend(slo_lines(lab));
     } else if let anomalies = anomalies(lab)
         && !anomalies.is_empty()
     {
@@ -281,7 +282,7 @@ fn anomalies(lab: &Lab) -> Vec<String> {
 
 /// Returns the lines about the SLOs. A run that is shorter than the full window is too short to evaluate on that
 /// window, so the compressed window is used.
-fn objectives(lab: &Lab) -> Vec<String> {
+fn slo_lines(lab: &Lab) -> Vec<String> {
     let full = lab.board(Timescale::Full);
     let is_short = lab.now().as_ms() < full.window_ms;
     let board = if is_short { lab.board(Timescale::Compressed) } else { full };

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::frame::{LogLine, OperationFrame, Tone};
-use ringside_lab::slo::{ObjectiveStatus, Standing};
+use ringside_lab::slo::{Standing, TargetStatus};
 use ringside_lab::staleness::Timescale;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 use ringside_lab::{
@@ -56,8 +56,8 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
     run(&mut timeline, Command::Load(ringside_lab::scenario::Load { on: false, ..load }));
     run(&mut timeline, Command::Quorum { n: 3, r: 1, w: 1 });
     let standings = |timeline: &Timeline| {
-        let objectives = timeline.lab().board(Timescale::Compressed).objectives;
-        objectives.iter().map(ObjectiveStatus::standing).collect::<Vec<_>>()
+        let slo_targets = timeline.lab().board(Timescale::Compressed).objectives;
+        slo_targets.iter().map(TargetStatus::standing).collect::<Vec<_>>()
     };
     assert_eq!(standings(&timeline), [Standing::NoData; 4]);
     let one = run(&mut timeline, put("one")).expect("an operation");

@@ -2,18 +2,18 @@
 
 use ringside_lab::pbs::{Delay, Legs, Preset, ReadsTo};
 use ringside_lab::{CoordinatorChoice, Duration, Instant, Lab};
-use ringside_planning::advisor::{Advice, Advisor, Band, Deployment, Failure, Objective, Row};
+use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Band, Deployment, Failure, Row};
 use ringside_planning::latencies::{self, Options, Setup};
 
 const TRIALS: u32 = 200_000;
 
-fn advisor(deployment: Deployment, objective: &str, n: u16, down: u16) -> Advisor {
-    let objective = objective.parse().expect("an objective");
-    Advisor::new(deployment, objective, 1..=n, down, 2012).expect("possible")
+fn advisor(deployment: Deployment, slo: &str, n: u16, down: u16) -> Advisor {
+    let slo = slo.parse().expect("an objective");
+    Advisor::new(deployment, slo, 1..=n, down, 2012).expect("possible")
 }
 
-fn advice(legs: Legs, objective: &str, n: u16, down: u16, trials: u32) -> Advice {
-    let mut advisor = advisor(Deployment::new(legs), objective, n, down);
+fn advice(legs: Legs, slo: &str, n: u16, down: u16, trials: u32) -> Advice {
+    let mut advisor = advisor(Deployment::new(legs), slo, n, down);
     advisor.run(0..trials);
     advisor.advice()
 }
@@ -67,9 +67,9 @@ fn the_published_rows_come_out_where_they_belong() {
 }
 
 #[test]
-fn choices_that_meet_the_objective_come_first_and_the_cheapest_of_them_at_the_top() {
-    let objective = "95% fresh after 10ms, read p99 <= 3ms, write p99 <= 35ms";
-    let advice = advice(Preset::LnkdDisk.legs(), objective, 4, 1, 20_000);
+fn choices_that_meet_the_slo_come_first_and_the_cheapest_of_them_at_the_top() {
+    let slo = "95% fresh after 10ms, read p99 <= 3ms, write p99 <= 35ms";
+    let advice = advice(Preset::LnkdDisk.legs(), slo, 4, 1, 20_000);
     assert_eq!(advice.rows.len(), 1 + 4 + 9 + 16);
     let costs: Vec<(bool, u64)> = advice
         .rows
@@ -114,10 +114,10 @@ const NODETOOL: &str = "Percentile Read Latency Write Latency\n(micros) (micros)
                         95% 2347 1630\n98% 3379 2347\n99% 4866 2816\nMin 183 61\nMax 129558 20924\n";
 
 /// Returns the advice for up to three replicas from a file.
-fn measured(text: &str, setup: Setup, objective: &str, down: u16) -> Advice {
+fn measured(text: &str, setup: Setup, slo: &str, down: u16) -> Advice {
     let latencies = latencies::read("x", text.as_bytes(), &Options::default()).expect("a file");
     let mut advisor =
-        advisor(Deployment::new(latencies.models(&setup).expect("operations")), objective, 3, down);
+        advisor(Deployment::new(latencies.models(&setup).expect("operations")), slo, 3, down);
     advisor.run(0..20_000);
     advisor.advice()
 }
@@ -128,9 +128,8 @@ fn is_within(band: Option<Band>, [low, high]: [f64; 2]) -> bool {
 
 #[test]
 fn what_nobody_measured_decides_nothing() {
-    let verdict = |objective: &str, sizes| {
-        row(&measured(NODETOOL, Setup::default(), objective, 0), sizes).verdict()
-    };
+    let verdict =
+        |slo: &str, sizes| row(&measured(NODETOOL, Setup::default(), slo, 0), sizes).verdict();
     assert_eq!(verdict("90% fresh after 10ms", (3, 1, 1)), "yes");
     assert_eq!(verdict("99.8% fresh after 10ms", (3, 1, 1)), "not measured");
     assert_eq!(verdict("99.8% fresh after 30ms", (3, 1, 1)), "yes", "no write took that long");
@@ -193,7 +192,7 @@ fn the_range_of_a_percentile_is_that_of_its_own_bucket() {
 
 #[test]
 fn the_default_slo_requires_two_replicas() {
-    let advice = advice(Preset::LnkdSsd.legs(), &Objective::default().to_string(), 4, 1, 4_000);
+    let advice = advice(Preset::LnkdSsd.legs(), &AdvisorSlo::default().to_string(), 4, 1, 4_000);
     assert!(
         advice.met() > 0
             && advice.rows.iter().filter(|it| it.meets()).all(|it| it.guaranteed_replicas() >= 2)
@@ -213,8 +212,8 @@ fn parts_of_the_work_make_the_whole_advice() {
     half.merge(&other).expect("other trials of the same");
     assert_eq!(half.advice(), whole.advice());
     let of = |n| {
-        let objective = "stale <= 1%".parse().expect("an objective");
-        let mut part = Advisor::new(legs(), objective, n, 1, 2012).expect("possible");
+        let slo = "stale <= 1%".parse().expect("an objective");
+        let mut part = Advisor::new(legs(), slo, n, 1, 2012).expect("possible");
         part.run(0..3_000);
         part.advice()
     };
@@ -340,8 +339,8 @@ fn impossible_questions_are_refused_with_the_field() {
     let error = |change: &dyn Fn(&mut Deployment), n| {
         let mut deployment = Deployment::new(Preset::LnkdSsd.legs());
         change(&mut deployment);
-        let objective = "stale <= 1%".parse().expect("an objective");
-        Advisor::new(deployment, objective, n, 0, 1).expect_err("impossible").to_string()
+        let slo = "stale <= 1%".parse().expect("an objective");
+        Advisor::new(deployment, slo, n, 0, 1).expect_err("impossible").to_string()
     };
     assert_eq!(error(&|_| (), 0..=3), "n: 0 is out of bounds: use 1 to 12");
     assert_eq!(error(&|_| (), 3..=13), "n: 13 is out of bounds: use 3 to 12");

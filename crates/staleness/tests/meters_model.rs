@@ -1,8 +1,8 @@
 //! The meters compared with a naive recomputation from all events, on random runs.
 
 use crate::naive::{
-    self, Events, Naive, SECOND_US, before, by_second, convergence, gauges, ms, objective,
-    quantile, reads,
+    self, Events, Naive, SECOND_US, before, by_second, convergence, gauges, ms, quantile, reads,
+    slo_target,
 };
 use proptest::prelude::*;
 use ringside_staleness::slo::{
@@ -112,7 +112,7 @@ fn slo() -> impl Strategy<Value = Slo> {
     let windows = vec![60_000_u64, 90_000, 600_000, 3_600_000];
     prop::sample::select(windows).prop_flat_map(|window_ms| {
         let quantile = || prop::sample::select(vec![0.5, 0.9, 0.95, 0.99, 0.999]);
-        let objective = (0..4, quantile()).prop_flat_map(move |(which, quantile)| {
+        let slo_target = (0..4, quantile()).prop_flat_map(move |(which, quantile)| {
             let (indicator, limits): (_, &[f64]) = match which {
                 0 => (Indicator::StalenessAge { quantile }, &[0.3, 5.0, 500.0, 9_000.0]),
                 1 => (Indicator::StaleReadRate, &[0.001, 0.05, 0.25, 0.5]),
@@ -121,11 +121,13 @@ fn slo() -> impl Strategy<Value = Slo> {
             };
             let target = prop::sample::select(limits);
             (target, rule(limits, window_ms), rule(limits, window_ms)).prop_map(
-                move |(target, warning, page)| objective(indicator, target, warning, page),
+                move |(target, warning, page)| slo_target(indicator, target, warning, page),
             )
         });
-        prop::collection::vec(objective, 0..4)
-            .prop_map(move |objectives| Slo { window_ms: window_ms as f64, objectives })
+        prop::collection::vec(slo_target, 0..4).prop_map(move |slo_targets| Slo {
+            window_ms: window_ms as f64,
+            objectives: slo_targets,
+        })
     })
 }
 
@@ -284,13 +286,13 @@ fn check_window(seen: &Window, exact: &Window) {
 
 fn check_board(board: &Board, exact: &Naive) {
     assert!(is_near(board.window_ms, exact.window_ms, 0.0));
-    for (seen, exact) in board.objectives.iter().zip(&exact.objectives) {
+    for (seen, exact) in board.objectives.iter().zip(&exact.slo_targets) {
         assert_eq!((seen.state, seen.since_ms), (exact.state, exact.since_ms), "{seen:?}");
         assert_eq!((seen.events, seen.bad), (exact.events, exact.bad), "{seen:?} {exact:?}");
         assert!(are_near(seen.value, exact.value, WITH_PENDING), "{seen:?} {exact:?}");
         assert!(are_near(seen.budget_left, exact.budget_left, 1e-12), "{seen:?} {exact:?}");
     }
-    assert_eq!(board.objectives.len(), exact.objectives.len());
+    assert_eq!(board.objectives.len(), exact.slo_targets.len());
     check_alerts(&board.alerts, &exact.alerts);
 }
 
@@ -422,8 +424,10 @@ fn ten_thousand_idle_hours_are_handled() {
 fn the_alert_of_a_lost_write_ends() {
     let indicator = Indicator::Convergence { quantile: 0.5 };
     let rule = AlertRule { above: 1_000.0, lasting: Lasting::Within { ms: 1_200_000.0 } };
-    let slo =
-        Slo { window_ms: 3_600_000.0, objectives: vec![objective(indicator, 1_000.0, rule, rule)] };
+    let slo = Slo {
+        window_ms: 3_600_000.0,
+        objectives: vec![slo_target(indicator, 1_000.0, rule, rule)],
+    };
     let write: Events = vec![(0, Finding::Write(Write::default()))];
     let mut whole = Meters::new(slo, 60.0);
     whole.record(0, &write[0].1);
@@ -446,8 +450,8 @@ fn the_alert_of_a_lost_write_ends() {
 fn times_beyond_the_last_bin_count_as_the_longest_of_them() {
     let indicator = Indicator::Convergence { quantile: 0.5 };
     let rule = AlertRule { above: 1_000.0, lasting: Lasting::AtOnce };
-    let objectives = vec![objective(indicator, 1_000.0, rule, rule)];
-    let mut meters = Meters::new(Slo { window_ms: 3_600_000.0, objectives }, 60.0);
+    let slo_targets = vec![slo_target(indicator, 1_000.0, rule, rule)];
+    let mut meters = Meters::new(Slo { window_ms: 3_600_000.0, objectives: slo_targets }, 60.0);
     let hour_us = 3_600 * SECOND_US;
     let (empty, nothing) = (gauges(&[]), by_second(&[]));
     meters.record(0, &Finding::Converged { took_us: 50 * hour_us });

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_staleness::slo::{
-    Alert, Board, Indicator, Lasting, ObjectiveStatus, RunbookEntry, Severity, Slo, Timescale,
+    Alert, Board, Indicator, Lasting, RunbookEntry, Severity, Slo, TargetStatus, Timescale,
 };
 use ringside_staleness::{Finding, Gauges, Meters, Read, Write};
 
@@ -56,12 +56,12 @@ impl Run {
         self.meters.board(Timescale::Full)
     }
 
-    fn standing(&self, objective: usize) -> ObjectiveStatus {
-        self.board().objectives[objective].clone()
+    fn standing(&self, target_index: usize) -> TargetStatus {
+        self.board().objectives[target_index].clone()
     }
 
-    fn alert(&self, objective: usize, severity: Severity) -> Option<Alert> {
-        let is_it = |it: &Alert| (it.objective, it.severity) == (objective, severity);
+    fn alert(&self, target_index: usize, severity: Severity) -> Option<Alert> {
+        let is_it = |it: &Alert| (it.objective, it.severity) == (target_index, severity);
         self.board().alerts.into_iter().find(is_it)
     }
 }
@@ -83,7 +83,7 @@ fn is(seen: f64, expected: f64) -> bool {
 }
 
 #[test]
-fn the_default_has_four_objectives() {
+fn the_default_slo_has_four_targets() {
     let slo = Slo::default();
     slo.check().expect("the standard SLO is within its bounds");
     let targets: Vec<_> = slo.objectives.iter().map(|it| (it.indicator, it.target)).collect();
@@ -155,7 +155,7 @@ fn a_pause_restarts_the_ten_minutes() {
 }
 
 #[test]
-fn an_age_of_exactly_500_ms_meets_the_objective() {
+fn an_age_of_exactly_500_ms_meets_the_target() {
     let run = Run::new().with_findings(1_170, &[stale_by(500)]).with_findings(30, &[stale_by(900)]);
     assert_eq!((run.standing(AGE).state, run.standing(AGE).bad), (Severity::Fine, 30));
     assert!(run.standing(AGE).value.is_some_and(|value| value <= 500.0));

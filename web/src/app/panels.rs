@@ -14,7 +14,7 @@ use crate::components::lessons::lesson_panel;
 use crate::components::operation::{Counters, Lists, OperationPanel, ReplicasPanel};
 use crate::components::orders::Proof;
 use crate::components::shell::RunPanel;
-use crate::components::staleness::{ObjectivesPanel, VerdictPanel};
+use crate::components::staleness::{SloPanel, VerdictPanel};
 use crate::components::time::{MarkJumps, TimeBar, Transport, WhyPanel};
 use crate::components::widgets::Panel;
 use crate::runtime::Runtime;
@@ -52,9 +52,9 @@ pub(super) fn promises(_: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
-pub(super) fn objectives(_: &Runtime, model: &ViewModel) -> Html {
+pub(super) fn slos(_: &Runtime, model: &ViewModel) -> Html {
     html! {
-        <ObjectivesPanel snapshot={model.snapshot.clone()} timescale={model.layout.timescale} speed={model.speed.ratio()} />
+        <SloPanel snapshot={model.snapshot.clone()} timescale={model.layout.timescale} speed={model.speed.ratio()} />
     }
 }
 

@@ -61,7 +61,7 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
         SidePanel::Request => lazy!(panels: Code = components(panels::request)),
         SidePanel::Operation => lazy!(operation: Code = both::<Explanations>(panels::operation)),
         SidePanel::Promises => lazy!(panels: Code = components(panels::promises)),
-        SidePanel::Objectives => lazy!(panels: Code = components(panels::objectives)),
+        SidePanel::Slos => lazy!(panels: Code = components(panels::slos)),
         SidePanel::Measurements => lazy!(staleness: Code = components(measurements_panel)),
         SidePanel::Details => lazy!(details: Code = components(details_panel)),
         SidePanel::Log => lazy!(panels: Code = components(panels::log)),

@@ -13,14 +13,14 @@ fn text(arguments: &[&str]) -> (Option<i32>, String) {
 
 #[test]
 fn the_choices_are_printed_best_first() {
-    let objective = ["--latency", "lnkd-ssd", "--slo", "stale <= 0.1%, read p99 <= 2ms"];
-    let summary = json(&[&FEW[..], &objective, &["--json"]].concat());
+    let slo = ["--latency", "lnkd-ssd", "--slo", "stale <= 0.1%, read p99 <= 2ms"];
+    let summary = json(&[&FEW[..], &slo, &["--json"]].concat());
     let rows = summary["rows"].as_array().expect("rows");
     assert_eq!((rows.len(), &summary["latency"]), (13, &Value::from(vec!["LNKD-SSD"])));
     let (first, last) = (&rows[0], &rows[12]);
     assert_eq!((&first["meets"], &last["meets"]), (&Value::from(true), &Value::from(false)));
     assert_eq!(first["n"], 2);
-    let (status, table) = text(&objective);
+    let (status, table) = text(&slo);
     assert_eq!(status, Some(0));
     assert!(table.lines().all(|line| !line.starts_with(' ') || line.len() <= 80), "{table}");
     for words in [
@@ -30,15 +30,15 @@ fn the_choices_are_printed_best_first() {
     ] {
         assert!(table.contains(words), "{table}");
     }
-    let (_, csv) = text(&[&objective[..], &["--csv"]].concat());
+    let (_, csv) = text(&[&slo[..], &["--csv"]].concat());
     assert_eq!(csv.lines().count(), 14);
-    let (_, link) = text(&[&objective[..], &["--link"]].concat());
+    let (_, link) = text(&[&slo[..], &["--link"]].concat());
     let run = json(&["run", "--json", "--until", "1s", link.trim()]);
     assert_eq!(run["title"], format!("N = 2, R = {}, W = {}", first["r"], first["w"]));
 }
 
 #[test]
-fn it_fails_if_no_choice_meets_the_objective() {
+fn it_fails_if_no_choice_meets_the_slo() {
     let impossible = ["--latency", "WAN", "--slo", "99% fresh after 0s, write p50 <= 10ms"];
     let (status, table) = text(&impossible);
     assert_eq!(status, Some(1));
@@ -48,7 +48,7 @@ fn it_fails_if_no_choice_meets_the_objective() {
 }
 
 #[test]
-fn the_objective_can_be_that_of_a_scenario() {
+fn the_slo_can_come_from_a_scenario() {
     let summary = json(&[&FEW[..], &["--latency", "pbs", "--slo", "pbs", "--json"]].concat());
     assert_eq!(summary["objective"], "95% fresh after 500ms, stale <= 0.1%, copies >= 2");
 }

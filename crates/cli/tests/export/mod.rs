@@ -229,20 +229,20 @@ fn every_query_of_the_other_formats_is_one_that_prometheus_reads() {
 #[test]
 fn sloth_gets_queries_over_its_own_windows() {
     let Some(documents) = yaml(&["export", "sloth", "partition"]) else { return };
-    let objectives = documents[0]["slos"].as_array().expect("a list");
-    assert_eq!(objectives.len(), 7, "three in two forms, and lost writes in one");
-    assert_eq!(objectives[0]["objective"], 95.0);
-    assert_eq!(objectives[2]["objective"], 99.9);
-    for objective in objectives {
+    let slo_targets = documents[0]["slos"].as_array().expect("a list");
+    assert_eq!(slo_targets.len(), 7, "three in two forms, and lost writes in one");
+    assert_eq!(slo_targets[0]["objective"], 95.0);
+    assert_eq!(slo_targets[2]["objective"], 99.9);
+    for slo_target in slo_targets {
         for query in ["error_query", "total_query"] {
-            let query = objective["sli"]["events"][query].as_str().expect("a query");
+            let query = slo_target["sli"]["events"][query].as_str().expect("a query");
             assert!(query.contains("[{{.window}}]"), "{query}");
         }
     }
 }
 
 #[test]
-fn the_dashboard_has_a_panel_for_each_objective_and_its_budget() {
+fn the_dashboard_has_a_panel_for_each_slo_and_its_budget() {
     let dashboard = json(&["export", "grafana", "partition", "--store", "scylla"]);
     assert_eq!(dashboard["uid"], "ringside-a-partition");
     let panels = dashboard["panels"].as_array().expect("a list");

@@ -61,9 +61,9 @@ fn a_report_has_the_numbers_of_the_other_commands() {
     assert!(row(&report, "stale reads")[0].starts_with(&format!("{stale}: {rate} (")));
     assert_ne!(stale, "0", "a run without stale reads would show little");
     assert_eq!(row(&report, "reads")[0], format!("{}, and 0 failed", count(&run, "/reads/ok")));
-    let objective = &run["slo"]["full"]["objectives"][1];
-    assert_eq!(objective["objective"]["indicator"], "stale_read_rate");
-    assert_eq!(row(&report, "stale-read rate")[3], objective["state"], "{objective}");
+    let slo_target = &run["slo"]["full"]["objectives"][1];
+    assert_eq!(slo_target["objective"]["indicator"], "stale_read_rate");
+    assert_eq!(row(&report, "stale-read rate")[3], slo_target["state"], "{slo_target}");
     for invariant in json(&[&["invariants", "--json"], &RUN[..]].concat()).as_array().expect("rows")
     {
         // Bars are escaped in a table.

@@ -205,10 +205,13 @@ impl Reason for MergeError {
 
 impl Reason for SloFault {
     fn reason(&self) -> String {
-        const OBJECTIVES_MAX: usize = Slo::OBJECTIVES_MAX;
+        const MAX_SLO_TARGETS: usize = Slo::MAX_SLO_TARGETS;
         match self {
             Self::Window(window) => text!("{window} ms is not between a minute and 30 days"),
-            Self::TooMany(count) => text!("{count} SLOs, but the maximum is {OBJECTIVES_MAX}"),
+            Self::TooMany(count) => text!(
+                "{count} SLOs, but the maximum is {OBJECTIVES_MAX}",
+                OBJECTIVES_MAX = MAX_SLO_TARGETS
+            ),
             Self::NoBudget => text!("must be above 0, or there is no error budget").to_owned(),
             Self::Quantile(quantile) => text!("{quantile} must be above 0 and below 1"),
             Self::NotAShare(limit) => out_of_bounds(*limit, text!("a share from 0 to below 1")),

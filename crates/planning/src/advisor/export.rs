@@ -52,7 +52,7 @@ impl Advice {
     pub fn json(&self) -> Value {
         let rows: Vec<JsonRow<'_>> = self.rows.iter().map(JsonRow::from).collect();
         json!({
-            "objective": format!("{:#}", self.objective),
+            "objective": format!("{:#}", self.slo),
             "write_every": self.write_every,
             "down": self.down,
             "reads_to": self.reads_to,

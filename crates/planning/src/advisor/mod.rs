@@ -26,10 +26,10 @@
 mod deployment;
 mod export;
 mod latency_model;
-mod objective;
 mod predictions;
 mod ranking;
 mod row;
+mod slo;
 mod traffic;
 mod typed;
 mod words;
@@ -51,8 +51,8 @@ use ringside_lab::scenario::bounds::between;
 use ringside_lab::words::Reason;
 
 pub use deployment::Deployment;
-pub use objective::{Objective, ObjectiveError, Part};
 pub use row::{Band, Failure, Figures, FreshAfter, PerOperation, Percentiles, Row};
+pub use slo::{AdvisorSlo, AdvisorSloError, Part};
 
 /// The largest N that the advisor considers. The work grows with the square of N.
 const MOST_REPLICAS: u16 = 12;
@@ -64,7 +64,7 @@ const MOST_REPLICAS: u16 = 12;
 #[derive(Clone, Debug)]
 pub struct Advisor {
     deployment: Deployment,
-    objective: Objective,
+    slo: AdvisorSlo,
     down: u16,
     ranges: Ranges,
     /// The times after a write at which the chance of a fresh read is predicted.
@@ -86,7 +86,7 @@ struct Size {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Advice {
     /// The SLO that the choices were checked against.
-    pub objective: Objective,
+    pub slo: AdvisorSlo,
     /// The mean time between two writes of a key, on which the share of stale reads depends.
     pub write_every: Duration,
     /// The number of a key's replicas that are down in [`Row::degraded`].
@@ -108,7 +108,7 @@ impl Advisor {
     /// Names the invalid field of the deployment, or `n` if it is out of bounds or above the number of nodes.
     pub fn new(
         deployment: Deployment,
-        objective: Objective,
+        slo: AdvisorSlo,
         n: RangeInclusive<u16>,
         down: u16,
         seed: u64,
@@ -122,7 +122,7 @@ impl Advisor {
             return Err(ScenarioError::new("n", reason));
         }
         let ranges = Ranges::new(&deployment.models);
-        let times_ms = ranges.times_ms(&objective.times_ms());
+        let times_ms = ranges.times_ms(&slo.times_ms());
         let grids = |n, down| {
             let legs = ranges.legs.iter();
             let grid = |legs: &Legs| {
@@ -138,7 +138,7 @@ impl Advisor {
             Ok(Size { n, whole: grids(n, 0)?, degraded })
         };
         let sizes = n.map(size).collect::<Result<_, ScenarioError>>()?;
-        Ok(Self { deployment, objective, down, ranges, times_ms, sizes })
+        Ok(Self { deployment, slo, down, ranges, times_ms, sizes })
     }
 
     /// Runs the trials with these numbers, skipping any that have already run. After 200,000 trials, a share is
@@ -160,7 +160,7 @@ impl Advisor {
             advisor.sizes.iter().map(|size| (size.n, size.degraded.len())).collect()
         };
         let is_same = self.deployment == other.deployment
-            && (&self.objective, self.down) == (&other.objective, other.down)
+            && (&self.slo, self.down) == (&other.slo, other.down)
             && sizes(self) == sizes(other);
         if !is_same {
             return Err(MergeError::Different);
@@ -185,7 +185,7 @@ impl Advisor {
         let mut rows: Vec<Row> = self.sizes.iter().flat_map(|size| self.rows(size)).collect();
         rank(&mut rows);
         Advice {
-            objective: self.objective.clone(),
+            slo: self.slo.clone(),
             write_every: self.deployment.write_every,
             down: self.down,
             reads_to: self.deployment.reads_to,
@@ -210,15 +210,15 @@ impl Advisor {
             let (whole, degraded) = (of(&size.whole, 0), of(&size.degraded, self.down));
             let asked = if self.deployment.reads_to == ReadsTo::Quorum { r } else { size.n };
             let facts = QuorumFacts::new(size.n, r, w).ok()?;
-            let mut failures = whole.failures(&self.objective, 0);
+            let mut failures = whole.failures(&self.slo, 0);
             if self.down > 0 {
                 failures.extend(self.degraded_failures(facts, &degraded, &failures));
             }
             sort_by_key(&mut failures, Failure::is_unknown);
             Some(Row {
                 facts,
-                whole: whole.figures(&self.objective)?,
-                degraded: degraded.figures(&self.objective),
+                whole: whole.figures(&self.slo)?,
+                degraded: degraded.figures(&self.slo),
                 messages: traffic::messages(size.n, asked),
                 bytes: traffic::bytes(size.n, asked, self.deployment.value_bytes),
                 failures,
@@ -249,7 +249,7 @@ impl Advisor {
                 .iter()
                 .any(|it| it.part() == failure.part() && (!it.is_unknown() || failure.is_unknown()))
         };
-        degraded.failures(&self.objective, down).into_iter().filter(is_new).collect()
+        degraded.failures(&self.slo, down).into_iter().filter(is_new).collect()
     }
 }
 

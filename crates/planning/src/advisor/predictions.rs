@@ -2,7 +2,7 @@
 
 use ringside_staleness::pbs::{Quantile, QuorumGrid};
 
-use super::{Band, Failure, Figures, FreshAfter, Objective, Part, Percentiles};
+use super::{AdvisorSlo, Band, Failure, Figures, FreshAfter, Part, Percentiles};
 use crate::latencies::{Outcomes, Ranges, Shares, Span, Time};
 
 /// The results of one choice in a grid.
@@ -48,7 +48,7 @@ pub(super) struct Predictions<'a> {
 
 impl Predictions<'_> {
     /// Returns the figures, or `None` if fewer than R or W replicas are up, and before the first trial.
-    pub(super) fn figures(&self, objective: &Objective) -> Option<Figures> {
+    pub(super) fn figures(&self, slo: &AdvisorSlo) -> Option<Figures> {
         self.choices.first()?;
         let percentiles = |time: Time| {
             let at = |quantile| {
@@ -59,7 +59,7 @@ impl Predictions<'_> {
         };
         let fresh = |t_ms: f64| Some(FreshAfter { t_ms, share: self.p_fresh(t_ms)?.all.into() });
         Some(Figures {
-            p_fresh: objective.times_ms().into_iter().map(fresh).collect::<Option<_>>()?,
+            p_fresh: slo.times_ms().into_iter().map(fresh).collect::<Option<_>>()?,
             p_stale: self.p_stale()?.all.into(),
             t_visibility_ms: percentiles(Time::Visibility),
             read_ms: percentiles(Time::Read),
@@ -68,8 +68,8 @@ impl Predictions<'_> {
     }
 
     /// Returns the requirements of an SLO that are not met while `down` replicas are down.
-    pub(super) fn failures(&self, objective: &Objective, down: u16) -> Vec<Failure> {
-        objective.parts().iter().filter_map(|part| self.failure(part, down)).collect()
+    pub(super) fn failures(&self, slo: &AdvisorSlo, down: u16) -> Vec<Failure> {
+        slo.parts().iter().filter_map(|part| self.failure(part, down)).collect()
     }
 
     fn failure(&self, part: &Part, down: u16) -> Option<Failure> {

@@ -6,7 +6,7 @@ use ringside_lab::words::shortened;
 use ringside_language::text;
 use ringside_store::Duration;
 
-use super::objective::{Objective, ObjectiveError, Part, percent_of};
+use super::slo::{AdvisorSlo, AdvisorSloError, Part, percent_of};
 use crate::latencies::{Unit, percentile_share};
 
 /// The highest latency percentile that an SLO may name. A prediction has too few trials for higher percentiles.
@@ -41,10 +41,10 @@ const AT_MOST: [&str; 6] = ["<", "under", "below", "less", "most", "max"];
 /// Words that introduce a lower limit.
 const AT_LEAST: [&str; 5] = [">", "over", "above", "least", "min"];
 
-impl FromStr for Objective {
-    type Err = ObjectiveError;
+impl FromStr for AdvisorSlo {
+    type Err = AdvisorSloError;
 
-    fn from_str(text: &str) -> Result<Self, ObjectiveError> {
+    fn from_str(text: &str) -> Result<Self, AdvisorSloError> {
         let text = with_points(text)?.replace(" and ", ",").replace(" AND ", ",");
         let mut parts = Vec::new();
         for part in text.split([',', ';', '&', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
@@ -54,8 +54,8 @@ impl FromStr for Objective {
     }
 }
 
-fn error(part: &str, reason: String) -> ObjectiveError {
-    ObjectiveError { part: shortened(part, 80), reason }
+fn error(part: &str, reason: String) -> AdvisorSloError {
+    AdvisorSloError { part: shortened(part, 80), reason }
 }
 
 fn forms() -> String {
@@ -67,7 +67,7 @@ fn forms() -> String {
 }
 
 /// Replaces each comma between two digits by a decimal point.
-fn with_points(text: &str) -> Result<String, ObjectiveError> {
+fn with_points(text: &str) -> Result<String, AdvisorSloError> {
     let is_digit = |it: char| it.is_ascii_digit();
     let mut pieces = text.split(',');
     let mut plain = pieces.next().unwrap_or_default().to_owned();
@@ -196,7 +196,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_objective_is_read_as_people_type_it() {
+    fn an_slo_is_read_as_people_type_it() {
         for (typed, plain) in [
             (" 95% Fresh after 500 ms,stale<=0.1 %,", "95% fresh after 500ms, stale <= 0.1%"),
             (
@@ -216,7 +216,7 @@ mod tests {
             ("replicas >= 3", "replicas >= 3"),
         ] {
             assert_eq!(
-                typed.parse::<Objective>().map(|it| it.to_string()),
+                typed.parse::<AdvisorSlo>().map(|it| it.to_string()),
                 Ok(plain.to_owned()),
                 "{typed}"
             );
@@ -240,7 +240,7 @@ mod tests {
             ("write p1e1 <= 1s", "\"p1e1\" is not a percentile"),
             ("write p99 >= 1s", "each part must look like"),
         ] {
-            let error = text.parse::<Objective>().expect_err(text).to_string();
+            let error = text.parse::<AdvisorSlo>().expect_err(text).to_string();
             assert!(error.contains(words), "{error} does not say {words}");
         }
     }

@@ -24,11 +24,11 @@ mod forecast;
 mod html;
 mod markdown;
 mod measured;
-mod objectives;
 mod over_time;
 mod reproduce;
 mod settings;
 mod side;
+mod slos;
 mod staleness;
 mod verdicts;
 
@@ -102,7 +102,7 @@ fn document(subject: &Subject<'_>) -> Document {
     blocks.extend(staleness::blocks(&sides));
     blocks.extend(measured::blocks(&sides));
     blocks.extend(over_time::blocks(&sides));
-    blocks.extend(objectives::blocks(&sides));
+    blocks.extend(slos::blocks(&sides));
     blocks.extend(verdicts::blocks(&sides));
     if let Some((_, answers)) = subject.other {
         blocks.extend(difference::blocks(&sides, answers));

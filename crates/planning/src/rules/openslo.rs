@@ -45,7 +45,7 @@ pub(super) fn write(plan: &Plan) -> String {
         let conditions = goals.iter().flat_map(|it| &it.conditions).map(|it| &it.sli);
         let slis = distinct(goals.iter().map(|it| &it.sli).chain(conditions));
         objects.extend(slis.into_iter().map(|sli| indicator(plan, sli)));
-        objects.extend(goals.iter().flat_map(|goal| objectives(plan, goal)));
+        objects.extend(goals.iter().flat_map(|goal| slo_objects(plan, goal)));
         objects.extend(goals.iter().flat_map(|goal| {
             goal.conditions.iter().map(|condition| policy(plan, goal, condition))
         }));
@@ -96,9 +96,9 @@ fn indicator(plan: &Plan, sli: &Sli) -> Yaml {
 }
 
 /// Returns the SLO object for a target, plus one object for each alert limit that needs a different SLI.
-fn objectives(plan: &Plan, goal: &Goal) -> Vec<Yaml> {
+fn slo_objects(plan: &Plan, goal: &Goal) -> Vec<Yaml> {
     let slis = distinct([&goal.sli].into_iter().chain(goal.conditions.iter().map(|it| &it.sli)));
-    let objective = |sli: &Sli| {
+    let slo_object = |sli: &Sli| {
         let of_sli: Vec<&Condition> = goal.conditions.iter().filter(|it| it.sli == *sli).collect();
         let (mut id, mut title) = (goal.id(plan), goal.words.clone());
         if sli.misses.is_some() {
@@ -130,7 +130,7 @@ fn objectives(plan: &Plan, goal: &Goal) -> Vec<Yaml> {
         ];
         object("SLO", &joined(&plan.name, &id), &title, spec)
     };
-    slis.into_iter().map(objective).collect()
+    slis.into_iter().map(slo_object).collect()
 }
 
 /// Returns the name of an alert's policy.

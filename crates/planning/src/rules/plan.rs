@@ -1,6 +1,6 @@
 //! The content that all formats share: a scenario's SLOs as shares of bad events, with their alert conditions.
 
-use ringside_staleness::slo::{AlertRule, Indicator, Lasting, Objective, Severity, WindowParts};
+use ringside_staleness::slo::{AlertRule, Indicator, Lasting, Severity, SloTarget, WindowParts};
 
 use super::names::{decimal, duration, name};
 use super::sli::{Sli, allowed};
@@ -71,16 +71,16 @@ impl Plan {
         let goals = |store: Option<Store>| {
             let mut goals: Vec<Goal> = Vec::new();
             let is_there =
-                |it: &&Objective| store.is_none_or(|store| store.proxy(it.indicator).is_some());
-            for objective in scenario.slo.objectives.iter().filter(is_there) {
-                let indicator = name(&indicator_name(objective.indicator));
+                |it: &&SloTarget| store.is_none_or(|store| store.proxy(it.indicator).is_some());
+            for slo_target in scenario.slo.objectives.iter().filter(is_there) {
+                let indicator = name(&indicator_name(slo_target.indicator));
                 let mut unique = indicator.clone();
                 let mut number = 1;
                 while goals.iter().any(|goal| goal.name == unique) {
                     number += 1;
                     unique = format!("{indicator}-{number}");
                 }
-                goals.push(Goal::new(unique, objective, parts, store));
+                goals.push(Goal::new(unique, slo_target, parts, store));
             }
             goals
         };
@@ -137,8 +137,8 @@ impl Goal {
     }
 
     /// Converts an SLO target. It uses the metrics of `store`, or the `ringside_*` metrics if `store` is `None`.
-    fn new(name: String, objective: &Objective, parts: WindowParts, store: Option<Store>) -> Self {
-        let indicator = objective.indicator;
+    fn new(name: String, slo_target: &SloTarget, parts: WindowParts, store: Option<Store>) -> Self {
+        let indicator = slo_target.indicator;
         let proxy = store.and_then(|store| store.proxy(indicator));
         let sli = |limit| proxy.clone().unwrap_or_else(|| Sli::measured(indicator, limit));
         let condition = |rule: AlertRule, severity| Condition {
@@ -152,23 +152,24 @@ impl Goal {
                 .find(|number| parts.are_enough(*number, rule.lasting))
                 .unwrap_or(parts.count + 1),
         };
-        let warning = condition(objective.warning, Severity::Warning);
-        let page = condition(objective.page, Severity::Page);
+        let warning = condition(slo_target.warning, Severity::Warning);
+        let page = condition(slo_target.page, Severity::Page);
         // If a store does not measure ages, both severities may have the same condition.
         let is_same = warning.sli == page.sli
             && warning.allowed.total_cmp(&page.allowed).is_eq()
             && warning.lasting == page.lasting;
         let conditions = if store.is_some() && is_same { vec![page] } else { vec![warning, page] };
-        let check_first = objective.look_at.iter().map(|it| runbook_words(*it)).collect::<Vec<_>>();
+        let check_first =
+            slo_target.look_at.iter().map(|it| runbook_words(*it)).collect::<Vec<_>>();
         Self {
             name,
             words: capital(&format!(
                 "{}: at most {}",
                 indicator_name(indicator),
-                indicator_value(indicator, objective.target)
+                indicator_value(indicator, slo_target.target)
             )),
-            sli: sli(objective.target),
-            allowed: allowed(indicator, objective.target),
+            sli: sli(slo_target.target),
+            allowed: allowed(indicator, slo_target.target),
             conditions,
             check_first: (!check_first.is_empty())
                 .then(|| format!("Check first: {}.", check_first.join("; "))),
@@ -191,13 +192,13 @@ pub(super) fn distinct<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> 
 /// for convergence time.
 pub(super) fn limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
     let mut limits = [Vec::new(), Vec::new()];
-    for objective in &scenario.slo.objectives {
-        let limits = match objective.indicator {
+    for slo_target in &scenario.slo.objectives {
+        let limits = match slo_target.indicator {
             Indicator::StalenessAge { .. } => &mut limits[0],
             Indicator::Convergence { .. } => &mut limits[1],
             Indicator::StaleReadRate | Indicator::LostWrites => continue,
         };
-        for limit in [objective.warning.above, objective.page.above] {
+        for limit in [slo_target.warning.above, slo_target.page.above] {
             if !limits.contains(&limit) {
                 limits.push(limit);
             }

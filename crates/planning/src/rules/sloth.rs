@@ -27,13 +27,13 @@ pub(super) fn write(plan: &Plan) -> String {
     let document = Yaml::Map(vec![
         ("version", Yaml::text("prometheus/v1")),
         ("service", Yaml::text(&*plan.name)),
-        ("slos", Yaml::List(goals.map(|goal| objective(plan, goal)).collect())),
+        ("slos", Yaml::List(goals.map(|goal| slo_entry(plan, goal)).collect())),
     ]);
     text.push_str(&document.document());
     text
 }
 
-fn objective(plan: &Plan, goal: &Goal) -> Yaml {
+fn slo_entry(plan: &Plan, goal: &Goal) -> Yaml {
     let source = if goal.sli.misses.is_some() { plan.store.id() } else { "ringside" };
     let name = format!("{source}-{}", goal.name);
     let query = |count: &Count| {
@@ -52,7 +52,7 @@ fn objective(plan: &Plan, goal: &Goal) -> Yaml {
         ("page_alert", severity("page")),
         ("ticket_alert", severity("warning")),
     ];
-    let objective = Yaml::Map(vec![
+    let entry = Yaml::Map(vec![
         ("name", Yaml::text(name)),
         ("objective", Yaml::Plain(decimal((1.0 - goal.allowed) * 100.0))),
         ("description", Yaml::text(goal.sli.budget(goal.allowed))),
@@ -60,7 +60,7 @@ fn objective(plan: &Plan, goal: &Goal) -> Yaml {
         ("alerting", Yaml::Map(alerting)),
     ]);
     match goal.sli.misses {
-        Some(misses) => objective.under(misses),
-        None => objective,
+        Some(misses) => entry.under(misses),
+        None => entry,
     }
 }

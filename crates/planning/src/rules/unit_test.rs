@@ -259,19 +259,20 @@ impl RulesTest {
     /// Records which alerts are active at the end of the last second that the SLO monitor has evaluated.
     fn note_alerts(&mut self) {
         let board = self.lab.board(Timescale::Compressed);
-        let is_active = |objective: usize, severity: Severity| {
+        let is_active = |target_index: usize, severity: Severity| {
             board.alerts.iter().any(|alert| {
                 alert.until_ms.is_none()
-                    && alert.objective == objective
+                    && alert.objective == target_index
                     && alert.severity == severity
             })
         };
         let goals = self.plan.measured.iter().enumerate();
-        let active = goals.flat_map(|(objective, goal)| {
+        let active = goals.flat_map(|(target_index, goal)| {
             let conditions = goal.conditions.iter();
-            conditions.map(move |condition| (objective, condition.severity))
+            conditions.map(move |condition| (target_index, condition.severity))
         });
-        let active = active.map(|(objective, severity)| is_active(objective, severity)).collect();
+        let active =
+            active.map(|(target_index, severity)| is_active(target_index, severity)).collect();
         self.active.push(active);
     }
 }
@@ -290,8 +291,8 @@ fn in_seconds(slo: &Slo, parts: WindowParts) -> Slo {
     };
     let mut slo = slo.clone();
     slo.window_ms = parts.count as f64 * 1_000.0 * COMPRESSION;
-    for objective in &mut slo.objectives {
-        (objective.warning, objective.page) = (rule(objective.warning), rule(objective.page));
+    for slo_target in &mut slo.objectives {
+        (slo_target.warning, slo_target.page) = (rule(slo_target.warning), rule(slo_target.page));
     }
     slo
 }
@@ -323,7 +324,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_default_objectives_are_judged_as_on_the_board_of_the_page() {
+    fn the_default_slo_already_has_one_second_parts() {
         let slo = Slo::default();
         assert_eq!(in_seconds(&slo, slo.parts(1.0)), slo);
         assert_eq!(in_seconds(&slo, slo.parts(COMPRESSION)), slo);

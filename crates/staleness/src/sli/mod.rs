@@ -26,7 +26,7 @@ pub(crate) use bins::{Bins, rank};
 
 use crate::finding::{Finding, Gauges};
 use crate::report::{CurvePoint, Measured, Sessions, Window};
-use crate::slo::{Board, ObjectiveCounts, PendingWrites, Slo, SloWatch, Timescale};
+use crate::slo::{Board, PendingWrites, Slo, SloWatch, TargetCounts, Timescale};
 use crate::tallies::Tallies;
 use crate::units::SECOND_US;
 use curve::Curve;
@@ -67,7 +67,7 @@ pub struct Meters {
     /// The counts of the current second.
     tally: Tally,
     /// The counts of the current second for each SLO target.
-    counted: Vec<ObjectiveCounts>,
+    counted: Vec<TargetCounts>,
     totals: Totals,
     series: Series,
     full: SloWatch,
@@ -85,7 +85,7 @@ impl Meters {
         Self {
             second: 0,
             tally: Tally::default(),
-            counted: vec![ObjectiveCounts::default(); slo.objectives.len()],
+            counted: vec![TargetCounts::default(); slo.objectives.len()],
             totals: Totals::default(),
             series: Series::new(Tally::default()),
             full: SloWatch::new(&slo, 1.0),
@@ -138,7 +138,7 @@ impl Meters {
             board.advance_to(now_s, pending);
         }
         self.tally.clear();
-        self.counted.fill(ObjectiveCounts::default());
+        self.counted.fill(TargetCounts::default());
         self.second = now_s;
     }
 

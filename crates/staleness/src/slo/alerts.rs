@@ -21,7 +21,7 @@ pub(super) struct Alerts {
 /// The reading of a rule's indicator at one moment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RuleReading {
-    pub(super) objective: usize,
+    pub(super) target_index: usize,
     pub(super) severity: Severity,
     pub(super) limit: f64,
     pub(super) at_ms: f64,
@@ -33,18 +33,18 @@ pub(super) struct RuleReading {
 
 impl Alerts {
     /// Whether the alert with this severity is active for an SLO target.
-    pub(super) fn is_open(&self, objective: usize, severity: Severity) -> bool {
-        self.position(objective, severity).is_some()
+    pub(super) fn is_open(&self, target_index: usize, severity: Severity) -> bool {
+        self.position(target_index, severity).is_some()
     }
 
     /// Begins an alert, or continues it.
     pub(super) fn hold(&mut self, reading: RuleReading) {
-        let RuleReading { objective, severity, limit, at_ms, value, is_above } = reading;
-        let Some(index) = self.position(objective, severity) else {
+        let RuleReading { target_index, severity, limit, at_ms, value, is_above } = reading;
+        let Some(index) = self.position(target_index, severity) else {
             let value = value.unwrap_or(limit);
             self.changes += 1;
             self.open.push(Alert {
-                objective,
+                objective: target_index,
                 severity,
                 since_ms: at_ms,
                 until_ms: None,
@@ -63,7 +63,7 @@ impl Alerts {
 
     /// Ends the alert, if there is one, with the reason.
     pub(super) fn end(&mut self, reading: RuleReading, ended_by: AlertEnd) {
-        let Some(index) = self.position(reading.objective, reading.severity) else {
+        let Some(index) = self.position(reading.target_index, reading.severity) else {
             return;
         };
         let mut alert = self.open.remove(index);
@@ -80,8 +80,8 @@ impl Alerts {
         self.changes
     }
 
-    fn position(&self, objective: usize, severity: Severity) -> Option<usize> {
-        let is_it = |it: &Alert| it.objective == objective && it.severity == severity;
+    fn position(&self, target_index: usize, severity: Severity) -> Option<usize> {
+        let is_it = |it: &Alert| it.objective == target_index && it.severity == severity;
         self.open.iter().position(is_it)
     }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{AlertRule, Indicator, Lasting, Objective, Slo};
+use super::{AlertRule, Indicator, Lasting, Slo, SloTarget};
 
 /// The shortest window, a minute: on the compressed timescale, 60 times shorter, it is a second.
 const SHORTEST_MS: f64 = 60_000.0;
@@ -23,7 +23,7 @@ pub struct SloError {
 pub enum SloFault {
     /// The window is not from a minute to 30 days.
     Window(f64),
-    /// There are more targets than [`Slo::OBJECTIVES_MAX`].
+    /// There are more targets than [`Slo::MAX_SLO_TARGETS`].
     TooMany(usize),
     /// A target of zero leaves no error budget.
     NoBudget,
@@ -55,7 +55,11 @@ impl SloError {
 
 impl Slo {
     /// The maximum number of targets in an SLO.
-    pub const OBJECTIVES_MAX: usize = 16;
+    pub const MAX_SLO_TARGETS: usize = 16;
+
+    /// The former name of [`Self::MAX_SLO_TARGETS`].
+    #[deprecated(note = "renamed to `MAX_SLO_TARGETS`")]
+    pub const OBJECTIVES_MAX: usize = Self::MAX_SLO_TARGETS;
 
     /// Checks that every field is within its bounds.
     ///
@@ -66,18 +70,18 @@ impl Slo {
         if !(SHORTEST_MS..=LONGEST_MS).contains(&self.window_ms) {
             return Err(SloError::new("window_ms", SloFault::Window(self.window_ms)));
         }
-        if self.objectives.len() > Self::OBJECTIVES_MAX {
+        if self.objectives.len() > Self::MAX_SLO_TARGETS {
             return Err(SloError::new("objectives", SloFault::TooMany(self.objectives.len())));
         }
-        for (number, objective) in self.objectives.iter().enumerate() {
-            let check = objective.check(self.window_ms);
+        for (number, slo_target) in self.objectives.iter().enumerate() {
+            let check = slo_target.check(self.window_ms);
             check.map_err(|error| error.within(format_args!("objectives[{number}]")))?;
         }
         Ok(())
     }
 }
 
-impl Objective {
+impl SloTarget {
     fn check(&self, window_ms: f64) -> Result<(), SloError> {
         self.indicator.check()?;
         self.indicator.check_limit("target", self.target)?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Indicator, Objective};
+use super::{Indicator, SloTarget};
 use crate::finding::Finding;
 use crate::sli::{Bins, rank};
 use crate::units::{SECOND_US, ms};
@@ -15,12 +15,12 @@ pub(super) const RULES: usize = 2;
 ///
 /// Alerts depend only on these exact counts. The histograms are used only to report the indicator's value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ObjectiveCounts {
+pub(crate) struct TargetCounts {
     pub(super) events: u64,
     pub(super) over: [u64; 1 + RULES],
 }
 
-impl ObjectiveCounts {
+impl TargetCounts {
     pub(super) fn add(&mut self, other: &Self) {
         self.events += other.events;
         self.over.iter_mut().zip(other.over).for_each(|(over, more)| *over += more);
@@ -77,7 +77,7 @@ impl<'a> PendingWrites<'a> {
 
 /// The indicator and the limits of one SLO target.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ObjectiveMeter {
+pub(super) struct TargetMeter {
     pub(super) indicator: Indicator,
     /// The target, the warning limit and the paging limit, in the indicator's unit.
     limits: [f64; 1 + RULES],
@@ -85,14 +85,14 @@ pub(super) struct ObjectiveMeter {
     limits_us: [u64; 1 + RULES],
 }
 
-impl ObjectiveMeter {
-    pub(super) fn new(objective: &Objective) -> Self {
-        let limits = [objective.target, objective.warning.above, objective.page.above];
-        Self { indicator: objective.indicator, limits, limits_us: limits.map(whole_us) }
+impl TargetMeter {
+    pub(super) fn new(slo_target: &SloTarget) -> Self {
+        let limits = [slo_target.target, slo_target.warning.above, slo_target.page.above];
+        Self { indicator: slo_target.indicator, limits, limits_us: limits.map(whole_us) }
     }
 
     /// Adds a finding to `counted`, if the finding is relevant to this target's indicator.
-    pub(super) fn count(&self, finding: &Finding, counted: &mut ObjectiveCounts) {
+    pub(super) fn count(&self, finding: &Finding, counted: &mut TargetCounts) {
         let us = match (self.indicator, finding) {
             (Indicator::StalenessAge { .. }, Finding::Read(read)) => read.age_us,
             (Indicator::Convergence { .. }, Finding::Converged { took_us }) => *took_us,
@@ -138,8 +138,8 @@ fn whole_us(limit_ms: f64) -> u64 {
 /// The measurements for one SLO target over a span of time that has just ended.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Span<'a> {
-    meter: &'a ObjectiveMeter,
-    counted: ObjectiveCounts,
+    meter: &'a TargetMeter,
+    counted: TargetCounts,
     bins: &'a Bins,
     pending: Option<PendingWrites<'a>>,
 }
@@ -148,8 +148,8 @@ impl<'a> Span<'a> {
     /// Creates a span from its counts and its histograms of ages and convergence. Writes that are pending
     /// at its end are added, if the indicator counts them.
     pub(super) fn new(
-        meter: &'a ObjectiveMeter,
-        mut counted: ObjectiveCounts,
+        meter: &'a TargetMeter,
+        mut counted: TargetCounts,
         [ages, convergence]: [&'a Bins; 2],
         pending: PendingWrites<'a>,
     ) -> Self {
@@ -157,14 +157,14 @@ impl<'a> Span<'a> {
             if meter.counts_pending() { (convergence, Some(pending)) } else { (ages, None) };
         if let Some(pending) = pending {
             let over = meter.limits_us.map(|limit_us| pending.older_than(limit_us));
-            counted.add(&ObjectiveCounts { events: pending.total, over });
+            counted.add(&TargetCounts { events: pending.total, over });
         }
         // A write that is lost in this span may have been acknowledged before it.
         counted.events = counted.events.max(counted.over[0]);
         Self { meter, counted, bins, pending }
     }
 
-    pub(super) const fn counted(&self) -> ObjectiveCounts {
+    pub(super) const fn counted(&self) -> TargetCounts {
         self.counted
     }
 
@@ -174,7 +174,7 @@ impl<'a> Span<'a> {
     }
 
     fn exceeds(&self, limit: usize) -> bool {
-        let ObjectiveCounts { events, over } = self.counted;
+        let TargetCounts { events, over } = self.counted;
         if events == 0 {
             return false;
         }
@@ -192,7 +192,7 @@ impl<'a> Span<'a> {
     /// `None` if there are no events, or only pending writes from the last second, whose convergence time is still
     /// unknown.
     pub(super) fn value(&self) -> Option<f64> {
-        let ObjectiveCounts { events, over } = self.counted;
+        let TargetCounts { events, over } = self.counted;
         let latest = self.pending.map_or(0, |it| it.total - it.older_than(SECOND_US));
         if events == latest {
             return None;

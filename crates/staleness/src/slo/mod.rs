@@ -11,7 +11,7 @@ mod watch;
 use serde::{Deserialize, Serialize};
 
 pub use check::{SloError, SloFault};
-pub(crate) use meter::{ObjectiveCounts, PendingWrites};
+pub(crate) use meter::{PendingWrites, TargetCounts};
 pub use parts::WindowParts;
 pub use standing::{READS_FOR_A_RATE, Standing};
 pub(crate) use watch::SloWatch;
@@ -37,13 +37,13 @@ pub struct Slo {
     /// The sliding window in milliseconds.
     pub window_ms: f64,
     /// The targets that the run must meet.
-    pub objectives: Vec<Objective>,
+    pub objectives: Vec<SloTarget>,
 }
 
 /// One target of an SLO, with its alert rules.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Objective {
+pub struct SloTarget {
     /// The measured indicator.
     pub indicator: Indicator,
     /// The value that the indicator must not exceed: milliseconds for an age or a time, and a share from 0
@@ -56,6 +56,10 @@ pub struct Objective {
     /// The runbook: what to check first.
     pub look_at: Vec<RunbookEntry>,
 }
+
+/// The former name of [`SloTarget`].
+#[deprecated(note = "renamed to `SloTarget`")]
+pub type Objective = SloTarget;
 
 /// The service level indicator that a target limits.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -162,16 +166,16 @@ pub struct Board {
     /// The factor by which all durations were divided.
     pub compression: f64,
     /// The status of each target, in the order of the SLO.
-    pub objectives: Vec<ObjectiveStatus>,
+    pub objectives: Vec<TargetStatus>,
     /// The active alerts, followed by the most recently ended alerts. There are at most 100.
     pub alerts: Vec<Alert>,
 }
 
 /// The status of one SLO target.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct ObjectiveStatus {
+pub struct TargetStatus {
     /// The target and its alert rules.
-    pub objective: Objective,
+    pub objective: SloTarget,
     /// The indicator over the whole window, or `None` if nothing was measured. Pending writes that were acknowledged
     /// within the last second do not count as a measurement.
     pub value: Option<f64>,
@@ -189,6 +193,10 @@ pub struct ObjectiveStatus {
     /// The number of newer reads or writes, which will count once the current part of the window ends.
     pub unjudged: u64,
 }
+
+/// The former name of [`TargetStatus`].
+#[deprecated(note = "renamed to `TargetStatus`")]
+pub type ObjectiveStatus = TargetStatus;
 
 /// An alert: a rule that is or was broken.
 #[derive(Clone, Debug, PartialEq, Serialize)]

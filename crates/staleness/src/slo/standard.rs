@@ -1,6 +1,6 @@
 //! The default SLO.
 
-use super::{AlertRule, Indicator, Lasting, Objective, RunbookEntry, Slo};
+use super::{AlertRule, Indicator, Lasting, RunbookEntry, Slo, SloTarget};
 
 const MINUTE_MS: f64 = 60_000.0;
 
@@ -12,8 +12,8 @@ impl Default for Slo {
     }
 }
 
-fn age() -> Objective {
-    Objective {
+fn age() -> SloTarget {
+    SloTarget {
         indicator: Indicator::StalenessAge { quantile: 0.95 },
         target: 500.0,
         warning: AlertRule { above: 500.0, lasting: Lasting::Within { ms: 5.0 * MINUTE_MS } },
@@ -27,8 +27,8 @@ fn age() -> Objective {
     }
 }
 
-fn rate() -> Objective {
-    Objective {
+fn rate() -> SloTarget {
+    SloTarget {
         indicator: Indicator::StaleReadRate,
         target: 0.001,
         warning: AlertRule { above: 0.000_5, lasting: Lasting::AtOnce },
@@ -42,8 +42,8 @@ fn rate() -> Objective {
     }
 }
 
-fn convergence() -> Objective {
-    Objective {
+fn convergence() -> SloTarget {
+    SloTarget {
         indicator: Indicator::Convergence { quantile: 0.999 },
         target: 5_000.0,
         warning: AlertRule { above: 3_000.0, lasting: Lasting::AtOnce },
@@ -58,8 +58,8 @@ fn convergence() -> Objective {
 }
 
 /// Any loss is a warning.
-fn lost() -> Objective {
-    Objective {
+fn lost() -> SloTarget {
+    SloTarget {
         indicator: Indicator::LostWrites,
         target: 0.000_1,
         warning: AlertRule { above: 0.0, lasting: Lasting::AtOnce },

@@ -1,6 +1,6 @@
 //! The status of an SLO: its state, and the details that the state alone would hide.
 
-use super::{Indicator, ObjectiveStatus, Severity};
+use super::{Indicator, Severity, TargetStatus};
 
 /// The share of the error budget below which none counts as left: a whole percentage would show zero.
 const NO_BUDGET: f64 = 0.01;
@@ -36,7 +36,7 @@ impl Indicator {
     }
 }
 
-impl ObjectiveStatus {
+impl TargetStatus {
     /// Whether the indicator is the stale read rate, and there are too few reads to evaluate it.
     pub const fn has_few_reads(&self) -> bool {
         self.events < self.objective.indicator.events_min()
@@ -65,12 +65,12 @@ mod tests {
     use crate::slo::Slo;
 
     fn standing(state: Severity, value: Option<f64>, budget_left: Option<f64>) -> Standing {
-        let objective = Slo::default().objectives.remove(0);
-        assert_eq!(objective.target.to_bits(), 500_f64.to_bits(), "milliseconds of staleness age");
+        let slo_target = Slo::default().objectives.remove(0);
+        assert_eq!(slo_target.target.to_bits(), 500_f64.to_bits(), "milliseconds of staleness age");
         let (since_ms, events, bad, unjudged) =
             (0.0, if budget_left.is_some() { 20 } else { 0 }, 0, 0);
-        let status = ObjectiveStatus {
-            objective,
+        let status = TargetStatus {
+            objective: slo_target,
             value,
             state,
             since_ms,

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::alerts::{Alerts, RuleReading};
-use super::meter::{ObjectiveCounts, ObjectiveMeter, PendingWrites, RULES, Span};
-use super::{AlertEnd, Board, Lasting, Objective, ObjectiveStatus, Severity, Slo, WindowParts};
+use super::meter::{PendingWrites, RULES, Span, TargetCounts, TargetMeter};
+use super::{AlertEnd, Board, Lasting, Severity, Slo, SloTarget, TargetStatus, WindowParts};
 use crate::finding::Finding;
 use crate::sli::Bins;
 
@@ -28,24 +28,24 @@ pub(crate) struct SloWatch {
     parts: VecDeque<Arc<WindowPart>>,
     /// The sum of the closed parts.
     window: WindowPart,
-    tracks: Vec<ObjectiveTrack>,
+    tracks: Vec<TargetTrack>,
     alerts: Alerts,
 }
 
 /// The counts of a part of the window.
 #[derive(Clone, Debug, Default)]
 struct WindowPart {
-    counted: Vec<ObjectiveCounts>,
+    counted: Vec<TargetCounts>,
     ages: Bins,
     convergence: Bins,
 }
 
 impl WindowPart {
-    fn new(objectives: usize) -> Self {
-        Self { counted: vec![ObjectiveCounts::default(); objectives], ..Self::default() }
+    fn new(target_count: usize) -> Self {
+        Self { counted: vec![TargetCounts::default(); target_count], ..Self::default() }
     }
 
-    fn add(&mut self, counted: &[ObjectiveCounts], ages: &Bins, convergence: &Bins) {
+    fn add(&mut self, counted: &[TargetCounts], ages: &Bins, convergence: &Bins) {
         self.counted.iter_mut().zip(counted).for_each(|(sum, more)| sum.add(more));
         self.ages.add(ages);
         self.convergence.add(convergence);
@@ -55,7 +55,7 @@ impl WindowPart {
     fn span<'a>(
         &'a self,
         number: usize,
-        meter: &'a ObjectiveMeter,
+        meter: &'a TargetMeter,
         pending: PendingWrites<'a>,
     ) -> Span<'a> {
         Span::new(meter, self.counted[number], [&self.ages, &self.convergence], pending)
@@ -70,9 +70,9 @@ impl WindowPart {
 
 /// The state of one SLO target over the course of the run.
 #[derive(Clone, Debug)]
-struct ObjectiveTrack {
-    objective: Objective,
-    meter: ObjectiveMeter,
+struct TargetTrack {
+    slo_target: SloTarget,
+    meter: TargetMeter,
     /// For each part of the window, whether the indicator exceeded each rule's limit.
     above: VecDeque<[bool; RULES]>,
     /// For each rule, the number of parts in the window in which the indicator exceeded the limit.
@@ -80,7 +80,7 @@ struct ObjectiveTrack {
     /// For each rule, the number of consecutive parts, up to the latest, in which the indicator exceeded the limit.
     running: [u64; RULES],
     value: Option<f64>,
-    counted: ObjectiveCounts,
+    counted: TargetCounts,
     state: Severity,
     since_ms: f64,
 }
@@ -89,26 +89,26 @@ impl SloWatch {
     /// Creates a watch that begins at time zero, with all durations divided by `compression`.
     pub(crate) fn new(slo: &Slo, compression: f64) -> Self {
         let timing = slo.parts(compression);
-        let objectives = slo.objectives.len();
+        let target_count = slo.objectives.len();
         Self {
             timing,
             end_s: timing.part_s,
-            open: WindowPart::new(objectives),
+            open: WindowPart::new(target_count),
             parts: VecDeque::new(),
-            window: WindowPart::new(objectives),
-            tracks: slo.objectives.iter().map(ObjectiveTrack::new).collect(),
+            window: WindowPart::new(target_count),
+            tracks: slo.objectives.iter().map(TargetTrack::new).collect(),
             alerts: Alerts::default(),
         }
     }
 
     /// Counts a finding for each target of the SLO.
-    pub(crate) fn count(&self, finding: &Finding, counted: &mut [ObjectiveCounts]) {
+    pub(crate) fn count(&self, finding: &Finding, counted: &mut [TargetCounts]) {
         let tracks = self.tracks.iter().zip(counted);
         tracks.for_each(|(track, counted)| track.meter.count(finding, counted));
     }
 
     /// Adds the counts of a second to the open part.
-    pub(crate) fn add(&mut self, counted: &[ObjectiveCounts], ages: &Bins, convergence: &Bins) {
+    pub(crate) fn add(&mut self, counted: &[TargetCounts], ages: &Bins, convergence: &Bins) {
         self.open.add(counted, ages, convergence);
     }
 
@@ -162,7 +162,7 @@ impl SloWatch {
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
                 let is_stuck = track.counted.over == [pending; 1 + RULES]
                     && track.running.iter().all(|parts| *parts > longest);
-                *counted == ObjectiveCounts::default()
+                *counted == TargetCounts::default()
                     && (is_quiet || (track.meter.counts_pending() && is_stuck))
             })
     }
@@ -182,7 +182,7 @@ impl SloWatch {
     }
 
     /// Returns the status of the run as of the latest closed part. `second` has the counts of the open second.
-    pub(crate) fn board(&self, second: &[ObjectiveCounts]) -> Board {
+    pub(crate) fn board(&self, second: &[TargetCounts]) -> Board {
         let open =
             self.open.counted.iter().zip(second).map(|(part, second)| part.events + second.events);
         Board {
@@ -194,16 +194,16 @@ impl SloWatch {
     }
 }
 
-impl ObjectiveTrack {
-    fn new(objective: &Objective) -> Self {
+impl TargetTrack {
+    fn new(slo_target: &SloTarget) -> Self {
         Self {
-            objective: objective.clone(),
-            meter: ObjectiveMeter::new(objective),
+            slo_target: slo_target.clone(),
+            meter: TargetMeter::new(slo_target),
             above: VecDeque::new(),
             within: [0; RULES],
             running: [0; RULES],
             value: None,
-            counted: ObjectiveCounts::default(),
+            counted: TargetCounts::default(),
             state: Severity::Fine,
             since_ms: 0.0,
         }
@@ -226,7 +226,7 @@ impl ObjectiveTrack {
         let has_enough = self.counted.events >= self.meter.indicator.events_min();
         let mut state = Severity::Fine;
         let rules =
-            [(self.objective.warning, Severity::Warning), (self.objective.page, Severity::Page)];
+            [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (index, (rule, severity)) in rules.into_iter().enumerate() {
             let is_broken = match rule.lasting {
                 Lasting::AtOnce => has_enough && window.is_above(index),
@@ -240,7 +240,7 @@ impl ObjectiveTrack {
             }
             let span = if rule.lasting == Lasting::AtOnce { window } else { latest };
             let reading = RuleReading {
-                objective: number,
+                target_index: number,
                 severity,
                 limit: rule.above,
                 at_ms,
@@ -277,11 +277,11 @@ impl ObjectiveTrack {
         }
     }
 
-    fn status(&self, unjudged: u64) -> ObjectiveStatus {
-        let ObjectiveCounts { events, over: [bad, ..] } = self.counted;
+    fn status(&self, unjudged: u64) -> TargetStatus {
+        let TargetCounts { events, over: [bad, ..] } = self.counted;
         let allowed = self.meter.allowed() * events as f64;
-        ObjectiveStatus {
-            objective: self.objective.clone(),
+        TargetStatus {
+            objective: self.slo_target.clone(),
             value: self.value,
             state: self.state,
             since_ms: self.since_ms,

@@ -2,25 +2,25 @@
 
 use ringside_staleness::Finding;
 use ringside_staleness::slo::{
-    Alert, AlertRule, Indicator, Lasting, Objective, ObjectiveStatus, Severity, Slo,
+    Alert, AlertRule, Indicator, Lasting, Severity, Slo, SloTarget, TargetStatus,
 };
 
 use super::{SECOND_US, before, between, convergence, ms, pending, quantile, reads};
 
 /// Returns an SLO target without a runbook.
-pub(crate) fn objective(
+pub(crate) fn slo_target(
     indicator: Indicator,
     target: f64,
     warning: AlertRule,
     page: AlertRule,
-) -> Objective {
-    Objective { indicator, target, warning, page, look_at: Vec::new() }
+) -> SloTarget {
+    SloTarget { indicator, target, warning, page, look_at: Vec::new() }
 }
 
 /// An SLO status computed from all events.
 pub(crate) struct Naive {
     pub(crate) window_ms: f64,
-    pub(crate) objectives: Vec<ObjectiveStatus>,
+    pub(crate) slo_targets: Vec<TargetStatus>,
     /// In the order of their beginning.
     pub(crate) alerts: Vec<Alert>,
 }
@@ -94,8 +94,8 @@ impl Naive {
         let seconds = (slo.window_ms as u64).div_ceil(1_000 * compression);
         let part = seconds.div_ceil(60);
         let parts = seconds.div_ceil(part);
-        let fine = |objective: &Objective| ObjectiveStatus {
-            objective: objective.clone(),
+        let fine = |slo_target: &SloTarget| TargetStatus {
+            objective: slo_target.clone(),
             value: None,
             state: Severity::Fine,
             since_ms: 0.0,
@@ -106,7 +106,7 @@ impl Naive {
         };
         let mut naive = Self {
             window_ms: (part * parts * 1_000) as f64,
-            objectives: slo.objectives.iter().map(fine).collect(),
+            slo_targets: slo.objectives.iter().map(fine).collect(),
             alerts: Vec::new(),
         };
         for number in 0..slo.objectives.len() {
@@ -125,16 +125,16 @@ impl Naive {
         events: &[(u64, Finding)],
         now_us: u64,
     ) {
-        let objective = self.objectives[number].objective.clone();
-        let rules = [(objective.warning, Severity::Warning), (objective.page, Severity::Page)];
+        let slo_target = self.slo_targets[number].objective.clone();
+        let rules = [(slo_target.warning, Severity::Warning), (slo_target.page, Severity::Page)];
         let mut above: [Vec<bool>; 2] = [Vec::new(), Vec::new()];
         let mut open: [Option<usize>; 2] = [None, None];
         for part in 1..=now_us / part_us {
             let end_us = part * part_us;
-            let span = |from_us| Span::new(events, objective.indicator, from_us, end_us);
+            let span = |from_us| Span::new(events, slo_target.indicator, from_us, end_us);
             let latest = span(end_us - part_us);
             let window = span(end_us.saturating_sub(parts * part_us));
-            let is_rate = objective.indicator == Indicator::StaleReadRate;
+            let is_rate = slo_target.indicator == Indicator::StaleReadRate;
             let has_few = is_rate && window.values_us.len() < 100;
             let mut state = Severity::Fine;
             for (rule, (AlertRule { above: limit, lasting }, severity)) in
@@ -156,15 +156,15 @@ impl Naive {
                 }
                 self.alert(number, severity, limit, is_broken, seen, &mut open[rule], end_us);
             }
-            let standing = &mut self.objectives[number];
+            let standing = &mut self.slo_targets[number];
             if standing.state != state {
                 (standing.state, standing.since_ms) = (state, ms(end_us));
             }
             standing.value = window.value();
             standing.events = window.values_us.len() as u64;
-            standing.bad = window.bad(objective.target);
-            let allowed = match objective.indicator {
-                Indicator::StaleReadRate | Indicator::LostWrites => objective.target,
+            standing.bad = window.bad(slo_target.target);
+            let allowed = match slo_target.indicator {
+                Indicator::StaleReadRate | Indicator::LostWrites => slo_target.target,
                 Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
                     1.0 - quantile
                 }
@@ -178,7 +178,7 @@ impl Naive {
     #[expect(clippy::too_many_arguments, reason = "one step of a loop, in a function of its own")]
     fn alert(
         &mut self,
-        objective: usize,
+        target_index: usize,
         severity: Severity,
         limit: f64,
         is_broken: bool,
@@ -192,7 +192,7 @@ impl Naive {
                 let value = value.expect("a rule is broken by a value");
                 *open = Some(self.alerts.len());
                 self.alerts.push(Alert {
-                    objective,
+                    objective: target_index,
                     severity,
                     since_ms: ms(end_us),
                     until_ms: None,

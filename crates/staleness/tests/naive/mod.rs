@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_staleness::{Finding, Gauges, OperationKind, Read, Window};
 
-pub(crate) use board::{Naive, objective};
+pub(crate) use board::{Naive, slo_target};
 
 pub(crate) const SECOND_US: u64 = 1_000_000;
 

@@ -161,7 +161,7 @@ impl Session {
             // The runbook of an alert quotes the measurements.
             (ViewKind::Compare, _)
             | (_, Some(SidePanel::Measurements))
-            | (ViewKind::Staleness, Some(SidePanel::Objectives)) => true,
+            | (ViewKind::Staleness, Some(SidePanel::Slos)) => true,
             (ViewKind::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
             _ => false,
         }

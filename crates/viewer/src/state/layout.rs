@@ -149,7 +149,7 @@ pub enum SidePanel {
     /// The guarantees.
     Promises,
     /// The SLOs and their alerts.
-    Objectives,
+    Slos,
     /// The figures of the staleness curve, and the charts of the whole run.
     Measurements,
     /// Further details of the open view.
@@ -179,7 +179,7 @@ impl SidePanel {
             Self::Request => text!("Another value or key"),
             Self::Operation => text!("Votes"),
             Self::Promises => text!("Guarantees"),
-            Self::Objectives => text!("SLOs and alerts"),
+            Self::Slos => text!("SLOs and alerts"),
             Self::Measurements => text!("Measurements"),
             Self::Details => text!("Details"),
             Self::Log => text!("Log"),

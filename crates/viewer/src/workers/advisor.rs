@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use ringside_planning::advisor::{Advice, Advisor, Deployment, Objective};
+use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Deployment};
 use ringside_planning::latencies;
 use ringside_planning::latencies::{
     Content, Format, Models, Note, Options, Setting, Setup, Unit, Unread,
@@ -55,7 +55,7 @@ pub struct AdviceJob {
     /// The measured latencies, and how keys are written.
     pub deployment: Deployment,
     /// The SLO that a choice has to meet.
-    pub objective: Objective,
+    pub slo: AdvisorSlo,
     /// The smallest and the largest N.
     pub n: [u16; 2],
     /// The number of a key's replicas that may be down.
@@ -207,8 +207,8 @@ impl AdvisorWorker {
 impl AdviceJob {
     /// Creates the advisor for this job, without running any trials.
     fn advisor(self) -> Result<Advisor, String> {
-        let Self { deployment, objective, n: [least, greatest], down } = self;
-        let advisor = Advisor::new(deployment, objective, least..=greatest, down, SEED);
+        let Self { deployment, slo, n: [least, greatest], down } = self;
+        let advisor = Advisor::new(deployment, slo, least..=greatest, down, SEED);
         advisor.map_err(|error| error.to_string())
     }
 }
@@ -227,7 +227,7 @@ mod tests {
     fn orders_and_answers_survive_their_encoding() {
         let job = AdviceJob {
             deployment: Deployment::new(Preset::LnkdSsd.legs()),
-            objective: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an objective"),
+            slo: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an objective"),
             n: [2, 3],
             down: 1,
         };

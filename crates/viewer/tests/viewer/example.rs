@@ -138,7 +138,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
             SidePanel::Request,
             SidePanel::Operation,
             SidePanel::Promises,
-            SidePanel::Objectives,
+            SidePanel::Slos,
             SidePanel::Log,
             SidePanel::Faults,
             SidePanel::Run,

@@ -25,7 +25,7 @@ pub(super) fn TextField(props: &Props) -> Html {
     let runtime = use_runtime();
     let Props { field, label, text, hint, problem } = props;
     let field = *field;
-    let is_wide = field == Field::Objective;
+    let is_wide = field == Field::Slo;
     let id = format!("advisor-hint-{field:?}");
     let on_change = Callback::from(move |event: Event| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());

@@ -63,7 +63,7 @@ pub(super) fn Form(props: &Props) -> Html {
     ];
     html! {
         <div class="advisor-form" role="group" aria-label={text!("SLO")}>
-            { text_field(state, Field::Objective, text!("SLO"),
+            { text_field(state, Field::Slo, text!("SLO"),
                 text!("Separate the parts with commas: 95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p99 <= 50ms, replicas >= 2")) }
             { number(Field::Least, text!("N from"), 1, MOST_REPLICAS) }
             { number(Field::Greatest, text!("N to"), 1, MOST_REPLICAS) }

@@ -58,7 +58,7 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
             }
             <LatencyChoice state={Shared(state.clone())} />
             <details class="advisor-cluster">
-                <summary>{ text!("My cluster and SLO: {objective}", objective = state.text(Field::Objective)) }</summary>
+                <summary>{ text!("My cluster and SLO: {objective}", objective = state.text(Field::Slo)) }</summary>
                 <Form state={Shared(state.clone())} />
             </details>
             { advice }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::slo::{Alert, ObjectiveStatus, RunbookEntry};
+use ringside_lab::slo::{Alert, RunbookEntry, TargetStatus};
 use ringside_lab::staleness::{Measured, runbook};
 use ringside_lab::words::{
     alert_end, indicator_name, indicator_value, runbook_words, severity_name,
@@ -65,7 +65,7 @@ pub(super) fn Alerts(props: &Props) -> Html {
 }
 
 /// Renders an alert in force: its value, its duration, and what to look at.
-fn in_force(alert: &Alert, status: &ObjectiveStatus, frame: &Frame, look_at: Html) -> Html {
+fn in_force(alert: &Alert, status: &TargetStatus, frame: &Frame, look_at: Html) -> Html {
     let indicator = status.objective.indicator;
     let lasts_ms = (frame.now.as_ms() - alert.since_ms).max(0.0);
     html! {
@@ -90,7 +90,7 @@ fn in_force(alert: &Alert, status: &ObjectiveStatus, frame: &Frame, look_at: Htm
 }
 
 /// Renders the runbook of an SLO, with the current figures in each entry.
-fn runbook_list(status: &ObjectiveStatus, frame: &Frame, measured: &Measured) -> Html {
+fn runbook_list(status: &TargetStatus, frame: &Frame, measured: &Measured) -> Html {
     let line = |look: &RunbookEntry| {
         html! {
             <li key={*look as u8}>
@@ -108,7 +108,7 @@ fn runbook_list(status: &ObjectiveStatus, frame: &Frame, measured: &Measured) ->
 }
 
 /// Renders an alert that has ended, and the reason why it ended.
-fn over(alert: &Alert, status: &ObjectiveStatus) -> Html {
+fn over(alert: &Alert, status: &TargetStatus) -> Html {
     let indicator = status.objective.indicator;
     let until_ms = alert.until_ms.unwrap_or(alert.since_ms);
     let by = alert.ended_by.as_ref().map_or_else(|| text!("it has ended").to_owned(), alert_end);

@@ -6,12 +6,12 @@ mod chart;
 mod charts;
 mod curve;
 mod live;
-mod objectives;
 mod slo;
+mod slo_panel;
 mod verdict;
 mod view;
 
 pub(crate) use chart::{Chart, ChartCanvas, most_rows};
-pub(crate) use objectives::ObjectivesPanel;
+pub(crate) use slo_panel::SloPanel;
 pub(crate) use verdict::VerdictPanel;
 pub(crate) use view::{measurements_panel, staleness_view};

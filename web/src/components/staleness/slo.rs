@@ -1,6 +1,6 @@
 //! The status and the numbers of an SLO, as the chart and the panel show them.
 
-use ringside_lab::slo::{Indicator, ObjectiveStatus, Severity, Standing};
+use ringside_lab::slo::{Indicator, Severity, Standing, TargetStatus};
 use ringside_lab::words::{indicator_value, standing_name};
 use ringside_language::text;
 use yew::prelude::*;
@@ -45,7 +45,7 @@ pub(super) fn badge(standing: Standing) -> Html {
 }
 
 /// Formats the value of an SLO over the whole window, or returns `None` if nothing was measured.
-pub(super) fn value(status: &ObjectiveStatus) -> Option<String> {
+pub(super) fn value(status: &TargetStatus) -> Option<String> {
     let value = status.value?;
     Some(match status.objective.indicator {
         Indicator::StaleReadRate | Indicator::LostWrites => share_of(status.bad, status.events),
@@ -54,7 +54,7 @@ pub(super) fn value(status: &ObjectiveStatus) -> Option<String> {
 }
 
 /// Writes the remaining error budget.
-pub(super) fn budget(status: &ObjectiveStatus) -> String {
+pub(super) fn budget(status: &TargetStatus) -> String {
     match status.budget_left {
         None => text!("nothing measured in the window").to_owned(),
         Some(_) if status.has_few_reads() => text!("too few reads for a budget").to_owned(),
@@ -66,12 +66,12 @@ pub(super) fn budget(status: &ObjectiveStatus) -> String {
 }
 
 /// Returns the remaining share of the error budget, from 0 to 1, or `None` if nothing was measured.
-fn budget_part(status: &ObjectiveStatus) -> Option<f64> {
+fn budget_part(status: &TargetStatus) -> Option<f64> {
     status.budget_left.filter(|_| !status.has_few_reads()).map(|left| left.clamp(0.0, 1.0))
 }
 
 /// Renders the remaining share of the error budget as a bar, or an empty space if nothing was measured.
-pub(super) fn budget_bar(status: &ObjectiveStatus) -> Html {
+pub(super) fn budget_bar(status: &TargetStatus) -> Html {
     match budget_part(status) {
         Some(part) => html! { <span class="budget" style={format!("--part:{part:.3}")} /> },
         None => html! { <span class="budget is-unknown" /> },

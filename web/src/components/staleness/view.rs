@@ -18,7 +18,7 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
         Tool::choice(chart.title(), LayoutMessage::ShowChart(chart).into(), chart == shown)
     };
     let details =
-        if shown == StalenessChart::Slos { SidePanel::Objectives } else { SidePanel::Measurements };
+        if shown == StalenessChart::Slos { SidePanel::Slos } else { SidePanel::Measurements };
     let chart = html! {
         if shown == StalenessChart::AfterWrite {
             { curve(model) }

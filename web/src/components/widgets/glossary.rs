@@ -44,7 +44,7 @@ pub(crate) enum Term {
     LastWriteWins,
     Digest,
     Lost,
-    Objective,
+    Slo,
     Budget,
     Verdict,
     Phi,
@@ -244,7 +244,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         ),
     ),
     (
-        Term::Objective,
+        Term::Slo,
         label!("SLO"),
         label!(
             "A service level objective (SLO) is a measurement with a target. p95 is the value \

@@ -1,6 +1,6 @@
 //! The charts of metrics over virtual time. Each point comes from one time window of the run.
 
-use ringside_lab::slo::{Board, Indicator, ObjectiveStatus};
+use ringside_lab::slo::{Board, Indicator, TargetStatus};
 use ringside_lab::staleness::{Measured, Window};
 use ringside_language::{Label, count, label, text};
 
@@ -181,7 +181,7 @@ fn stale_reads(source: &Source<'_>) -> Plot {
     let rate = line(source, text!("stale"), Stroke::Solid, |it| {
         (it.reads > 0).then(|| it.stale as f64 / it.reads as f64)
     });
-    let alerts = |standing: &ObjectiveStatus| alerts(standing, format::percent);
+    let alerts = |standing: &TargetStatus| alerts(standing, format::percent);
     let limits = limits(source, |it| matches!(it, Indicator::StaleReadRate), alerts);
     let most = highest(values(std::slice::from_ref(&rate)), &limits);
     over_time(source, Axis::shares(text!("share of reads"), most), vec![rate], limits)
@@ -194,7 +194,7 @@ fn staleness_age(source: &Source<'_>) -> Plot {
         line(source, "p50", Stroke::Dotted, |it| it.age_ms.p50),
         line(source, text!("max"), Stroke::TableOnly, |it| it.age_ms.max),
     ];
-    let target = |standing: &ObjectiveStatus| {
+    let target = |standing: &TargetStatus| {
         let value = standing.objective.target;
         let name = text!("p95 at most {target}", target = format::span_ms(value));
         vec![Limit { name, value }]
@@ -211,7 +211,7 @@ fn convergence(source: &Source<'_>) -> Plot {
         line(source, "p50", Stroke::Dotted, |it| it.convergence_ms[0]),
         line(source, text!("waiting"), Stroke::Thin, |it| it.oldest_pending_ms),
     ];
-    let alerts = |standing: &ObjectiveStatus| alerts(standing, format::span_ms);
+    let alerts = |standing: &TargetStatus| alerts(standing, format::span_ms);
     let limits = limits(source, |it| matches!(it, Indicator::Convergence { .. }), alerts);
     let up = decades(text!("until all replicas have it"), &lines, &limits);
     over_time(source, up, lines, limits)
@@ -284,14 +284,14 @@ fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
 fn limits(
     source: &Source<'_>,
     is_it: impl Fn(&Indicator) -> bool,
-    rules: impl Fn(&ObjectiveStatus) -> Vec<Limit>,
+    rules: impl Fn(&TargetStatus) -> Vec<Limit>,
 ) -> Vec<Limit> {
     let standing = source.board.objectives.iter().find(|it| is_it(&it.objective.indicator));
     standing.map(rules).unwrap_or_default()
 }
 
 /// Returns the thresholds of an SLO's paging alert and of its warning.
-fn alerts(standing: &ObjectiveStatus, written: fn(f64) -> String) -> Vec<Limit> {
+fn alerts(standing: &TargetStatus, written: fn(f64) -> String) -> Vec<Limit> {
     let [page, warning] =
         [&standing.objective.page, &standing.objective.warning].map(|it| it.above);
     vec![

@@ -7,7 +7,7 @@ use ringside_lab::slo::Slo;
 use ringside_lab::staleness::QuorumFigures;
 use ringside_lab::{Duration, Lab, Quorum, Scenario};
 use ringside_language::text;
-use ringside_planning::advisor::{Advice, Deployment, Objective, Row};
+use ringside_planning::advisor::{Advice, AdvisorSlo, Deployment, Row};
 use ringside_planning::latencies::{MeasuredLevel, Models, Place, Setting, Setup};
 
 use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
@@ -16,7 +16,7 @@ use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Field {
     /// The SLO that a choice of N, R and W has to meet.
-    Objective,
+    Slo,
     /// The smallest N to consider.
     Least,
     /// The largest N to consider.
@@ -110,10 +110,10 @@ pub struct AdvisorState {
 impl AdvisorState {
     /// Creates a form with the SLO of a run, and no latencies chosen yet.
     pub fn new(slo: &Slo) -> Self {
-        let (objective, _) = Objective::of_slo(slo);
-        let objective = objective.unwrap_or_default().to_string();
-        let fields = [&objective, "1", "5", "1", "1s", "", "", "", "", "", "", "", "", ""]
-            .map(str::to_owned);
+        let (slo, _) = AdvisorSlo::of_slo(slo);
+        let slo = slo.unwrap_or_default().to_string();
+        let fields =
+            [&slo, "1", "5", "1", "1s", "", "", "", "", "", "", "", "", ""].map(str::to_owned);
         Self {
             fields,
             file: None,
@@ -130,8 +130,8 @@ impl AdvisorState {
         &self.fields[field as usize]
     }
 
-    fn objective(&self) -> Result<Objective, String> {
-        self.text(Field::Objective).parse().map_err(|error| format!("{error}"))
+    fn slo(&self) -> Result<AdvisorSlo, String> {
+        self.text(Field::Slo).parse().map_err(|error| format!("{error}"))
     }
 
     fn duration(&self, field: Field) -> Result<Duration, String> {
@@ -186,7 +186,7 @@ impl AdvisorState {
     /// Returns the error message for a field, or `None` if its text is valid.
     pub fn problem(&self, field: Field) -> Option<String> {
         match field {
-            Field::Objective => self.objective().err(),
+            Field::Slo => self.slo().err(),
             Field::WriteEvery => self.duration(field).err(),
             Field::Nodes => self.nodes().err(),
             Field::RoundTrip => self.round_trip().err(),
@@ -224,7 +224,7 @@ impl AdvisorState {
         let [one, other] = [number(Field::Least)?.min(most), number(Field::Greatest)?.min(most)];
         let n = [one.min(other), one.max(other)];
         let down = number(Field::Down)?;
-        Some(AdviceJob { deployment, objective: self.objective().ok()?, n, down })
+        Some(AdviceJob { deployment, slo: self.slo().ok()?, n, down })
     }
 
     /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
@@ -366,8 +366,8 @@ mod tests {
     fn an_impossible_field_is_named_and_asks_for_nothing() {
         let mut state = with_latencies();
         assert_eq!(state.advice_job().expect("all fields are possible").n, [1, 5]);
-        state.apply(Edit::Set(Field::Objective, "quick".to_owned()));
-        assert!(state.problem(Field::Objective).is_some_and(|problem| problem.contains("quick")));
+        state.apply(Edit::Set(Field::Slo, "quick".to_owned()));
+        assert!(state.problem(Field::Slo).is_some_and(|problem| problem.contains("quick")));
         assert_eq!(state.advice_job(), None);
     }
 

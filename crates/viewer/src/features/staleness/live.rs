@@ -2,7 +2,7 @@
 
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::ring::Sentence;
-use ringside_lab::slo::{Board, Indicator, ObjectiveStatus, Severity, Standing};
+use ringside_lab::slo::{Board, Indicator, Severity, Standing, TargetStatus};
 use ringside_lab::staleness::{ClusterChange, Window};
 use ringside_lab::words::{indicator_name, indicator_value};
 use ringside_lab::{Instant, Lab, Levels, Quorum};
@@ -29,10 +29,10 @@ pub(super) fn over_time(lab: &Lab, board: &Board) -> Strips {
     let shares = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
     let mut stale_reads =
         Strip::new(shares(text!("Stale reads")), values(&seconds, stale_share), true);
-    let objectives = board.objectives.iter().map(|status| &status.objective);
-    stale_reads.threshold = objectives
-        .filter(|objective| objective.indicator == Indicator::StaleReadRate)
-        .map(|objective| objective.target)
+    let slo_targets = board.objectives.iter().map(|status| &status.objective);
+    stale_reads.threshold = slo_targets
+        .filter(|slo_target| slo_target.indicator == Indicator::StaleReadRate)
+        .map(|slo_target| slo_target.target)
         .next();
     let failed = Strip::new(shares(text!("Failed requests")), values(&seconds, failed_share), true);
 
@@ -64,7 +64,7 @@ pub(super) fn slos(lab: &Lab, board: &Board) -> Strips {
 }
 
 /// Returns the strip of an SLO, or `None` if its indicator has no per-second value.
-fn slo_strip(status: &ObjectiveStatus, seconds: &[Window]) -> Option<Strip> {
+fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
     let indicator = status.objective.indicator;
     let target = status.objective.target;
     let (unit, values) = match indicator {
@@ -247,7 +247,7 @@ pub(super) fn slos_caption(board: &Board) -> Sentence {
         "Dashed lines are the targets. The large figures cover the last {window}.",
         window = format::span_ms(board.window_ms)
     );
-    let alerting: Vec<&ObjectiveStatus> =
+    let alerting: Vec<&TargetStatus> =
         board.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
     let point = match alerting[..] {
         [status] => {

@@ -18,7 +18,7 @@ const MOST_ALERTS: usize = 20;
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("Service level objectives")];
     let heads = ["objective", "target", "value", "error budget left", "standing"];
-    match listed(sides, &heads, usize::MAX, objectives) {
+    match listed(sides, &heads, usize::MAX, target_rows) {
         None => blocks.push(Block::Text("This scenario has no SLOs.".to_owned())),
         Some((table, _)) => {
             blocks.extend([Block::Table(table), Block::List(sides.iter().map(window).collect())]);
@@ -54,9 +54,9 @@ fn window(side: &Side<'_>) -> String {
     )
 }
 
-fn objectives(side: &Side<'_>) -> Vec<Vec<String>> {
+fn target_rows(side: &Side<'_>) -> Vec<Vec<String>> {
     let nothing = || NOTHING.to_owned();
-    let row = |it: &ringside_staleness::slo::ObjectiveStatus| {
+    let row = |it: &ringside_staleness::slo::TargetStatus| {
         let indicator = it.objective.indicator;
         vec![
             indicator_name(indicator),

@@ -23,7 +23,7 @@ const TWO_REPLICAS: Part = Part::Replicas { least: 2 };
 ///
 /// The alternate format, `{:#}`, writes the last requirement as `copies >= 2`, as the JSON of released versions does.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Objective(pub(super) Vec<Part>);
+pub struct AdvisorSlo(pub(super) Vec<Part>);
 
 /// One requirement of an SLO.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -64,14 +64,14 @@ pub enum Part {
 /// An error in the text of an SLO.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("\"{part}\": {reason}")]
-pub struct ObjectiveError {
+pub struct AdvisorSloError {
     /// The requirement that could not be parsed, as it was written.
     pub part: String,
     /// The reason, as a clause.
     pub reason: String,
 }
 
-impl Objective {
+impl AdvisorSlo {
     /// Converts a scenario's SLO, and also returns the indicators that were left out. Convergence is left out, because
     /// it depends on repair, which predictions do not model. The SLO is `None` if every indicator was left out.
     ///
@@ -79,16 +79,16 @@ impl Objective {
     /// This is stricter, because most reads begin later than that. A target for lost writes becomes two replicas.
     pub fn of_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let (mut parts, mut left_out) = (Vec::new(), Vec::new());
-        for objective in &slo.objectives {
-            let target = objective.target;
-            match objective.indicator {
+        for slo_target in &slo.objectives {
+            let target = slo_target.target;
+            match slo_target.indicator {
                 Indicator::StalenessAge { quantile } => parts.push(Part::Fresh {
                     percent: percent_of(quantile),
                     after: words::duration(target),
                 }),
                 Indicator::StaleReadRate => parts.push(Part::Stale { percent: percent_of(target) }),
                 Indicator::LostWrites => parts.push(TWO_REPLICAS),
-                Indicator::Convergence { .. } => left_out.push(objective.indicator),
+                Indicator::Convergence { .. } => left_out.push(slo_target.indicator),
             }
         }
         ((!parts.is_empty()).then_some(Self(parts)), left_out)
@@ -144,14 +144,14 @@ pub(super) fn percent_of(share: f64) -> f64 {
     (share * 1e8).round() / 1e6
 }
 
-impl Default for Objective {
+impl Default for AdvisorSlo {
     /// Converts the default SLO of scenarios, which requires two replicas for each acknowledged write.
     fn default() -> Self {
         Self::of_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_REPLICAS]))
     }
 }
 
-impl fmt::Display for Objective {
+impl fmt::Display for AdvisorSlo {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, part) in self.0.iter().enumerate() {
             if index > 0 {
@@ -183,13 +183,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_slo_of_a_scenario_becomes_an_objective() {
-        let (objective, left_out) = Objective::of_slo(&Slo::default());
-        let text = objective.expect("three parts").to_string();
+    fn the_slo_of_a_scenario_becomes_an_advisor_slo() {
+        let (slo, left_out) = AdvisorSlo::of_slo(&Slo::default());
+        let text = slo.expect("three parts").to_string();
         assert_eq!(text, "95% fresh after 500ms, stale <= 0.1%, replicas >= 2");
-        assert!(format!("{:#}", Objective::default()).ends_with("copies >= 2"));
+        assert!(format!("{:#}", AdvisorSlo::default()).ends_with("copies >= 2"));
         assert_eq!(left_out, [Indicator::Convergence { quantile: 0.999 }]);
-        assert_eq!(Objective::of_slo(&Slo { objectives: vec![], ..Slo::default() }).0, None);
+        assert_eq!(AdvisorSlo::of_slo(&Slo { objectives: vec![], ..Slo::default() }).0, None);
     }
 
     fn part() -> impl Strategy<Value = Part> {
@@ -209,15 +209,15 @@ mod tests {
 
     proptest! {
         #[test]
-        fn an_objective_is_the_same_after_its_text(parts in prop::collection::vec(part(), 1..6)) {
-            let objective = Objective(parts);
-            prop_assert_eq!(objective.to_string().parse(), Ok(objective));
+        fn an_slo_is_the_same_after_its_text(parts in prop::collection::vec(part(), 1..6)) {
+            let slo = AdvisorSlo(parts);
+            prop_assert_eq!(slo.to_string().parse(), Ok(slo));
         }
 
         #[test]
         fn any_text_is_read_or_refused(text in "[0-9a-z%<=., ]{0,40}|\\PC{0,20}") {
-            if let Ok(objective) = text.parse::<Objective>() {
-                prop_assert_eq!(objective.to_string().parse(), Ok(objective));
+            if let Ok(slo) = text.parse::<AdvisorSlo>() {
+                prop_assert_eq!(slo.to_string().parse(), Ok(slo));
             }
         }
     }

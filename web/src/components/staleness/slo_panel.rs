@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::slo::{AlertRule, Lasting, Objective, ObjectiveStatus, Severity};
+use ringside_lab::slo::{AlertRule, Lasting, Severity, SloTarget, TargetStatus};
 use ringside_lab::staleness::Timescale;
 use ringside_lab::words::{indicator_name, indicator_value, severity_name};
 use ringside_language::text;
@@ -17,7 +17,7 @@ use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Panel, Switch};
 use crate::runtime::use_runtime;
 
-/// The props of `ObjectivesPanel`.
+/// The props of `SloPanel`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The latest snapshot.
@@ -30,7 +30,7 @@ pub(crate) struct Props {
 
 /// The SLOs with their thresholds, states and error budgets, the alerts, and a switch for the window.
 #[component]
-pub(crate) fn ObjectivesPanel(props: &Props) -> Html {
+pub(crate) fn SloPanel(props: &Props) -> Html {
     let Props { snapshot, timescale, speed } = props;
     let runtime = use_runtime();
     let board = &snapshot.board;
@@ -46,13 +46,13 @@ pub(crate) fn ObjectivesPanel(props: &Props) -> Html {
         </span>
     };
     let row =
-        |(index, status): (usize, &ObjectiveStatus)| objective(index, status, board.compression);
+        |(index, status): (usize, &TargetStatus)| slo_target(index, status, board.compression);
     html! {
-        <Panel name="objectives" title={text!("Service level objectives")} {aside}>
+        <Panel name="slos" title={text!("Service level objectives")} {aside}>
             <p id="window-words" class="sentence">
                 { window_words(board.window_ms, board.compression, *speed) }
             </p>
-            <ul class="objective-list">{ for board.objectives.iter().enumerate().map(row) }</ul>
+            <ul class="slo-list">{ for board.objectives.iter().enumerate().map(row) }</ul>
             <Alerts snapshot={snapshot.clone()} />
         </Panel>
     }
@@ -80,9 +80,9 @@ fn window_words(window_ms: f64, compression: f64, speed: Option<Speed>) -> Strin
     )
 }
 
-fn objective(index: usize, status: &ObjectiveStatus, compression: f64) -> Html {
-    let objective = &status.objective;
-    let limit = indicator_value(objective.indicator, objective.target);
+fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
+    let slo_target = &status.objective;
+    let limit = indicator_value(slo_target.indicator, slo_target.target);
     let standing = status.standing();
     // The target can be missed for a while before a rule is broken.
     let alert = if status.state == Severity::Fine {
@@ -91,36 +91,36 @@ fn objective(index: usize, status: &ObjectiveStatus, compression: f64) -> Html {
         severity_name(status.state)
     };
     html! {
-        <li key={index} class={classes!("objective", class(standing))}>
-            <div class="objective-head">
-                <h3>{ capital(&indicator_name(objective.indicator)) }</h3>
+        <li key={index} class={classes!("slo", class(standing))}>
+            <div class="slo-head">
+                <h3>{ capital(&indicator_name(slo_target.indicator)) }</h3>
                 { badge(standing) }
             </div>
-            <p class="objective-value">
+            <p class="slo-value">
                 if let Some(value) = value(status) {
                     <b>{ value }</b>{ text!(" of {limit} allowed") }
                 } else {
                     { text!("{limit} allowed") }
                 }
-                <span class="objective-since">
+                <span class="slo-since">
                     { text!("{alert} since {time}", time = moment_ms(status.since_ms)) }
                 </span>
             </p>
-            <p class="objective-budget" data-term={Term::Budget.name()}>
+            <p class="slo-budget" data-term={Term::Budget.name()}>
                 { budget_bar(status) }
                 <span>{ budget_words(status) }</span>
             </p>
-            <p class="objective-rules">
-                { rule(Severity::Warning, objective, objective.warning, compression) }
+            <p class="slo-rules">
+                { rule(Severity::Warning, slo_target, slo_target.warning, compression) }
                 { "; " }
-                { rule(Severity::Page, objective, objective.page, compression) }
+                { rule(Severity::Page, slo_target, slo_target.page, compression) }
             </p>
         </li>
     }
 }
 
 /// Describes the remaining error budget, and what it was spent on.
-fn budget_words(status: &ObjectiveStatus) -> String {
+fn budget_words(status: &TargetStatus) -> String {
     let budget = budget(status);
     if status.events == 0 {
         return budget;
@@ -129,8 +129,9 @@ fn budget_words(status: &ObjectiveStatus) -> String {
 }
 
 /// Describes when a rule is broken, with its durations on the timescale in force.
-fn rule(severity: Severity, objective: &Objective, rule: AlertRule, compression: f64) -> String {
-    let (name, limit) = (severity_name(severity), indicator_value(objective.indicator, rule.above));
+fn rule(severity: Severity, slo_target: &SloTarget, rule: AlertRule, compression: f64) -> String {
+    let (name, limit) =
+        (severity_name(severity), indicator_value(slo_target.indicator, rule.above));
     let lasting = |ms: f64| span_ms(ms / compression.max(1.0));
     match rule.lasting {
         Lasting::AtOnce => text!("{name} above {limit}"),
