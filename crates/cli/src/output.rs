@@ -1,7 +1,7 @@
 //! The summary of a run, as a table for people and as JSON for programs.
 
 use ringside_lab::answers::{Answer, Recorder};
-use ringside_lab::slo::{Alert, Board, TargetStatus, Timescale};
+use ringside_lab::slo::{Alert, SloStatus, TargetStatus, Timescale};
 use ringside_lab::staleness::{Measured, Operations, Report, RingReport, Updates};
 use ringside_lab::words::{
     alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
@@ -29,7 +29,7 @@ struct Summary<'a> {
     updates: Option<Updates>,
     #[serde(flatten)]
     measured: Measured,
-    slo: Boards,
+    slo: SloOutput,
     refused: Vec<Refused<'a>>,
     requests: Vec<Entry<'a>>,
 }
@@ -44,14 +44,14 @@ struct Refused<'a> {
 
 /// The SLO status for both the full and the compressed window.
 #[derive(Serialize)]
-struct Boards {
-    full: BoardOutput,
-    compressed: BoardOutput,
+struct SloOutput {
+    full: SloWindowOutput,
+    compressed: SloWindowOutput,
 }
 
 /// The SLO status for one window.
 #[derive(Serialize)]
-struct BoardOutput {
+struct SloWindowOutput {
     window_ms: f64,
     compression: f64,
     #[serde(rename = "objectives")]
@@ -66,8 +66,10 @@ struct AlertOutput {
     ended_by: Option<String>,
 }
 
-impl From<Board> for BoardOutput {
-    fn from(Board { window_ms, compression, objectives: slo_targets, alerts }: Board) -> Self {
+impl From<SloStatus> for SloWindowOutput {
+    fn from(
+        SloStatus { window_ms, compression, objectives: slo_targets, alerts }: SloStatus,
+    ) -> Self {
         let output =
             |alert: Alert| AlertOutput { ended_by: alert.ended_by.as_ref().map(alert_end), alert };
         Self {
@@ -107,9 +109,9 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
         ring: lab.ring_report(),
         updates: Some(lab.updates()).filter(|updates| updates.ok > 0),
         measured: lab.measured(),
-        slo: Boards {
-            full: lab.board(Timescale::Full).into(),
-            compressed: lab.board(Timescale::Compressed).into(),
+        slo: SloOutput {
+            full: lab.slo_status(Timescale::Full).into(),
+            compressed: lab.slo_status(Timescale::Compressed).into(),
         },
         refused: lab
             .refusals()
@@ -283,16 +285,16 @@ fn anomalies(lab: &Lab) -> Vec<String> {
 /// Returns the lines about the SLOs. A run that is shorter than the full window is too short to evaluate on that
 /// window, so the compressed window is used.
 fn slo_lines(lab: &Lab) -> Vec<String> {
-    let full = lab.board(Timescale::Full);
+    let full = lab.slo_status(Timescale::Full);
     let is_short = lab.now().as_ms() < full.window_ms;
-    let board = if is_short { lab.board(Timescale::Compressed) } else { full };
-    let window = Duration::from_ms(board.window_ms as u64);
+    let slo_status = if is_short { lab.slo_status(Timescale::Compressed) } else { full };
+    let window = Duration::from_ms(slo_status.window_ms as u64);
     let title = format!("SLOs over {window}");
     let mut lines = vec![
         String::new(),
         format!("{title:<28} {:>11} {:>11} {:>11}  alert", "value", "target", "budget left"),
     ];
-    for standing in &board.objectives {
+    for standing in &slo_status.objectives {
         let indicator = standing.objective.indicator;
         let show =
             |value: Option<f64>| value.map_or("-".to_owned(), |it| indicator_value(indicator, it));
@@ -311,7 +313,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         ));
     }
     if is_short {
-        let full = Duration::from_ms((board.window_ms * board.compression) as u64);
+        let full = Duration::from_ms((slo_status.window_ms * slo_status.compression) as u64);
         lines.push(format!("The run is short, so the window of {full} is compressed to {window}."));
     }
     lines

@@ -56,7 +56,7 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
     run(&mut timeline, Command::Load(ringside_lab::scenario::Load { on: false, ..load }));
     run(&mut timeline, Command::Quorum { n: 3, r: 1, w: 1 });
     let standings = |timeline: &Timeline| {
-        let slo_targets = timeline.lab().board(Timescale::Compressed).objectives;
+        let slo_targets = timeline.lab().slo_status(Timescale::Compressed).objectives;
         slo_targets.iter().map(TargetStatus::standing).collect::<Vec<_>>()
     };
     assert_eq!(standings(&timeline), [Standing::NoData; 4]);
@@ -163,13 +163,13 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_judged() {
 
 /// Returns the times at which alerts began and ended by the board.
 fn alerts(timeline: &Timeline) -> BTreeSet<Instant> {
-    let alerts = timeline.lab().board(Timescale::Compressed).alerts;
+    let alerts = timeline.lab().slo_status(Timescale::Compressed).alerts;
     let times = alerts.iter().flat_map(|alert| [Some(alert.since_ms), alert.until_ms]);
     times.flatten().map(|at_ms| Instant::from_us((at_ms * 1e3) as u64)).collect()
 }
 
 #[test]
-fn the_board_and_the_marks_of_alerts_change_at_the_same_time() {
+fn the_slo_status_and_the_alert_marks_change_at_the_same_time() {
     let mut seen = 0;
     for name in ["dropped-update", "partition", "lost-overlap"] {
         let mut timeline = open(name);

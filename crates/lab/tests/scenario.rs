@@ -575,9 +575,9 @@ fn a_custom_slo_is_read_from_a_file_and_its_invalid_field_is_named() {
     set(&mut file, "slo.window_ms", "600000").expect("a path");
     let mut scenario: Scenario = serde_json::from_value(file).expect("a scenario");
     let lab = Lab::open(scenario.clone()).expect("it can be opened");
-    let board = lab.board(Timescale::Compressed);
-    assert_eq!(board.window_ms.to_bits(), 10_000_f64.to_bits());
-    assert_eq!(board.objectives[1].objective.target.to_bits(), 0.25_f64.to_bits());
+    let slo_status = lab.slo_status(Timescale::Compressed);
+    assert_eq!(slo_status.window_ms.to_bits(), 10_000_f64.to_bits());
+    assert_eq!(slo_status.objectives[1].objective.target.to_bits(), 0.25_f64.to_bits());
     scenario.slo.objectives[2].page.above = -1.0;
     let error = scenario.check().expect_err("nothing takes less than no time");
     assert_eq!(error.field(), Some("slo.objectives[2].page.above"));

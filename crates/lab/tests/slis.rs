@@ -337,12 +337,12 @@ fn metrics_do_not_depend_on_time_slices() {
                 lab.command(Command::Isolate(NodeId(1))).expect("B is there");
             }
         }
-        let boards = [
+        let slo_statuses = [
             ringside_lab::staleness::Timescale::Full,
             ringside_lab::staleness::Timescale::Compressed,
         ]
-        .map(|it| lab.board(it));
-        (lab.measured(), lab.series(), boards, lab.curve(), lab.by_quorum())
+        .map(|it| lab.slo_status(it));
+        (lab.measured(), lab.series(), slo_statuses, lab.curve(), lab.by_quorum())
     };
     let whole = run(u64::MAX);
     assert!(whole.0.staleness.stale > 0 && whole.1.len() > 10 && !whole.3.is_empty());

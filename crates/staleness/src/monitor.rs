@@ -3,7 +3,7 @@
 use crate::oracle::{Oracle, OracleLimits, StoreModel};
 use crate::report::{CurvePoint, Measured, Sessions, Window};
 use crate::sli::Meters;
-use crate::slo::{Board, Slo, Timescale};
+use crate::slo::{Slo, SloStatus, Timescale};
 use crate::{Finding, Gauges, Tallies};
 
 /// The oracle, and the meters that count what it finds.
@@ -80,8 +80,14 @@ impl<S: StoreModel> Monitor<S> {
     }
 
     /// Returns the status of the run against its SLO.
-    pub fn board(&self, timescale: Timescale) -> Board {
-        self.meters.board(timescale)
+    pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
+        self.meters.slo_status(timescale)
+    }
+
+    /// The former name of [`Self::slo_status`].
+    #[deprecated(note = "renamed to `slo_status`")]
+    pub fn board(&self, timescale: Timescale) -> SloStatus {
+        self.slo_status(timescale)
     }
 
     /// Returns how often an alert has begun or ended on a timescale; see [`Meters::alert_changes`].

@@ -6,7 +6,7 @@ use crate::naive::{
 };
 use proptest::prelude::*;
 use ringside_staleness::slo::{
-    Alert, AlertRule, Board, Indicator, Lasting, Severity, Slo, Timescale,
+    Alert, AlertRule, Indicator, Lasting, Severity, Slo, SloStatus, Timescale,
 };
 use ringside_staleness::{
     ClientSessions, Finding, Measured, Meters, OperationKind, Read, Sessions, Window, Write,
@@ -284,16 +284,16 @@ fn check_window(seen: &Window, exact: &Window) {
     assert_eq!(rest, *exact);
 }
 
-fn check_board(board: &Board, exact: &Naive) {
-    assert!(is_near(board.window_ms, exact.window_ms, 0.0));
-    for (seen, exact) in board.objectives.iter().zip(&exact.slo_targets) {
+fn check_slo_status(slo_status: &SloStatus, exact: &Naive) {
+    assert!(is_near(slo_status.window_ms, exact.window_ms, 0.0));
+    for (seen, exact) in slo_status.objectives.iter().zip(&exact.slo_targets) {
         assert_eq!((seen.state, seen.since_ms), (exact.state, exact.since_ms), "{seen:?}");
         assert_eq!((seen.events, seen.bad), (exact.events, exact.bad), "{seen:?} {exact:?}");
         assert!(are_near(seen.value, exact.value, WITH_PENDING), "{seen:?} {exact:?}");
         assert!(are_near(seen.budget_left, exact.budget_left, 1e-12), "{seen:?} {exact:?}");
     }
-    assert_eq!(board.objectives.len(), exact.slo_targets.len());
-    check_alerts(&board.alerts, &exact.alerts);
+    assert_eq!(slo_status.objectives.len(), exact.slo_targets.len());
+    check_alerts(&slo_status.alerts, &exact.alerts);
 }
 
 fn check_alerts(seen: &[Alert], exact: &[Alert]) {
@@ -366,9 +366,9 @@ proptest! {
         seen.iter().zip(&exact).for_each(|(seen, exact)| check_window(seen, exact));
 
         for (timescale, compression) in [(Timescale::Full, 1), (Timescale::Compressed, 60)] {
-            let board = meters.board(timescale);
-            prop_assert!(is_near(board.compression, compression as f64, 0.0));
-            check_board(&board, &Naive::new(&slo, compression, &events, now_us));
+            let slo_status = meters.slo_status(timescale);
+            prop_assert!(is_near(slo_status.compression, compression as f64, 0.0));
+            check_slo_status(&slo_status, &Naive::new(&slo, compression, &events, now_us));
         }
         check_curve(&meters, &events);
     }
@@ -393,8 +393,8 @@ proptest! {
             cut.measured(later_us, now, sessions(), 5)
         );
         prop_assert_eq!(whole.series(later_us, now), cut.series(later_us, now));
-        prop_assert_eq!(whole.board(Timescale::Full), cut.board(Timescale::Full));
-        prop_assert_eq!(whole.board(Timescale::Compressed), cut.board(Timescale::Compressed));
+        prop_assert_eq!(whole.slo_status(Timescale::Full), cut.slo_status(Timescale::Full));
+        prop_assert_eq!(whole.slo_status(Timescale::Compressed), cut.slo_status(Timescale::Compressed));
         prop_assert_eq!(whole.curve(), cut.curve());
     }
 }
@@ -407,12 +407,13 @@ fn ten_thousand_idle_hours_are_handled() {
     let (pending, hours) = (naive::pending(&events), 10_000);
     meters.advance_to(hours * 3_600 * SECOND_US, gauges(&events), &by_second(&pending));
     for timescale in [Timescale::Full, Timescale::Compressed] {
-        let board = meters.board(timescale);
-        assert_eq!(board.objectives[2].state, Severity::Page);
-        let value = board.objectives[2].value.expect("a write is pending");
+        let slo_status = meters.slo_status(timescale);
+        assert_eq!(slo_status.objectives[2].state, Severity::Page);
+        let value = slo_status.objectives[2].value.expect("a write is pending");
         assert!(is_near(value, hours as f64 * 3_600_000.0 - 1_000.0, 1e-9), "{value}");
-        let worst =
-            |severity| board.alerts.iter().find(|it| it.severity == severity).map(|it| it.worst);
+        let worst = |severity| {
+            slo_status.alerts.iter().find(|it| it.severity == severity).map(|it| it.worst)
+        };
         assert_eq!((worst(Severity::Page), worst(Severity::Warning)), (Some(value), Some(value)));
     }
     let windows = meters.series(hours * 3_600 * SECOND_US, gauges(&events));
@@ -437,11 +438,11 @@ fn the_alert_of_a_lost_write_ends() {
     whole.advance_to(10_000 * SECOND_US, gauges(&[]), &nothing);
     (41..=10_000).for_each(|second| cut.advance_to(second * SECOND_US, gauges(&[]), &nothing));
 
-    let board = whole.board(Timescale::Compressed);
-    assert_eq!(board, cut.board(Timescale::Compressed));
+    let slo_status = whole.slo_status(Timescale::Compressed);
+    assert_eq!(slo_status, cut.slo_status(Timescale::Compressed));
     // It was more than a second old at the ends of the seconds 2 to 40: 20 of them make an alert.
-    assert_eq!(board.alerts.len(), 2);
-    for alert in board.alerts {
+    assert_eq!(slo_status.alerts.len(), 2);
+    for alert in slo_status.alerts {
         assert_eq!((alert.since_ms, alert.until_ms), (21_000.0, Some(81_000.0)));
     }
 }
@@ -459,7 +460,7 @@ fn times_beyond_the_last_bin_count_as_the_longest_of_them() {
     meters.record(SECOND_US, &Finding::Converged { took_us: 40 * hour_us });
     let mut values = [60, 61, 62].map(|second| {
         meters.advance_to(second * SECOND_US, empty, &nothing);
-        meters.board(Timescale::Compressed).objectives[0].value
+        meters.slo_status(Timescale::Compressed).objectives[0].value
     });
     values.iter_mut().flatten().for_each(|value| *value /= 3_600_000.0);
     assert_eq!(values, [Some(50.0), Some(40.0), None]);

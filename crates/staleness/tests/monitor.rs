@@ -35,7 +35,7 @@ proptest! {
         watched.advance_to(end, |_, _| ());
         prop_assert_eq!(quiet.measured(end), watched.measured(end));
         prop_assert_eq!(quiet.series(end), watched.series(end));
-        prop_assert_eq!(quiet.board(Timescale::Compressed), watched.board(Timescale::Compressed));
+        prop_assert_eq!(quiet.slo_status(Timescale::Compressed), watched.slo_status(Timescale::Compressed));
         prop_assert_eq!(quiet.curve(), watched.curve());
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_staleness::slo::{
-    Alert, Board, Indicator, Lasting, RunbookEntry, Severity, Slo, TargetStatus, Timescale,
+    Alert, Indicator, Lasting, RunbookEntry, Severity, Slo, SloStatus, TargetStatus, Timescale,
 };
 use ringside_staleness::{Finding, Gauges, Meters, Read, Write};
 
@@ -52,17 +52,17 @@ impl Run {
         run.with_findings(60, &[])
     }
 
-    fn board(&self) -> Board {
-        self.meters.board(Timescale::Full)
+    fn slo_status(&self) -> SloStatus {
+        self.meters.slo_status(Timescale::Full)
     }
 
     fn standing(&self, target_index: usize) -> TargetStatus {
-        self.board().objectives[target_index].clone()
+        self.slo_status().objectives[target_index].clone()
     }
 
     fn alert(&self, target_index: usize, severity: Severity) -> Option<Alert> {
         let is_it = |it: &Alert| (it.objective, it.severity) == (target_index, severity);
-        self.board().alerts.into_iter().find(is_it)
+        self.slo_status().alerts.into_iter().find(is_it)
     }
 }
 
@@ -234,7 +234,7 @@ fn a_partitions_writes_page_before_they_converge() {
     let mut run = Run::new().with_findings(60, &[converged_after(20)]);
     run.meters.record(run.now_s * SECOND_US, &Finding::Write(Write::default()));
     run.pending.insert(run.now_s, 1);
-    let compressed = |run: &Run| run.meters.board(Timescale::Compressed).objectives[2].clone();
+    let compressed = |run: &Run| run.meters.slo_status(Timescale::Compressed).objectives[2].clone();
 
     // It is 3 s old at least when 4 s are over, and 5 s when 6 are.
     for (seconds, state) in [(3, Severity::Fine), (1, Severity::Warning), (1, Severity::Warning)] {
@@ -258,7 +258,7 @@ fn a_partitions_writes_page_before_they_converge() {
     assert_eq!(compressed(&run).state, Severity::Page);
     run = run.with_findings(1, &[]);
     assert_eq!(compressed(&run).state, Severity::Fine);
-    let ended = run.meters.board(Timescale::Compressed).alerts;
+    let ended = run.meters.slo_status(Timescale::Compressed).alerts;
     let ended: Vec<_> = ended.iter().filter_map(|alert| alert.ended_by).collect();
     let ended: Vec<_> = ended.iter().map(|end| (end.value, end.has_events)).collect();
     assert_eq!(ended, [(None, false); 2], "no write converged or was pending");
@@ -270,7 +270,7 @@ fn a_write_that_is_just_pending_is_no_measurement() {
     run.pending.insert(0, 1);
     let values = [1, 2].map(|_| {
         run.advance();
-        run.meters.board(Timescale::Compressed).objectives[2].value
+        run.meters.slo_status(Timescale::Compressed).objectives[2].value
     });
     assert_eq!(values[0], None, "it may have been acknowledged a moment ago");
     assert!(values[1].is_some_and(|value| (value - 1_000.0).abs() < 10.0), "{values:?}");
@@ -279,7 +279,7 @@ fn a_write_that_is_just_pending_is_no_measurement() {
 #[test]
 fn an_alert_does_not_end_with_a_time_that_nobody_measured() {
     let mut run = Run::new().with_findings(1, &[converged_after(60_000)]);
-    let alerts = |run: &Run| run.meters.board(Timescale::Compressed).alerts;
+    let alerts = |run: &Run| run.meters.slo_status(Timescale::Compressed).alerts;
     assert!(alerts(&run).iter().all(|alert| alert.until_ms.is_none()));
     run = run.with_findings(59, &[]);
     run.pending.insert(run.now_s, 1);
@@ -290,9 +290,9 @@ fn an_alert_does_not_end_with_a_time_that_nobody_measured() {
 }
 
 #[test]
-fn rules_run_sixty_times_as_fast_on_the_compressed_board() {
+fn rules_run_sixty_times_as_fast_on_the_compressed_timescale() {
     let bad = [stale_by(600), fresh()];
-    let state = |run: &Run| run.meters.board(Timescale::Compressed).objectives[AGE].state;
+    let state = |run: &Run| run.meters.slo_status(Timescale::Compressed).objectives[AGE].state;
     let run = Run::new().with_findings(4, &bad);
     assert_eq!(state(&run), Severity::Fine);
     let run = run.with_findings(1, &bad);
@@ -301,10 +301,10 @@ fn rules_run_sixty_times_as_fast_on_the_compressed_board() {
     assert_eq!(state(&run), Severity::Warning);
     let run = run.with_findings(1, &bad);
     assert_eq!(state(&run), Severity::Page);
-    let board = run.meters.board(Timescale::Compressed);
-    assert_eq!((board.window_ms, board.compression), (60_000.0, 60.0));
-    assert_eq!((run.board().window_ms, run.board().compression), (3_600_000.0, 1.0));
-    assert_eq!(board.alerts[0].severity, Severity::Page, "the latest to begin comes first");
+    let slo_status = run.meters.slo_status(Timescale::Compressed);
+    assert_eq!((slo_status.window_ms, slo_status.compression), (60_000.0, 60.0));
+    assert_eq!((run.slo_status().window_ms, run.slo_status().compression), (3_600_000.0, 1.0));
+    assert_eq!(slo_status.alerts[0].severity, Severity::Page, "the latest to begin comes first");
 }
 
 #[test]
@@ -314,7 +314,7 @@ fn at_most_a_hundred_alerts_are_kept() {
     for _ in 0..120 {
         run = run.with_findings(11, &[stale_by(600)]).with_findings(2, &[fresh()]);
     }
-    let alerts = run.meters.board(Timescale::Compressed).alerts;
+    let alerts = run.meters.slo_status(Timescale::Compressed).alerts;
     assert_eq!(alerts.len(), 100);
     let in_force = alerts.iter().filter(|it| it.until_ms.is_none()).count();
     assert!(alerts[..in_force].iter().all(|it| it.until_ms.is_none()));
@@ -361,6 +361,6 @@ fn an_invalid_slo_is_refused_with_the_field() {
         meters.record(0, &stale_by(600));
         meters.record(0, &converged_after(6_000));
         meters.advance_to(7_200 * SECOND_US, Gauges::default(), &BTreeMap::new());
-        assert!(meters.board(Timescale::Full).alerts.len() <= 100);
+        assert!(meters.slo_status(Timescale::Full).alerts.len() <= 100);
     }
 }

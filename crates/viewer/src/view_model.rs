@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::frame::{Frame, LogLine, Reader};
 use ringside_lab::promises::InvariantStatus;
 use ringside_lab::ring::{RingFrame, Sentence};
-use ringside_lab::slo::Board;
+use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, InFlight, NodeId, Scenario};
 
@@ -188,7 +188,7 @@ pub struct Snapshot {
     /// The last lines of the event log, oldest first.
     pub log: Rc<Vec<LogLine>>,
     /// The SLOs and their states.
-    pub board: Rc<Board>,
+    pub slo_status: Rc<SloStatus>,
     /// The checkers' verdict on the selected key.
     pub verdict: KeyVerdict,
     /// Each guarantee with its status in this run, while the Guarantees panel is open.

@@ -1,6 +1,6 @@
 //! The section about the SLOs: their status and their alerts.
 
-use ringside_staleness::slo::{Alert, Board, Timescale};
+use ringside_staleness::slo::{Alert, SloStatus, Timescale};
 use ringside_store::Instant;
 
 use super::document::Block;
@@ -36,19 +36,19 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
 }
 
 /// Returns a run's SLO status. A run that is shorter than the full SLO window is evaluated over the compressed window.
-fn board(lab: &Lab) -> Board {
-    let full = lab.board(Timescale::Full);
-    if lab.now().as_ms() < full.window_ms { lab.board(Timescale::Compressed) } else { full }
+fn slo_status(lab: &Lab) -> SloStatus {
+    let full = lab.slo_status(Timescale::Full);
+    if lab.now().as_ms() < full.window_ms { lab.slo_status(Timescale::Compressed) } else { full }
 }
 
 fn window(side: &Side<'_>) -> String {
-    let board = board(side.lab);
+    let slo_status = slo_status(side.lab);
     let window =
-        format!("{}: evaluated over the last {}.", side.name, span(duration(board.window_ms)));
-    if board.compression <= 1.0 {
+        format!("{}: evaluated over the last {}.", side.name, span(duration(slo_status.window_ms)));
+    if slo_status.compression <= 1.0 {
         return window;
     }
-    let speed = rounded(board.compression, 1);
+    let speed = rounded(slo_status.compression, 1);
     format!(
         "{window} The run is shorter than the SLO window, so all SLO durations are divided by {speed}."
     )
@@ -66,14 +66,14 @@ fn target_rows(side: &Side<'_>) -> Vec<Vec<String>> {
             standing_name(it.standing()).to_owned(),
         ]
     };
-    board(side.lab).objectives.iter().map(row).collect()
+    slo_status(side.lab).objectives.iter().map(row).collect()
 }
 
 fn alerts(side: &Side<'_>) -> Vec<Vec<String>> {
-    let board = board(side.lab);
+    let slo_status = slo_status(side.lab);
     let at = |ms: f64| moment(Instant::ZERO + duration(ms));
     let row = |alert: &Alert| {
-        let indicator = board.objectives.get(alert.objective)?.objective.indicator;
+        let indicator = slo_status.objectives.get(alert.objective)?.objective.indicator;
         Some(vec![
             severity_name(alert.severity).to_owned(),
             indicator_name(indicator),
@@ -83,5 +83,5 @@ fn alerts(side: &Side<'_>) -> Vec<Vec<String>> {
             indicator_value(indicator, alert.worst),
         ])
     };
-    board.alerts.iter().filter_map(row).collect()
+    slo_status.alerts.iter().filter_map(row).collect()
 }

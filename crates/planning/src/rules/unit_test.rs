@@ -258,9 +258,9 @@ impl RulesTest {
 
     /// Records which alerts are active at the end of the last second that the SLO monitor has evaluated.
     fn note_alerts(&mut self) {
-        let board = self.lab.board(Timescale::Compressed);
+        let slo_status = self.lab.slo_status(Timescale::Compressed);
         let is_active = |target_index: usize, severity: Severity| {
-            board.alerts.iter().any(|alert| {
+            slo_status.alerts.iter().any(|alert| {
                 alert.until_ms.is_none()
                     && alert.objective == target_index
                     && alert.severity == severity

@@ -26,7 +26,7 @@ pub(crate) use bins::{Bins, rank};
 
 use crate::finding::{Finding, Gauges};
 use crate::report::{CurvePoint, Measured, Sessions, Window};
-use crate::slo::{Board, PendingWrites, Slo, SloWatch, TargetCounts, Timescale};
+use crate::slo::{PendingWrites, Slo, SloStatus, SloWatch, TargetCounts, Timescale};
 use crate::tallies::Tallies;
 use crate::units::SECOND_US;
 use curve::Curve;
@@ -133,9 +133,9 @@ impl Meters {
         self.totals.close(&self.tally, idle_s, gauges);
         self.series.close(&self.tally, now_s, gauges);
         let pending = PendingWrites::new(pending, gauges.pending);
-        for board in [&mut self.full, &mut self.compressed] {
-            board.add(&self.counted, &self.tally.ages, &self.tally.convergence);
-            board.advance_to(now_s, pending);
+        for watch in [&mut self.full, &mut self.compressed] {
+            watch.add(&self.counted, &self.tally.ages, &self.tally.convergence);
+            watch.advance_to(now_s, pending);
         }
         self.tally.clear();
         self.counted.fill(TargetCounts::default());
@@ -171,11 +171,17 @@ impl Meters {
     }
 
     /// Returns the status of the run against its SLO, as of the last completed sixtieth of the window.
-    pub fn board(&self, timescale: Timescale) -> Board {
+    pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         match timescale {
-            Timescale::Full => self.full.board(&self.counted),
-            Timescale::Compressed => self.compressed.board(&self.counted),
+            Timescale::Full => self.full.slo_status(&self.counted),
+            Timescale::Compressed => self.compressed.slo_status(&self.counted),
         }
+    }
+
+    /// The former name of [`Self::slo_status`].
+    #[deprecated(note = "renamed to `slo_status`")]
+    pub fn board(&self, timescale: Timescale) -> SloStatus {
+        self.slo_status(timescale)
     }
 
     /// Returns how often an alert has begun or ended on a timescale. Callers can compare this counter to detect

@@ -160,7 +160,7 @@ pub enum Severity {
 
 /// The status of a run against an SLO.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Board {
+pub struct SloStatus {
     /// The length of the sliding window in milliseconds, after compression.
     pub window_ms: f64,
     /// The factor by which all durations were divided.
@@ -170,6 +170,10 @@ pub struct Board {
     /// The active alerts, followed by the most recently ended alerts. There are at most 100.
     pub alerts: Vec<Alert>,
 }
+
+/// The former name of [`SloStatus`].
+#[deprecated(note = "renamed to `SloStatus`")]
+pub type Board = SloStatus;
 
 /// The status of one SLO target.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

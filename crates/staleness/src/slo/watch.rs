@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::alerts::{Alerts, RuleReading};
 use super::meter::{PendingWrites, RULES, Span, TargetCounts, TargetMeter};
-use super::{AlertEnd, Board, Lasting, Severity, Slo, SloTarget, TargetStatus, WindowParts};
+use super::{AlertEnd, Lasting, Severity, Slo, SloStatus, SloTarget, TargetStatus, WindowParts};
 use crate::finding::Finding;
 use crate::sli::Bins;
 
@@ -182,10 +182,10 @@ impl SloWatch {
     }
 
     /// Returns the status of the run as of the latest closed part. `second` has the counts of the open second.
-    pub(crate) fn board(&self, second: &[TargetCounts]) -> Board {
+    pub(crate) fn slo_status(&self, second: &[TargetCounts]) -> SloStatus {
         let open =
             self.open.counted.iter().zip(second).map(|(part, second)| part.events + second.events);
-        Board {
+        SloStatus {
             window_ms: self.timing.ms(self.timing.count),
             compression: self.timing.compression,
             objectives: self.tracks.iter().zip(open).map(|(it, open)| it.status(open)).collect(),

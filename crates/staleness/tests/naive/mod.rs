@@ -1,12 +1,12 @@
 //! A naive model of the meters: it keeps all events, and computes every figure from all of them.
 
-mod board;
+mod slo_status;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_staleness::{Finding, Gauges, OperationKind, Read, Window};
 
-pub(crate) use board::{Naive, slo_target};
+pub(crate) use slo_status::{Naive, slo_target};
 
 pub(crate) const SECOND_US: u64 = 1_000_000;
 

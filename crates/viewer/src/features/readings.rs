@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
-use ringside_lab::slo::Board;
+use ringside_lab::slo::SloStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
@@ -56,7 +56,7 @@ impl KeyVerdict {
 /// The feature that takes the readings.
 #[derive(Debug, Default)]
 pub struct Readings {
-    board: Rc<Board>,
+    slo_status: Rc<SloStatus>,
     checked: Option<Checked>,
 }
 
@@ -155,11 +155,11 @@ impl Feature for Readings {
         }
         let lines = if session.is_playing() { LOG_LINES_PLAYING } else { LOG_LINES_PAUSED };
         snapshot.log = Rc::new(session.run.timeline.log(lines));
-        let board = lab.board(session.layout.timescale);
-        if *self.board != board {
-            self.board = Rc::new(board);
+        let slo_status = lab.slo_status(session.layout.timescale);
+        if *self.slo_status != slo_status {
+            self.slo_status = Rc::new(slo_status);
         }
-        snapshot.board = self.board.clone();
+        snapshot.slo_status = self.slo_status.clone();
         if session.layout.panel == Some(SidePanel::Promises) {
             snapshot.invariants = Some(Rc::new(lab.invariants(snapshot.verdict.latest())));
         }

@@ -122,7 +122,7 @@ impl Session {
                 _ => None,
             },
             log: Rc::default(),
-            board: Rc::default(),
+            slo_status: Rc::default(),
             verdict: KeyVerdict::before_any(self.selection.shown_key()),
             invariants: None,
             readings: Rc::default(),

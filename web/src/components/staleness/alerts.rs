@@ -28,10 +28,10 @@ const ENDED: usize = 5;
 /// The alerts in force with their runbooks, and the latest ended alerts with the reason why they ended.
 #[component]
 pub(super) fn Alerts(props: &Props) -> Html {
-    let Snapshot { board, readings, frame, .. } = &*props.snapshot;
-    let status = |alert: &Alert| board.objectives.get(alert.objective);
+    let Snapshot { slo_status, readings, frame, .. } = &*props.snapshot;
+    let status = |alert: &Alert| slo_status.objectives.get(alert.objective);
     let (lasting, ended): (Vec<&Alert>, Vec<&Alert>) =
-        board.alerts.iter().partition(|alert| alert.until_ms.is_none());
+        slo_status.alerts.iter().partition(|alert| alert.until_ms.is_none());
     let measured = readings.details.as_ref().map(|details| &details.measured);
     // If both a paging alert and a warning fire for the same SLO, one runbook is enough.
     let is_worst = |alert: &Alert| {

@@ -25,8 +25,11 @@ pub(super) fn Charts(props: &Props) -> Html {
     // One bit per chart: whether its table is shown.
     let tables = use_state(|| 0_u32);
     let Some(close) = &props.readings.details else { return Html::default() };
-    let source =
-        Source { windows: closed(&close.windows), board: &close.board, measured: &close.measured };
+    let source = Source {
+        windows: closed(&close.windows),
+        slo_status: &close.slo_status,
+        measured: &close.measured,
+    };
     let rows = most_rows(props.playing);
     let chart = |(place, chart): (usize, &OverTime)| {
         let plot = Rc::new((chart.plot)(&source));

@@ -33,7 +33,7 @@ pub(crate) struct Props {
 pub(crate) fn SloPanel(props: &Props) -> Html {
     let Props { snapshot, timescale, speed } = props;
     let runtime = use_runtime();
-    let board = &snapshot.board;
+    let slo_status = &snapshot.slo_status;
     let compressed = *timescale == Timescale::Compressed;
     let on_switch = Callback::from(move |compressed: bool| {
         let timescale = if compressed { Timescale::Compressed } else { Timescale::Full };
@@ -46,13 +46,13 @@ pub(crate) fn SloPanel(props: &Props) -> Html {
         </span>
     };
     let row =
-        |(index, status): (usize, &TargetStatus)| slo_target(index, status, board.compression);
+        |(index, status): (usize, &TargetStatus)| slo_target(index, status, slo_status.compression);
     html! {
         <Panel name="slos" title={text!("Service level objectives")} {aside}>
             <p id="window-words" class="sentence">
-                { window_words(board.window_ms, board.compression, *speed) }
+                { window_words(slo_status.window_ms, slo_status.compression, *speed) }
             </p>
-            <ul class="slo-list">{ for board.objectives.iter().enumerate().map(row) }</ul>
+            <ul class="slo-list">{ for slo_status.objectives.iter().enumerate().map(row) }</ul>
             <Alerts snapshot={snapshot.clone()} />
         </Panel>
     }

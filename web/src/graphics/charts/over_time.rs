@@ -1,6 +1,6 @@
 //! The charts of metrics over virtual time. Each point comes from one time window of the run.
 
-use ringside_lab::slo::{Board, Indicator, TargetStatus};
+use ringside_lab::slo::{Indicator, SloStatus, TargetStatus};
 use ringside_lab::staleness::{Measured, Window};
 use ringside_language::{Label, count, label, text};
 
@@ -23,7 +23,7 @@ pub(crate) struct Source<'a> {
     /// The windows of the run, oldest first.
     pub(crate) windows: &'a [Window],
     /// The status of the SLOs, whose thresholds are drawn.
-    pub(crate) board: &'a Board,
+    pub(crate) slo_status: &'a SloStatus,
     /// The measurements of the whole run.
     pub(crate) measured: &'a Measured,
 }
@@ -286,7 +286,7 @@ fn limits(
     is_it: impl Fn(&Indicator) -> bool,
     rules: impl Fn(&TargetStatus) -> Vec<Limit>,
 ) -> Vec<Limit> {
-    let standing = source.board.objectives.iter().find(|it| is_it(&it.objective.indicator));
+    let standing = source.slo_status.objectives.iter().find(|it| is_it(&it.objective.indicator));
     standing.map(rules).unwrap_or_default()
 }
 
@@ -344,8 +344,8 @@ mod tests {
     }
 
     fn plots(windows: &[Window]) -> Vec<Plot> {
-        let (board, measured) = (Board::default(), Measured::default());
-        let source = Source { windows, board: &board, measured: &measured };
+        let (slo_status, measured) = (SloStatus::default(), Measured::default());
+        let source = Source { windows, slo_status: &slo_status, measured: &measured };
         CHARTS.iter().map(|chart| (chart.plot)(&source)).collect()
     }
 

@@ -168,7 +168,7 @@ impl MetricsObserver {
         if std::mem::replace(&mut self.alerts, changes) == changes {
             return Vec::new();
         }
-        let alerts = self.monitor.board(Timescale::Compressed).alerts;
+        let alerts = self.monitor.slo_status(Timescale::Compressed).alerts;
         let times = alerts.iter().flat_map(|alert| [Some(alert.since_ms), alert.until_ms]);
         let times = times.flatten().map(|ms| Instant::from_us((ms * 1e3).round() as u64));
         let new: SortedSet<Instant> = times.filter(|at| *at > self.alerted).collect();

@@ -16,7 +16,7 @@ pub use ringside_staleness::{
     Quorums, Repairs, ReplicaLag, Sessions, Staleness, Tallies, Window,
 };
 
-use ringside_staleness::slo::Board;
+use ringside_staleness::slo::SloStatus;
 use ringside_store::Instant;
 
 use crate::lab::Lab;
@@ -49,8 +49,8 @@ impl Lab {
     }
 
     /// Returns the status of the run against its SLO.
-    pub fn board(&self, timescale: Timescale) -> Board {
-        self.judge.metrics.monitor.board(timescale)
+    pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
+        self.judge.metrics.monitor.slo_status(timescale)
     }
 
     /// Lists the points of the measured staleness curve that have reads, by time since the commit. The curve

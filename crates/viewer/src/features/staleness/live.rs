@@ -2,7 +2,7 @@
 
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::ring::Sentence;
-use ringside_lab::slo::{Board, Indicator, Severity, Standing, TargetStatus};
+use ringside_lab::slo::{Indicator, Severity, SloStatus, Standing, TargetStatus};
 use ringside_lab::staleness::{ClusterChange, Window};
 use ringside_lab::words::{indicator_name, indicator_value};
 use ringside_lab::{Instant, Lab, Levels, Quorum};
@@ -24,12 +24,12 @@ const ONE_CHANGE_MS: f64 = 4_000.0;
 const MOST_SLOS: usize = 4;
 
 /// Builds the chart "Over time".
-pub(super) fn over_time(lab: &Lab, board: &Board) -> Strips {
+pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let seconds = lab.recent_seconds();
     let shares = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
     let mut stale_reads =
         Strip::new(shares(text!("Stale reads")), values(&seconds, stale_share), true);
-    let slo_targets = board.objectives.iter().map(|status| &status.objective);
+    let slo_targets = slo_status.objectives.iter().map(|status| &status.objective);
     stale_reads.threshold = slo_targets
         .filter(|slo_target| slo_target.indicator == Indicator::StaleReadRate)
         .map(|slo_target| slo_target.target)
@@ -51,11 +51,11 @@ pub(super) fn over_time(lab: &Lab, board: &Board) -> Strips {
 
 /// Builds the chart "SLOs". Each line shows an indicator second by second, and the current value covers the SLO's whole
 /// window.
-pub(super) fn slos(lab: &Lab, board: &Board) -> Strips {
+pub(super) fn slos(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let seconds = lab.recent_seconds();
     let now_ms = ms(lab.now());
-    let strips = board.objectives.iter().enumerate().filter_map(|(index, status)| {
-        let alerts = board.alerts.iter().filter(|alert| alert.objective == index);
+    let strips = slo_status.objectives.iter().enumerate().filter_map(|(index, status)| {
+        let alerts = slo_status.alerts.iter().filter(|alert| alert.objective == index);
         let bands = alerts
             .map(|alert| Band { from_ms: alert.since_ms, to_ms: alert.until_ms.unwrap_or(now_ms) });
         Some(Strip { alerts: bands.collect(), ..slo_strip(status, &seconds)? })
@@ -242,13 +242,13 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
 }
 
 /// Says which alerts are firing.
-pub(super) fn slos_caption(board: &Board) -> Sentence {
+pub(super) fn slos_caption(slo_status: &SloStatus) -> Sentence {
     let detail = text!(
         "Dashed lines are the targets. The large figures cover the last {window}.",
-        window = format::span_ms(board.window_ms)
+        window = format::span_ms(slo_status.window_ms)
     );
     let alerting: Vec<&TargetStatus> =
-        board.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
+        slo_status.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
     let point = match alerting[..] {
         [status] => {
             text!("An alert is firing: {name}.", name = indicator_name(status.objective.indicator))

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use ringside_lab::frame::Frame;
 use ringside_lab::promises::{Promise, Strength};
 use ringside_lab::ring::Sentence;
-use ringside_lab::slo::Board;
+use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness::{
     CurvePoint, Measured, ModelParameters, QuorumFigures, Timescale, Window,
 };
@@ -53,7 +53,7 @@ impl PartialEq for StalenessReadings {
 #[derive(Clone, Debug)]
 pub struct Details {
     /// The SLOs, whose thresholds the charts show.
-    pub board: Board,
+    pub slo_status: SloStatus,
     /// The measurements of the run so far.
     pub measured: Measured,
     /// The measurements for each time window.
@@ -134,11 +134,11 @@ impl Staleness {
         });
         self.live.get_or_insert_with(|| {
             let lab = session.lab();
-            let board = lab.board(session.layout.timescale);
+            let slo_status = lab.slo_status(session.layout.timescale);
             let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
-                (live::slos(lab, &board), live::slos_caption(&board))
+                (live::slos(lab, &slo_status), live::slos_caption(&slo_status))
             } else {
-                let strips = live::over_time(lab, &board);
+                let strips = live::over_time(lab, &slo_status);
                 let caption = live::over_time_caption(lab, &strips);
                 (strips, caption)
             };
@@ -208,7 +208,7 @@ fn details(lab: &Lab, timescale: Timescale) -> Details {
         (quorum, if is_in_force { lab.promise() } else { lab.promise_under(quorum) })
     });
     Details {
-        board: lab.board(timescale),
+        slo_status: lab.slo_status(timescale),
         measured: lab.measured(),
         windows: lab.series(),
         curve: lab.curve(),
