@@ -2,7 +2,7 @@
 
 use clap::Args;
 use ringside_lab::Duration;
-use ringside_lab::promises::{Finding, InvariantStatus, Outcome};
+use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
 use serde::Serialize;
 
 use crate::arguments::ChosenRun;
@@ -34,7 +34,8 @@ pub(crate) struct Invariants {
 struct Row<'a> {
     id: &'static str,
     name: &'static str,
-    promised: bool,
+    #[serde(rename = "promised")]
+    guaranteed: bool,
     /// The reason why the invariant is not guaranteed.
     exception: Option<&'a str>,
     /// Whether it has held, or `None` if this is not known.
@@ -75,8 +76,8 @@ fn row(status: &InvariantStatus) -> Row<'_> {
         Finding::Unknown(_) => (None, None, Some(status.finding_words())),
     };
     let (id, name) = (status.invariant.id(), status.invariant.name());
-    let (promised, exception) = (status.exception.is_none(), status.exception.as_deref());
-    Row { id, name, promised, exception, holds, broken_at_ms, why }
+    let (guaranteed, exception) = (status.exception.is_none(), status.exception.as_deref());
+    Row { id, name, guaranteed, exception, holds, broken_at_ms, why }
 }
 
 /// Returns the lines of an invariant.
@@ -87,7 +88,7 @@ fn text(status: &InvariantStatus) -> String {
         Outcome::Unpromised => "-     ".to_owned(),
         Outcome::Open => "?     ".to_owned(),
     };
-    let lines = [Some(status.finding_words()), Some(status.promise_words())];
+    let lines = [Some(status.finding_words()), Some(status.describe_guarantee())];
     let lines = lines.into_iter().flatten().map(|line| format!("\n          {line}"));
     format!("  {sign}  {}{}", status.invariant.name(), lines.collect::<String>())
 }

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
+use ringside_lab::guarantees::{QuorumFacts, p_stale_at_once};
 use ringside_lab::orders::Setting;
 use ringside_lab::pbs::Wars;
-use ringside_lab::promises::{QuorumFacts, p_stale_at_once};
 use ringside_lab::words::{Reason, count, percent};
 use ringside_lab::{Lab, MAX_NODES, Scenario, Settings};
 use ringside_planning::latencies::Model;

@@ -1,6 +1,6 @@
 //! Warnings about settings and events that have no effect.
 
-use ringside_lab::promises::{Dependent, needs};
+use ringside_lab::guarantees::{Dependent, needs};
 use ringside_lab::settings::Order;
 use ringside_lab::words::{count, moment};
 use ringside_lab::{Command, Instant, Scenario};

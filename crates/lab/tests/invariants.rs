@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::promises::{Evidence, Finding, Invariant, InvariantStatus, Outcome};
+use ringside_lab::guarantees::{Evidence, Finding, Invariant, InvariantStatus, Outcome};
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 use ringside_lab::verdict::Verdict;
@@ -166,7 +166,7 @@ fn churned(seed: u64, store: &str) -> Scenario {
 /// Whenever an invariant breaks, it was not guaranteed at some time shortly before, while the operation was in
 /// progress.
 #[test]
-fn nothing_breaks_while_it_is_promised() {
+fn nothing_breaks_while_it_is_guaranteed() {
     let stores = [
         r#"{ "gossip": { "on": true } }"#,
         r#"{ "quorum": { "register": true } }"#,
@@ -224,7 +224,7 @@ fn nothing_breaks_while_it_is_promised() {
 }
 
 #[test]
-fn a_promise_depends_on_the_present_settings_and_a_finding_on_the_whole_run() {
+fn a_guarantee_depends_on_the_present_settings_and_a_finding_on_the_whole_run() {
     let mut lab = Lab::open(scenario("pbs")).expect("a run");
     lab.advance_to(Instant::from_us(5_000_000));
     let before = lab.invariants(None);

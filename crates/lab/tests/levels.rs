@@ -1,7 +1,7 @@
 //! Data centres, racks and consistency levels in scenarios, links, commands, frames and guarantees.
 
 use ringside_lab::frame::{Frame, Vote};
-use ringside_lab::promises::Strength;
+use ringside_lab::guarantees::Strength;
 use ringside_lab::scenario::{read_json, set};
 use ringside_lab::twins::Knob;
 use ringside_lab::{
@@ -155,7 +155,7 @@ fn votes_from_another_data_centre_light_no_lamp() {
 
 /// The answers of rows 23 and 47: what the levels guarantee between data centres.
 #[test]
-fn levels_promise_what_their_sets_share() {
+fn levels_guarantee_what_their_sets_share() {
     use Level::{All, EachQuorum, LocalOne, LocalQuorum, One, Quorum as Majority};
     let mut lab = open(&[]);
     for (read, write, within, between, survives) in [
@@ -169,15 +169,15 @@ fn levels_promise_what_their_sets_share() {
         (One, One, false, false, false),
     ] {
         lab.command(levels(read, write)).expect("possible");
-        let promise = lab.centres_promise().expect("there are data centres");
-        let shared = (promise.shared_within > 0, promise.shared_between > 0);
+        let guarantee = lab.centres_guarantee().expect("there are data centres");
+        let shared = (guarantee.shared_within > 0, guarantee.shared_between > 0);
         assert_eq!(
-            (shared, promise.survives_loss),
+            (shared, guarantee.survives_loss),
             ((within, between), survives),
             "{read}, {write}"
         );
         let strength = if between { Strength::Kept } else { Strength::Absent };
-        assert_eq!(lab.promise().strength(), strength, "{read}, {write}");
+        assert_eq!(lab.guarantee().strength(), strength, "{read}, {write}");
     }
     lab.command(levels(LocalQuorum, LocalQuorum)).expect("possible");
     let overlap = &lab.invariants(None)[1];
@@ -191,7 +191,7 @@ fn levels_promise_what_their_sets_share() {
     let predicted = lab.model_parameters().expect("a model").wars.levels();
     assert_eq!(predicted.read.map(pbs::Level::name), Some("LOCAL_QUORUM"));
     lab.command(Command::Quorum { n: 6, r: 3, w: 4 }).expect("possible");
-    assert_eq!(lab.promise().strength(), Strength::Kept, "any three and any four of six");
+    assert_eq!(lab.guarantee().strength(), Strength::Kept, "any three and any four of six");
     assert_eq!(lab.cluster().levels(), Levels::default());
 }
 

@@ -1,6 +1,6 @@
 //! Settings that need another setting: alone they change nothing, and the suggested fix gives them their effect.
 
-use ringside_lab::promises::{Dependent, Need, needs};
+use ringside_lab::guarantees::{Dependent, Need, needs};
 use ringside_lab::{
     BuiltIn, Command, Duration, Instant, Lab, Level, NodeId, Quorum, Scenario, Settings,
 };
@@ -37,7 +37,7 @@ fn answers(mut lab: Lab) -> (Vec<String>, u64) {
 }
 
 fn all_needs(lab: &Lab) -> Vec<Need> {
-    needs(lab.cluster().settings(), lab.cluster().quorum(), lab.centres_promise())
+    needs(lab.cluster().settings(), lab.cluster().quorum(), lab.centres_guarantee())
 }
 
 fn need(lab: &Lab, of: Dependent) -> Option<Need> {

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::Person;
+use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::orders::{
     Answer, Faults, Inquiry, Limits, Next, Outcomes, Question, Script, Setting,
 };
-use ringside_lab::promises::{Finding, Invariant};
 use ringside_lab::{BuiltIn, Lab, Scenario};
 
 const NONE: Faults = Faults { losses: 0, duplicates: 0, crashes: 0, timeouts: 0 };
@@ -192,18 +192,18 @@ fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
 }
 
 #[test]
-fn the_promises_of_the_plain_store_are_proved() {
+fn the_guarantees_of_the_plain_store_are_proved() {
     assert_eq!(prove(all_sizes(), &[]), [""; 0]);
 }
 
 #[test]
-fn the_promises_of_blocking_repair_are_proved() {
+fn the_guarantees_of_blocking_repair_are_proved() {
     // Two reads overlap there, though a read can miss a write: the guarantee is more cautious than necessary.
     assert_eq!(prove(all_sizes(), &["store.read_repair=blocking"]), ["[3, 2, 1] monotonic_reads"]);
 }
 
 #[test]
-fn the_promises_of_the_last_write_are_proved() {
+fn the_guarantees_of_the_last_write_are_proved() {
     let unbroken = prove(all_sizes(), &["store.versions.order=last_write_wins"]);
     // With exact clocks and no timeout, reads of all replicas are linearizable.
     let all_read = all_sizes().filter(|[n, r, _]| n == r).map(|it| format!("{it:?} linearizable"));
@@ -211,7 +211,7 @@ fn the_promises_of_the_last_write_are_proved() {
 }
 
 #[test]
-fn the_promises_of_a_register_are_proved() {
+fn the_guarantees_of_a_register_are_proved() {
     // Two puts on three nodes have more than two million states.
     let unbroken = prove(all_sizes().filter(|it| it[0] < 3), &["store.quorum.register=true"]);
     // Of two writes that miss each other the later one wins. A lower rank for a later write takes a third, as in the case

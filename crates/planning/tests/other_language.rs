@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::promises::InvariantStatus;
+use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::twins::Twins;
 use ringside_lab::{BUILT_IN, Command, Duration, Focus, Instant, Lab, NodeId, Planned, Scenario};
 use ringside_language::{Language, choose, in_english};

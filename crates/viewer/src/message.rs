@@ -1,6 +1,6 @@
 //! Messages: all inputs that the user or the browser can send to the viewer.
 
-use ringside_lab::promises::{Evidence, Invariant};
+use ringside_lab::guarantees::{Evidence, Invariant};
 use ringside_lab::staleness::Timescale;
 use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};

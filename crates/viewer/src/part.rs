@@ -47,7 +47,7 @@ impl Part {
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Panel(SidePanel::Details) => &[Self::Diagram],
             Self::View(ViewKind::Compare) => &[Self::Staleness, Self::Proofs],
-            Self::Panel(SidePanel::Promises) => &[Self::Readings, Self::Proofs],
+            Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::Proofs],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],
             _ => &[],
         }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::{Frame, LogLine, Reader};
-use ringside_lab::promises::InvariantStatus;
+use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::ring::{RingFrame, Sentence};
 use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_lab::crdt::{DataType, State};
-use ringside_lab::promises::{Finding, Invariant};
+use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::scenario::DeclaredKey;
 use ringside_lab::{
     ClientId, Command, Dot, Entry, EntryKind, Lab, NodeId, Operation, Outcome, RequestId, Response,

@@ -5,7 +5,7 @@ use ringside_lab::checker::sessions::{self, Guarantee, Judgement};
 use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
 use ringside_lab::frame::Focus;
-use ringside_lab::promises::{Finding, Invariant, InvariantStatus};
+use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Entry, Instant, Interest, Lab, RequestId};
 use ringside_sim::EntryKind;
@@ -45,7 +45,7 @@ impl Judges {
         let invariants = lab.invariants_of_all_keys();
         self.check_agreement(lab, &invariants)?;
         self.check_front_ends(lab)?;
-        check_promises(lab, &invariants)
+        check_guarantees(lab, &invariants)
     }
 
     /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
@@ -133,7 +133,7 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
 }
 
 /// Checks that each broken invariant had an exception at some time during the operation that broke it.
-fn check_promises(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
+fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
     let longest = lab.scenario().network.client_timeout.as_us();
     let mut unexcused = Vec::new();
     let mut moments = Vec::new();

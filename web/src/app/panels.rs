@@ -1,7 +1,7 @@
 //! The panels beside the picture.
 
+use ringside_lab::guarantees::Strength;
 use ringside_lab::orders::Question;
-use ringside_lab::promises::Strength;
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::disclosures::Disclosure;
 use ringside_viewer::state::layout::{Presentation, SidePanel};
@@ -41,7 +41,7 @@ pub(super) fn operation(_: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
-pub(super) fn promises(_: &Runtime, model: &ViewModel) -> Html {
+pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     html! {
         <>
@@ -125,7 +125,7 @@ pub(super) fn lesson(runtime: &Runtime, model: &ViewModel) -> Html {
 pub(super) fn proof(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     let answer = model.snapshot.proofs.get(frame.quorum, Question::StaleRead);
-    let is_excepted = frame.promise.strength() != Strength::Kept;
+    let is_excepted = frame.guarantee.strength() != Strength::Kept;
     html! {
         if !model.is_taught() && model.presentation != Presentation::Stage {
             <Proof answer={answer.cloned()} question={Question::StaleRead} is_brief=true {is_excepted} />

@@ -60,7 +60,7 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
     match panel {
         SidePanel::Request => lazy!(panels: Code = components(panels::request)),
         SidePanel::Operation => lazy!(operation: Code = both::<Explanations>(panels::operation)),
-        SidePanel::Promises => lazy!(panels: Code = components(panels::promises)),
+        SidePanel::Guarantees => lazy!(panels: Code = components(panels::guarantees)),
         SidePanel::Slos => lazy!(panels: Code = components(panels::slos)),
         SidePanel::Measurements => lazy!(staleness: Code = components(measurements_panel)),
         SidePanel::Details => lazy!(details: Code = components(details_panel)),

@@ -96,8 +96,8 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
             if !model.is_taught() {
                 { requests(runtime, model) }
             }
-            <QuorumPanel quorum={frame.quorum} promise={frame.promise.clone()} levels={frame.levels}
-                centres={frame.centres_promise} ring={snapshot.ring.clone()}
+            <QuorumPanel quorum={frame.quorum} guarantee={frame.guarantee.clone()} levels={frame.levels}
+                centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
                 nodes={snapshot.members.len().max(1)}>
                 { runtime.render(Part::Proofs, model) }
             </QuorumPanel>

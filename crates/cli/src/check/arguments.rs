@@ -55,7 +55,7 @@ impl Check {
     }
 }
 
-/// The promise of a store.
+/// The consistency model to check.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(super) enum Model {
     /// Each key is a linearizable register, and no update is lost

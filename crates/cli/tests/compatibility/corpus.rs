@@ -64,8 +64,8 @@ pub(crate) fn calls(kind: &str) -> Vec<Call> {
     let text = text("calls.txt");
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     let calls = lines.map(|line| {
-        let (promise, line) = line.split_once("  ").expect("a promise and a command line");
-        let (kind, name) = promise.split_once(' ').unwrap_or((promise, ""));
+        let (guarantee, line) = line.split_once("  ").expect("a promise and a command line");
+        let (kind, name) = guarantee.split_once(' ').unwrap_or((guarantee, ""));
         Call { kind: kind.to_owned(), name: name.to_owned(), line: line.trim().to_owned() }
     });
     let calls: Vec<Call> = calls.filter(|call| call.kind == kind).collect();

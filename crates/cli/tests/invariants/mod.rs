@@ -10,7 +10,7 @@ pub(super) fn row<'a>(list: &'a Value, id: &str) -> &'a Value {
 }
 
 #[test]
-fn the_list_says_what_is_promised_and_what_has_held() {
+fn the_list_says_what_is_guaranteed_and_what_has_held() {
     let list = json(&["invariants", "dropped-update", "--json"]);
     assert_eq!(list.as_array().map(Vec::len), Some(9));
     let durable = row(&list, "durable");

@@ -30,7 +30,7 @@ fn checked(name: &str, more: &[&str]) -> String {
 }
 
 #[test]
-fn what_breaks_was_not_promised_before() {
+fn what_breaks_was_not_guaranteed_before() {
     for (name, id) in [
         ("one-slow-link.json", "monotonic_reads"),
         ("own-update-unseen.json", "monotonic_writes"),

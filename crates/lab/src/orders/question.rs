@@ -8,7 +8,7 @@ use super::Script;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
 use crate::story::{Moment, OfOperation};
-use crate::views::promises::Invariant;
+use crate::views::guarantees::Invariant;
 use crate::words::Person;
 
 /// Something that may happen in some order of messages.

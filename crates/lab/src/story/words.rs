@@ -4,7 +4,7 @@ use ringside_language::text;
 use ringside_store::Operation;
 
 use super::{Change, Moment, OfNode, OfOperation};
-use crate::views::promises::Invariant;
+use crate::views::guarantees::Invariant;
 
 impl Moment {
     /// Returns this condition restricted to one key, or `None` if the condition is not about operations.

@@ -1,9 +1,9 @@
 //! The built-in scenarios: each uses the mechanism of its title, and its outcome is the described one.
 
 mod answers;
+mod guarantees;
 mod mechanisms;
 mod observe;
-mod promises;
 mod staleness;
 mod verdicts;
 

@@ -46,7 +46,7 @@ use crate::latencies::Ranges;
 use predictions::{Choice, Predictions};
 use ranking::rank;
 use ringside_lab::ScenarioError;
-use ringside_lab::promises::QuorumFacts;
+use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::scenario::bounds::between;
 use ringside_lab::words::Reason;
 

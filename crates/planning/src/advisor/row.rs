@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Part;
-use ringside_lab::promises::QuorumFacts;
+use ringside_lab::guarantees::QuorumFacts;
 
 /// A choice of N, R and W.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

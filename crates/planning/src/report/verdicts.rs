@@ -4,7 +4,7 @@ use ringside_sorted::sort_by_key;
 
 use super::document::Block;
 use super::side::{Side, columns, listed};
-use ringside_lab::promises::InvariantStatus;
+use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::words::{client_text, count, joined, moment, thousands};
 
@@ -21,7 +21,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
         let of_run = |list: &Vec<InvariantStatus>| {
             let found = list.iter().find(|it| it.invariant == status.invariant);
             found.map_or("No client used any key.".to_owned(), |it| {
-                format!("{} {}", it.finding_words(), it.promise_words())
+                format!("{} {}", it.finding_words(), it.describe_guarantee())
             })
         };
         (status.invariant.name(), lists.iter().map(of_run).collect())

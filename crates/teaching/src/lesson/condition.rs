@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::figure::Figure;
 use crate::clocks::{Clocks, Relation};
 use ringside_lab::ScenarioError;
-use ringside_lab::promises::Invariant;
-use ringside_lab::promises::QuorumFacts;
+use ringside_lab::guarantees::Invariant;
+use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::story::Moment;
 use ringside_lab::words::{joined, list, rounded};
 

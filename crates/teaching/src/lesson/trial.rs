@@ -12,8 +12,8 @@ use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::frame::KeyFrame;
-use ringside_lab::promises;
-use ringside_lab::promises::Invariant;
+use ringside_lab::guarantees;
+use ringside_lab::guarantees::Invariant;
 use ringside_lab::story::{Moment, Seen, Watched};
 
 /// The number of journal entries that are examined at once.
@@ -201,8 +201,8 @@ impl Trial {
         let verdict = self.lab.verdict(key)?;
         let list = self.lab.invariants(Some(&verdict));
         match &list.iter().find(|status| status.invariant == invariant)?.finding {
-            promises::Finding::Holds => None,
-            promises::Finding::Broken(evidence) => Some(evidence.at),
+            guarantees::Finding::Holds => None,
+            guarantees::Finding::Broken(evidence) => Some(evidence.at),
             _ => Some(self.until),
         }
     }

@@ -1,7 +1,7 @@
 //! The search for a run that meets a condition.
 
 use ringside_lab::Lab;
-use ringside_lab::promises::Invariant;
+use ringside_lab::guarantees::Invariant;
 use ringside_lab::story::Moment;
 use ringside_language::text;
 use ringside_teaching::find::{Found, SEEDS, choices, written};

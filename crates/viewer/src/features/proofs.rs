@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
+use ringside_lab::guarantees::Invariant;
 use ringside_lab::orders::{Answer, Question, Setting};
-use ringside_lab::promises::Invariant;
 
 use crate::state::compare;
 use crate::state::layout::{Presentation, SidePanel};
@@ -111,7 +111,7 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
     if session.presentation() == Presentation::Window && !session.is_taught() {
         add((in_force, Question::StaleRead));
     }
-    if session.layout.panel == Some(SidePanel::Promises) {
+    if session.layout.panel == Some(SidePanel::Guarantees) {
         for question in Invariant::ALL.into_iter().filter_map(Question::of_invariant) {
             add((in_force, question));
         }

@@ -160,7 +160,7 @@ impl Feature for Readings {
             self.slo_status = Rc::new(slo_status);
         }
         snapshot.slo_status = self.slo_status.clone();
-        if session.layout.panel == Some(SidePanel::Promises) {
+        if session.layout.panel == Some(SidePanel::Guarantees) {
             snapshot.invariants = Some(Rc::new(lab.invariants(snapshot.verdict.latest())));
         }
     }

@@ -44,7 +44,7 @@ impl Session {
             let is_offered = stage == OpeningStage::Answered && is_stale;
             return Vec::from_iter(is_offered.then_some(Offer::ChangeR(r, r + 1)));
         }
-        if frame.promise.is_sloppy && self.lab().is_fault_unnoticed() && !self.skips_idle_time() {
+        if frame.guarantee.is_sloppy && self.lab().is_fault_unnoticed() && !self.skips_idle_time() {
             return vec![Offer::SkipToSuspicion];
         }
         match ring.topic {

@@ -1,6 +1,6 @@
 //! The time controls: steps, jumps to marks, and the choice of a branch.
 
-use ringside_lab::promises::{Evidence, Invariant};
+use ringside_lab::guarantees::{Evidence, Invariant};
 use ringside_lab::timeline::{Column, Landmark, Mark, MarkKind};
 use ringside_lab::{Duration, Instant};
 use ringside_language::text;

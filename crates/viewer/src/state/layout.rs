@@ -147,7 +147,7 @@ pub enum SidePanel {
     /// The votes of the selected operation, and its explanation.
     Operation,
     /// The guarantees.
-    Promises,
+    Guarantees,
     /// The SLOs and their alerts.
     Slos,
     /// The figures of the staleness curve, and the charts of the whole run.
@@ -178,7 +178,7 @@ impl SidePanel {
         match self {
             Self::Request => text!("Another value or key"),
             Self::Operation => text!("Votes"),
-            Self::Promises => text!("Guarantees"),
+            Self::Guarantees => text!("Guarantees"),
             Self::Slos => text!("SLOs and alerts"),
             Self::Measurements => text!("Measurements"),
             Self::Details => text!("Details"),

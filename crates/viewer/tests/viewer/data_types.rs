@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::promises::{Finding, Invariant};
+use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::{Command, Instant, Lab, NodeId};
 use ringside_viewer::features::versions::{Cell, StatesFrame};
 use ringside_viewer::state::offer::Offer;

@@ -1,6 +1,6 @@
 //! The store's mechanisms, as the app shows them.
 
-use ringside_lab::promises::Strength;
+use ringside_lab::guarantees::Strength;
 use ringside_lab::{Command, NodeId};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{Mechanism, Message, ViewModel};
@@ -22,9 +22,9 @@ fn with_sloppy_quorum() -> Tab {
 fn a_sloppy_quorum_withdraws_the_guarantee_once_gossip_is_on() {
     let mut tab = Tab::quiet();
     tab.change_settings(|settings| settings.quorum.sloppy = true);
-    assert_eq!(tab.cluster().promise.strength(), Strength::Kept);
+    assert_eq!(tab.cluster().guarantee.strength(), Strength::Kept);
     tab.send(Message::Switch(Mechanism::Gossip, true));
-    assert_says(tab.cluster().promise.plain_words(), "With fallbacks, any read can be stale.");
+    assert_says(tab.cluster().guarantee.plain_words(), "With fallbacks, any read can be stale.");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::promises::{Finding, Invariant};
+use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Command, Instant};
 use ringside_viewer::features::readings::KeyVerdict;
@@ -237,7 +237,7 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
 #[test]
 fn a_broken_guarantee_leads_to_its_evidence() {
     let mut tab = played("not-linearizable", 7_000);
-    tab.open_panel(SidePanel::Promises);
+    tab.open_panel(SidePanel::Guarantees);
     let finding = |tab: &Tab| {
         let list = tab.model().snapshot.invariants.clone().expect("the panel is open");
         list.iter()
@@ -254,7 +254,7 @@ fn a_broken_guarantee_leads_to_its_evidence() {
     assert_eq!(tab.model().time.why.as_ref().map(|why| why.request), evidence.request);
     assert_says(tab.log(), "not linearizable");
     tab.scrub_to(at_ms(1_000));
-    tab.open_panel(SidePanel::Promises);
+    tab.open_panel(SidePanel::Guarantees);
     tab.wait_ms(100);
     assert!(!matches!(finding(&tab), Finding::Broken(_)));
 }

@@ -1,8 +1,8 @@
 //! The Compare table for the current run, with one row for each choice of N, R and W.
 
+use ringside_lab::guarantees::{Exception, QuorumFacts, ReadGuarantee, Strength};
 use ringside_lab::orders::{Answer, Question};
 use ringside_lab::pbs::Quantile;
-use ringside_lab::promises::{Exception, Promise, QuorumFacts, Strength};
 use ringside_lab::{Command, Instant, Quorum};
 use ringside_language::text;
 use ringside_viewer::features::proofs::COMPARED;
@@ -22,9 +22,9 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
     let details = model.snapshot.readings.details.as_ref();
     let proofs = &model.snapshot.proofs;
     let in_force = model.snapshot.frame.quorum;
-    let promise = |quorum| details.and_then(|details| details.promise(quorum));
+    let guarantee_for = |quorum| details.and_then(|details| details.guarantee(quorum));
     let row = |quorum: Quorum| {
-        let strength = promise(quorum).map(Promise::strength);
+        let strength = guarantee_for(quorum).map(ReadGuarantee::strength);
         let measured = details.and_then(|it| it.by_quorum.iter().find(|it| it.quorum == quorum));
         let figures = Figures { measured, ..predicted(model, quorum) };
         let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures));
@@ -33,7 +33,7 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
             .collect();
         ChoiceRow {
             quorum,
-            title: promise(quorum).map(|it| it.effect(quorum)).unwrap_or_default(),
+            title: guarantee_for(quorum).map(|it| it.effect(quorum)).unwrap_or_default(),
             cells,
         }
     };
@@ -67,7 +67,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     };
     html! {
         <>
-            <p>{ details.promise(in_force).map(|promise| effect(in_force, promise)) }</p>
+            <p>{ details.guarantee(in_force).map(|guarantee| effect(in_force, guarantee)) }</p>
             <p>{ legend(details.by_quorum_since) }</p>
             <>{ for COMPARED.into_iter().filter_map(scope) }</>
         </>
@@ -75,10 +75,10 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
 }
 
 /// Describes the effect of a choice of N, R and W, and any exceptions to its guarantee.
-fn effect(quorum: Quorum, promise: &Promise) -> String {
+fn effect(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
-    let mut sentences = vec![format!("N = {n}, R = {r}, W = {w}: {}.", promise.effect(quorum))];
-    sentences.extend(promise.exceptions.iter().map(Exception::words));
+    let mut sentences = vec![format!("N = {n}, R = {r}, W = {w}: {}.", guarantee.effect(quorum))];
+    sentences.extend(guarantee.exceptions.iter().map(Exception::words));
     sentences.extend(QuorumFacts::new(n, r, w).ok().filter(|it| it.overlap <= 0).map(|facts| {
         text!(
             "Random read and write quorums fail to overlap with a chance of {chance}.",
@@ -128,7 +128,8 @@ fn proved(answer: Option<&Answer>) -> Cell {
 /// Returns the predicted figures of a choice.
 pub(super) fn predicted(model: &ViewModel, quorum: Quorum) -> Figures<'static> {
     let details = model.snapshot.readings.details.as_ref();
-    let strength = details.and_then(|details| details.promise(quorum)).map(Promise::strength);
+    let strength =
+        details.and_then(|details| details.guarantee(quorum)).map(ReadGuarantee::strength);
     // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
     let client_ms = 2.0 * model.scenario.network.client_latency.mean_ms().unwrap_or_default();
     figures_of(model.snapshot.predictions.row(quorum), strength, client_ms)
@@ -159,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_broken_promise_leaves_its_prediction_as_a_bound() {
+    fn a_broken_guarantee_leaves_its_prediction_as_a_bound() {
         let share = ringside_lab::pbs::Share { value: 1.0, low: 1.0, high: 1.0 };
         let certain = Forecast { fresh: vec![(0.0, share)], ..Forecast::default() };
         let old = |strength| figures_of(Some(&certain), Some(strength), 0.0).old;

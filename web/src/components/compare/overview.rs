@@ -1,6 +1,6 @@
 //! The table that Compare opens with: for each R and W, the stale reads, the faults that it survives and its latencies.
 
-use ringside_lab::promises::{Promise, Strength};
+use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::{Command, Quorum};
 use ringside_language::text;
 use ringside_viewer::state::compare::{level_names, rows};
@@ -21,8 +21,8 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
         let [n, r, w] = [quorum.n(), quorum.r(), quorum.w()];
         let details = model.snapshot.readings.details.as_ref();
         let strength = details
-            .and_then(|details| details.promise(*quorum))
-            .map(Promise::strength_for_new_writes);
+            .and_then(|details| details.guarantee(*quorum))
+            .map(ReadGuarantee::strength_for_new_writes);
         let stale = match (strength, figures.old) {
             (Some(Strength::Kept), _) => text!("never").to_owned(),
             (Some(Strength::Broken), _) => text!("possible").to_owned(),

@@ -1,6 +1,6 @@
 //! A note that a setting needs another setting.
 
-use ringside_lab::promises::{CentresPromise, Dependent, needs};
+use ringside_lab::guarantees::{CentresGuarantee, Dependent, needs};
 use ringside_lab::{Quorum, Settings};
 use yew::prelude::*;
 
@@ -16,7 +16,7 @@ pub(super) struct Props {
     /// The N, R and W in force.
     pub(super) quorum: Quorum,
     /// The read guarantee across data centres, or `None` if the cluster has no data centres.
-    pub(super) centres: Option<CentresPromise>,
+    pub(super) centres: Option<CentresGuarantee>,
 }
 
 /// The reason why a setting lacks the effect that it is chosen for, with a button that makes the missing change.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::promises::{CentresPromise, Promise, Strength};
+use ringside_lab::guarantees::{CentresGuarantee, ReadGuarantee, Strength};
 use ringside_lab::ring::RingFrame;
 use ringside_lab::{Command, Level, Levels, Quorum};
 use ringside_language::text;
@@ -21,11 +21,11 @@ pub(crate) struct Props {
     /// The sizes in force.
     pub(crate) quorum: Quorum,
     /// The guarantee that reads currently have.
-    pub(crate) promise: Promise,
+    pub(crate) guarantee: ReadGuarantee,
     /// The consistency levels in force.
     pub(crate) levels: Levels,
     /// The read guarantee across data centres, or `None` if the cluster has no data centres.
-    pub(crate) centres: Option<CentresPromise>,
+    pub(crate) centres: Option<CentresGuarantee>,
     /// The replicas and fallbacks of the selected key.
     pub(crate) ring: Rc<RingFrame>,
     /// The number of nodes, which N cannot exceed.
@@ -39,7 +39,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn QuorumPanel(props: &Props) -> Html {
     let runtime = use_runtime();
-    let Props { quorum, promise, centres, .. } = props;
+    let Props { quorum, guarantee, centres, .. } = props;
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let set = |sizes: fn(Quorum, u16) -> (u16, u16, u16)| {
         let (runtime, quorum) = (runtime.clone(), *quorum);
@@ -64,7 +64,7 @@ pub(crate) fn QuorumPanel(props: &Props) -> Html {
                 { level_choices(&runtime, props.levels) }
             }
             { seats(&props.ring) }
-            { promised(&runtime, promise, *centres, props.children.clone()) }
+            { guarantee_summary(&runtime, guarantee, *centres, props.children.clone()) }
         </section>
     }
 }
@@ -93,29 +93,29 @@ fn level_choices(runtime: &Runtime, levels: Levels) -> Html {
 }
 
 /// Renders the read guarantee, with a way to see its exceptions.
-fn promised(
+fn guarantee_summary(
     runtime: &Runtime,
-    promise: &Promise,
-    centres: Option<CentresPromise>,
+    guarantee: &ReadGuarantee,
+    centres: Option<CentresGuarantee>,
     proof: Html,
 ) -> Html {
-    let is_kept = promise.strength() == Strength::Kept;
+    let is_kept = guarantee.strength() == Strength::Kept;
     // The guarantee of the consistency levels does not apply while an exception breaks it.
-    let centres = centres.filter(|_| promise.strength() != Strength::Broken);
+    let centres = centres.filter(|_| guarantee.strength() != Strength::Broken);
     html! {
-        <p class={classes!("promised", (!is_kept).then_some("is-warning"))}>
+        <p class={classes!("guarantee", (!is_kept).then_some("is-warning"))}>
             if let Some(centres) = centres {
                 <b>{ centres.reads() }</b><small>{ centres.writes() }</small>
             } else {
-                <b data-term={Term::Overlap.name()}>{ promise.plain_words() }</b>
+                <b data-term={Term::Overlap.name()}>{ guarantee.plain_words() }</b>
             }
-            if let Some(reason) = promise.reason() {
+            if let Some(reason) = guarantee.reason() {
                 <small>{ reason }</small>
             }
             if centres.is_none() {
                 <small class="proof">{ proof }</small>
             }
-            <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Promises)))}>
+            <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Guarantees)))}>
                 { if is_kept { text!("Except when \u{2026}") } else { text!("What is guaranteed?") } }
             </button>
         </p>

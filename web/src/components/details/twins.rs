@@ -1,6 +1,6 @@
 //! The details panel of the Twins view: selectors for the twin, the first difference, and the figures of both runs.
 
-use ringside_lab::promises::{Dependent, needs};
+use ringside_lab::guarantees::{Dependent, needs};
 use ringside_lab::twins::{Difference, Knob, Unpaired};
 use ringside_language::{Label, count, label, text};
 use ringside_viewer::features::twins::{CompareWith, Side, TwinsFrame, TwinsMessage};
@@ -177,7 +177,7 @@ fn lacks(twins: &TwinsFrame, knob: Knob) -> String {
     };
     let Some([_, twin]) = &twins.sides else { return String::new() };
     let mut needs =
-        needs(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_promise).into_iter();
+        needs(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee).into_iter();
     needs.find(|need| need.of == of).map_or_else(String::new, |need| format!(" {}", need.words))
 }
 

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
+use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
 use ringside_lab::orders::Question;
-use ringside_lab::promises::{Finding, InvariantStatus, Outcome};
 use ringside_language::text;
 use ringside_viewer::features::find::FindMessage;
 use ringside_viewer::features::proofs::ProofAnswers;
@@ -90,7 +90,9 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &Props) -> Html {
     let (class, picture, sign) = match status.outcome() {
         Outcome::Kept => ("is-fine", Picture::Fine, text!("guaranteed, and held")),
         Outcome::Broken => ("is-page", Picture::Page, text!("broken")),
-        Outcome::Unpromised => ("is-unknown", Picture::Unpromised, text!("not guaranteed here")),
+        Outcome::HeldWithoutGuarantee => {
+            ("is-unknown", Picture::HeldWithoutGuarantee, text!("not guaranteed here"))
+        }
         Outcome::Open => ("is-warning", Picture::Unknown, text!("undecided")),
     };
     html! {
@@ -102,7 +104,7 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &Props) -> Html {
                 <p class="invariant-name" title={invariant.meaning()}>{ invariant.name() }</p>
                 <p>{ finding(runtime, status) }</p>
                 if status.outcome() != Outcome::Kept {
-                    <p class="invariant-reason">{ status.promise_words() }</p>
+                    <p class="invariant-reason">{ status.describe_guarantee() }</p>
                 }
                 if let Some(question) = Question::of_invariant(invariant) {
                     <div class="invariant-reason">

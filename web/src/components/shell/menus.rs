@@ -32,7 +32,7 @@ fn entry(menu: &'static str, words: &'static str, onclick: Callback<MouseEvent>)
 /// Renders the further views, and the panels that change the cluster.
 pub(super) fn more(runtime: &Runtime) -> Html {
     use SidePanel::{
-        Checklist, Faults, Load, Log, Mechanisms, Network, Operation, Promises, Run, Slos, Time,
+        Checklist, Faults, Guarantees, Load, Log, Mechanisms, Network, Operation, Run, Slos, Time,
     };
     let view_entry = |view: &ViewKind| {
         entry(MORE_MENU, view.title(), runtime.sends(LayoutMessage::ShowView(*view)))
@@ -45,7 +45,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
             <div>
                 <small>{ text!("Inspect") }</small>
                 { for ViewKind::ALL[ViewKind::IN_ROW..].iter().map(view_entry) }
-                { for [Operation, Promises, Slos, Log].map(panel) }
+                { for [Operation, Guarantees, Slos, Log].map(panel) }
             </div>
             <div>
                 <small>{ text!("Change") }</small>

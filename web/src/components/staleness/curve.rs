@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
-use ringside_lab::promises::Exception;
+use ringside_lab::guarantees::Exception;
 use ringside_language::{count, text};
 use ringside_viewer::features::staleness::{Details, Predictions, StalenessReadings};
 use ringside_viewer::{LayoutMessage, ViewModel, format};
@@ -54,7 +54,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
 
 /// Returns what contradicts the prediction now.
 fn exceptions(details: &Details, quorum: Quorum) -> &[Exception] {
-    details.promise(quorum).map(|promise| promise.exceptions.as_slice()).unwrap_or_default()
+    details.guarantee(quorum).map(|guarantee| guarantee.exceptions.as_slice()).unwrap_or_default()
 }
 
 /// The props of `CurveDetails`.

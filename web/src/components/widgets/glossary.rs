@@ -4,7 +4,7 @@
 //! tap. An explanation that depends on settings describes the current settings of the run.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::promises::Strength;
+use ringside_lab::guarantees::Strength;
 use ringside_lab::words::span;
 use ringside_language::{Label, count, label, number, text};
 
@@ -319,7 +319,7 @@ impl Term {
         let (n, r, w) = (frame.quorum.n(), frame.quorum.r(), frame.quorum.w());
         let settings = &frame.settings;
         let quorum =
-            |least: u16| text!("Now {least} of {n}. {promise}", promise = frame.promise.words());
+            |least: u16| text!("Now {least} of {n}. {promise}", promise = frame.guarantee.words());
         Some(match self {
             Self::N => {
                 count!(frame.nodes.len() as u64, "Now {n}, on # node.", "Now {n}, on # nodes.")
@@ -327,9 +327,11 @@ impl Term {
             Self::R => quorum(r),
             Self::W => quorum(w),
             Self::Overlap => {
-                let reason =
-                    frame.promise.reason().filter(|_| frame.promise.strength() == Strength::Broken);
-                [Some(frame.promise.words()), reason]
+                let reason = frame
+                    .guarantee
+                    .reason()
+                    .filter(|_| frame.guarantee.strength() == Strength::Broken);
+                [Some(frame.guarantee.words()), reason]
                     .into_iter()
                     .flatten()
                     .collect::<Vec<_>>()

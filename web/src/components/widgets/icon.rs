@@ -44,7 +44,7 @@ pub(crate) enum Picture {
     /// A circle with a question mark.
     Unknown,
     /// A dash in a circle.
-    Unpromised,
+    HeldWithoutGuarantee,
     /// An arrow up through a line.
     Above,
     /// Three dots in a row.
@@ -81,7 +81,7 @@ impl Picture {
                 "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM6.2 6.4a1.9 1.9 0 1 1 2.6 1.8c-.5.2-.8.5-.8 \
                  1v.3M8 11v.6"
             }
-            Self::Unpromised => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5 8h6",
+            Self::HeldWithoutGuarantee => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5 8h6",
             Self::Above => "M8 14.2V2M4.4 5.6L8 2l3.6 3.6M2 9h12",
             Self::More => "M2 6.8h2.4v2.4H2zM6.8 6.8h2.4v2.4H6.8zM11.6 6.8H14v2.4h-2.4z",
             Self::Pencil => "M2.5 13.5l.7-3.2L10.8 2.7l2.5 2.5-7.6 7.6zM9.2 4.3l2.5 2.5",
@@ -104,7 +104,7 @@ impl Picture {
             | Self::Page
             | Self::Pencil
             | Self::Above
-            | Self::Unpromised
+            | Self::HeldWithoutGuarantee
             | Self::Unknown => "icon lines",
             _ => "icon",
         }

@@ -56,11 +56,11 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
             height * DENSITY,
         )
         .ok()?;
-    let promise = Promise::new(&mut |resolve: Function, _| {
+    let blob_future = Promise::new(&mut |resolve: Function, _| {
         // On failure the callback is never called, and dropping the `Promise` is harmless.
         let _ = canvas.to_blob(&resolve);
     });
-    JsFuture::from(promise).await.ok()?.dyn_into().ok()
+    JsFuture::from(blob_future).await.ok()?.dyn_into().ok()
 }
 
 /// Builds SVG markup from DOM elements.

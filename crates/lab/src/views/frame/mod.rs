@@ -24,7 +24,7 @@ use ringside_store::{
 
 use crate::observers::Anomaly;
 use crate::scenario::{LatencyModel, Legs, Load, Service};
-use crate::views::promises::{CentresPromise, Promise};
+use crate::views::guarantees::{CentresGuarantee, ReadGuarantee};
 
 /// The state of a run at one moment, apart from the messages in flight.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,9 +40,9 @@ pub struct Frame {
     /// The placement of replicas in data centres and racks, or `None` if there are no data centres.
     pub placement: Option<Placement>,
     /// The guarantees across data centres, or `None` if there are no data centres.
-    pub centres_promise: Option<CentresPromise>,
+    pub centres_guarantee: Option<CentresGuarantee>,
     /// The guarantee for reads under the current quorum and consistency levels.
-    pub promise: Promise,
+    pub guarantee: ReadGuarantee,
     /// The latency model between nodes.
     pub latency: LatencyModel,
     /// Separate delays for the messages of writes and reads, or `None` if these messages use the general latency model.

@@ -42,7 +42,7 @@ impl Lab {
                     r = frame.quorum.r(),
                     w = frame.quorum.w()
                 ),
-                shortage().unwrap_or_else(|| frame.promise.plain_words().to_owned()),
+                shortage().unwrap_or_else(|| frame.guarantee.plain_words().to_owned()),
             ),
             Intervention::Crash(node) => Sentence::new(
                 text!("{node} is down. Its disk stays."),
@@ -185,7 +185,7 @@ impl Lab {
 
 /// Returns a warning if too few replicas are up for a strict quorum.
 fn shortage(frame: &Frame, holdings: &Holdings) -> Option<String> {
-    if frame.promise.is_sloppy || frame.promise.is_moving {
+    if frame.guarantee.is_sloppy || frame.guarantee.is_moving {
         return None;
     }
     let replicas = holdings.replicas.iter().map(|(node, _)| *node);

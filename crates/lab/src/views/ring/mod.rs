@@ -21,7 +21,7 @@ use ringside_sim::EntryKind;
 use ringside_store::{Event, Instant, NodeId, Operation, RequestId};
 
 use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, versions};
-use super::promises::Strength;
+use super::guarantees::Strength;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
 use history::History;
@@ -133,7 +133,7 @@ impl Lab {
     /// as possible.
     fn forecast(frame: &Frame, holdings: &Holdings, holders: &mut [HolderFrame]) {
         // Consistency levels count answers per data centre, which R and W alone cannot express.
-        if frame.promise.has_levels && frame.placement.is_some() {
+        if frame.guarantee.has_levels && frame.placement.is_some() {
             return;
         }
         let stale = holdings.stale();
@@ -142,7 +142,7 @@ impl Lab {
         let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
         ranked.retain(is_up);
         let mut written = usize::from(frame.quorum.w());
-        if frame.promise.strength() == Strength::Broken {
+        if frame.guarantee.strength() == Strength::Broken {
             // Raising W does not bring a finished write to more replicas.
             written = written.min(ranked.len());
         }

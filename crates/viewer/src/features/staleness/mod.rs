@@ -6,7 +6,7 @@ mod predictions;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::promises::{Promise, Strength};
+use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::ring::Sentence;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness::{
@@ -65,15 +65,15 @@ pub struct Details {
     /// The time of the last change to the latencies, the workload or the settings.
     pub by_quorum_since: Instant,
     /// The read guarantee for each N, R and W in the Compare view.
-    pub promises: Vec<(Quorum, Promise)>,
+    pub guarantees: Vec<(Quorum, ReadGuarantee)>,
     /// The model parameters that PBS derives from the run, or the reason why it can't.
     pub model_parameters: Result<ModelParameters, String>,
 }
 
 impl Details {
     /// Returns the read guarantee for an N, R and W, or `None` if the Compare view has no such row.
-    pub fn promise(&self, quorum: Quorum) -> Option<&Promise> {
-        self.promises.iter().find(|(other, _)| *other == quorum).map(|(_, promise)| promise)
+    pub fn guarantee(&self, quorum: Quorum) -> Option<&ReadGuarantee> {
+        self.guarantees.iter().find(|(other, _)| *other == quorum).map(|(_, guarantee)| guarantee)
     }
 }
 
@@ -203,9 +203,9 @@ impl Feature for Staleness {
 fn details(lab: &Lab, timescale: Timescale) -> Details {
     let in_force = lab.cluster().quorum();
     // Consistency levels, if any are set, apply only to the row of the current N, R and W.
-    let promises = rows(in_force).into_iter().map(|quorum| {
+    let guarantees = rows(in_force).into_iter().map(|quorum| {
         let is_in_force = quorum == in_force;
-        (quorum, if is_in_force { lab.promise() } else { lab.promise_under(quorum) })
+        (quorum, if is_in_force { lab.guarantee() } else { lab.guarantee_under(quorum) })
     });
     Details {
         slo_status: lab.slo_status(timescale),
@@ -214,14 +214,19 @@ fn details(lab: &Lab, timescale: Timescale) -> Details {
         curve: lab.curve(),
         by_quorum: lab.by_quorum(),
         by_quorum_since: lab.by_quorum_since(),
-        promises: promises.collect(),
+        guarantees: guarantees.collect(),
         model_parameters: lab.model_parameters(),
     }
 }
 
 fn compare_sentence(frame: &Frame) -> Sentence {
     Sentence::new(
-        format!("R {}, W {}: {}", frame.quorum.r(), frame.quorum.w(), frame.promise.plain_words()),
+        format!(
+            "R {}, W {}: {}",
+            frame.quorum.r(),
+            frame.quorum.w(),
+            frame.guarantee.plain_words()
+        ),
         text!("Shares and times are predicted. Click a row to apply it."),
     )
 }
@@ -229,9 +234,9 @@ fn compare_sentence(frame: &Frame) -> Sentence {
 /// Describes the predicted curve, or returns `None` until it has arrived. If reads have a guarantee, it describes the
 /// guarantee instead.
 fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Sentence> {
-    let promise = &frame.promise;
-    if promise.strength() != Strength::Absent {
-        return Some(Sentence::new(promise.plain_words(), ""));
+    let guarantee = &frame.guarantee;
+    if guarantee.strength() != Strength::Absent {
+        return Some(Sentence::new(guarantee.plain_words(), ""));
     }
     let forecast = predictions.row(frame.quorum)?;
     let stale = 1.0 - forecast.fresh.first()?.1.value;

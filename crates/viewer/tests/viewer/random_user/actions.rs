@@ -233,7 +233,7 @@ fn views() -> BoxedStrategy<Action> {
     let panels = [
         SidePanel::Request,
         SidePanel::Operation,
-        SidePanel::Promises,
+        SidePanel::Guarantees,
         SidePanel::Time,
         SidePanel::Details,
     ];

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::promises::{CentresPromise, Dependent};
+use ringside_lab::guarantees::{CentresGuarantee, Dependent};
 use ringside_lab::scenario::Service;
 use ringside_lab::settings::Settings;
 use ringside_lab::{Command, CoordinatorChoice, Quorum};
@@ -20,7 +20,7 @@ pub(super) struct InForce {
     /// N, R and W.
     pub(super) quorum: Quorum,
     /// The read guarantee across data centres, or `None` if the cluster has no data centres.
-    pub(super) centres: Option<CentresPromise>,
+    pub(super) centres: Option<CentresGuarantee>,
     /// The rule by which clients choose a coordinator.
     pub(super) coordinator: CoordinatorChoice,
     /// The service time of nodes, and the size of their mailboxes.
@@ -37,7 +37,7 @@ impl InForce {
         Self {
             settings: frame.settings.clone(),
             quorum: frame.quorum,
-            centres: frame.centres_promise,
+            centres: frame.centres_guarantee,
             coordinator: frame.coordinator,
             service: frame.service.clone(),
             duplication: frame.duplication,

@@ -1,7 +1,7 @@
 //! The group of version ordering.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::promises::Dependent;
+use ringside_lab::guarantees::Dependent;
 use ringside_lab::settings::{Order, Truncation};
 use ringside_language::{count, label, text};
 use yew::prelude::*;

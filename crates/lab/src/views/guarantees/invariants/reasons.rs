@@ -7,15 +7,19 @@ use ringside_store::{Needed, Operation, Quorum};
 
 use super::Invariant;
 use crate::lab::Lab;
-use crate::views::promises::{Exception, Promise, Strength};
+use crate::views::guarantees::{Exception, ReadGuarantee, Strength};
 
 impl Lab {
     /// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. The second argument is
     /// the current guarantee for reads.
-    pub(super) fn exception(&self, invariant: Invariant, promise: &Promise) -> Option<String> {
+    pub(super) fn exception(
+        &self,
+        invariant: Invariant,
+        guarantee: &ReadGuarantee,
+    ) -> Option<String> {
         match invariant {
-            Invariant::Durable => self.loses_writes(promise),
-            Invariant::Overlap | Invariant::ReadYourWrites => self.misses_writes(promise),
+            Invariant::Durable => self.loses_writes(guarantee),
+            Invariant::Overlap | Invariant::ReadYourWrites => self.misses_writes(guarantee),
             Invariant::Agreement => {
                 let off = !self.run.cluster.settings().anti_entropy.on;
                 off.then(|| {
@@ -24,12 +28,12 @@ impl Lab {
                 })
             }
             Invariant::MonotonicReads => {
-                self.misses_writes(promise).or_else(|| self.shows_unfinished_writes())
+                self.misses_writes(guarantee).or_else(|| self.shows_unfinished_writes())
             }
             Invariant::MonotonicWrites | Invariant::WritesFollowReads => {
                 // The writes of a register are ordered by what their coordinators have read.
                 let by_reads = self.run.cluster.settings().quorum.register;
-                let missed = || self.misses_writes(promise).filter(|_| by_reads);
+                let missed = || self.misses_writes(guarantee).filter(|_| by_reads);
                 let forgets = self.forgets_contexts().or_else(|| self.updates_at_once());
                 forgets.or_else(|| self.orders_by_wrong_clocks()).or_else(missed)
             }
@@ -46,13 +50,13 @@ impl Lab {
                     .to_owned()
                 };
                 let not_ordered = (!settings.quorum.register).then(plain);
-                not_ordered.or_else(|| self.exception(Invariant::MonotonicReads, promise))
+                not_ordered.or_else(|| self.exception(Invariant::MonotonicReads, guarantee))
             }
         }
     }
 
     /// Returns the reason why an acknowledged write can be lost.
-    fn loses_writes(&self, promise: &Promise) -> Option<String> {
+    fn loses_writes(&self, guarantee: &ReadGuarantee) -> Option<String> {
         let (settings, quorum) = (self.run.cluster.settings(), self.run.cluster.quorum());
         if settings.versions.order == Order::LastWriteWins && !settings.quorum.register {
             let dropped = text!(
@@ -73,7 +77,7 @@ impl Lab {
         }
         // If two writes to a register read the same version first, the register keeps only one of them.
         if settings.quorum.register
-            && let Some(reason) = self.misses_writes(promise)
+            && let Some(reason) = self.misses_writes(guarantee)
         {
             return Some(reason);
         }
@@ -129,12 +133,12 @@ impl Lab {
     }
 
     /// Returns the reason why a read can miss the last write.
-    fn misses_writes(&self, promise: &Promise) -> Option<String> {
-        match promise.strength() {
+    fn misses_writes(&self, guarantee: &ReadGuarantee) -> Option<String> {
+        match guarantee.strength() {
             Strength::Kept => None,
-            Strength::Broken => promise.reason(),
+            Strength::Broken => guarantee.reason(),
             Strength::Absent => {
-                if let Some(centres) = self.centres_promise().filter(|_| promise.has_levels) {
+                if let Some(centres) = self.centres_guarantee().filter(|_| guarantee.has_levels) {
                     return Some(centres.reads().to_owned());
                 }
                 let quorum = self.run.cluster.quorum();

@@ -1,7 +1,7 @@
 //! Guarantees for reads: whether every read sees the last write, now and with other N, R and W.
 //!
 //! R + W > N is a guarantee about one set of N replicas. It does not apply if fallback nodes vote, if the nodes
-//! disagree about who the replicas are, or if a write was acknowledged under other rules. A [`Promise`] holds the
+//! disagree about who the replicas are, or if a write was acknowledged under other rules. A [`ReadGuarantee`] holds the
 //! arithmetic, and everything that currently invalidates it.
 //!
 //! The list of [`Invariant`]s goes further: what else the configuration guarantees, and what has held in the run.
@@ -16,7 +16,7 @@ mod quorum_facts;
 use ringside_language::{count, text};
 use ringside_store::{Duration, Levels, Needed, NodeId, Operation, Quorum};
 
-pub use centres::CentresPromise;
+pub use centres::CentresGuarantee;
 pub use invariants::{Evidence, Finding, Invariant, InvariantStatus, Outcome};
 pub use needs::{Dependent, Need, needs};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
@@ -29,7 +29,7 @@ const NAMED: usize = 3;
 
 /// The guarantee for reads under one choice of N, R and W.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Promise {
+pub struct ReadGuarantee {
     /// The minimum number of replicas that a read quorum and a write quorum share, based on their sizes alone. At zero
     /// or below, they may not overlap.
     pub shared: i32,
@@ -128,7 +128,7 @@ fn clocks_are_off(nodes: &[NodeId]) -> String {
     }
 }
 
-impl Promise {
+impl ReadGuarantee {
     /// Returns whether reads are guaranteed to see the last write.
     pub const fn strength(&self) -> Strength {
         match (self.shared, self.exceptions.is_empty()) {
@@ -194,34 +194,45 @@ impl Promise {
 
 impl Lab {
     /// Returns the guarantee for reads under the current N, R and W or consistency levels.
-    pub fn promise(&self) -> Promise {
+    pub fn guarantee(&self) -> ReadGuarantee {
         let quorum = self.run.cluster.quorum();
         let has_levels = self.run.cluster.levels() != Levels::default();
         // Without data centres, a level is just a number of answers, like R and W.
         let Some(placement) = self.run.cluster.placement().filter(|_| has_levels) else {
-            return Promise { has_levels, ..self.promise_under(quorum) };
+            return ReadGuarantee { has_levels, ..self.guarantee_under(quorum) };
         };
-        let shared = self.promise_between(placement).shared();
+        let shared = self.guarantee_between(placement).shared();
         let reads = self.needed_by_centre(placement, Operation::Get);
-        Promise { has_levels, ..self.promise_of(shared, quorum, &reads) }
+        ReadGuarantee { has_levels, ..self.guarantee_for_overlap(shared, quorum, &reads) }
     }
 
     /// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
     ///
     /// If the quorums overlap, the call visits every key once: a tenth of a millisecond for a few thousand keys.
-    pub fn promise_under(&self, quorum: Quorum) -> Promise {
+    pub fn guarantee_under(&self, quorum: Quorum) -> ReadGuarantee {
         // If the ring has fewer than N nodes, a key has fewer than N replicas, so the quorums overlap more.
         let nodes = self.run.cluster.ring().nodes().len() as u16;
         let shared = quorum.overlap() + i32::from(quorum.n().saturating_sub(nodes));
-        self.promise_of(shared, quorum, &[Needed::Any(quorum.r())])
+        self.guarantee_for_overlap(shared, quorum, &[Needed::Any(quorum.r())])
     }
 
     /// Builds the guarantee for quorums that share `shared` replicas. `reads` lists the sets of answers that a read can
     /// need, depending on where it is coordinated.
-    fn promise_of(&self, shared: i32, quorum: Quorum, reads: &[Needed]) -> Promise {
+    fn guarantee_for_overlap(
+        &self,
+        shared: i32,
+        quorum: Quorum,
+        reads: &[Needed],
+    ) -> ReadGuarantee {
         let exceptions = if shared > 0 { self.exceptions(quorum, reads) } else { Vec::new() };
         let settings = self.run.cluster.settings();
         let is_sloppy = settings.quorum.sloppy && settings.gossip.on;
-        Promise { shared, exceptions, is_moving: self.ranges_move(), has_levels: false, is_sloppy }
+        ReadGuarantee {
+            shared,
+            exceptions,
+            is_moving: self.ranges_move(),
+            has_levels: false,
+            is_sloppy,
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::promises::{Exception, Promise, Strength};
+use ringside_lab::guarantees::{Exception, ReadGuarantee, Strength};
 use ringside_lab::{
     BuiltIn, Command, Duration, Focus, Instant, Lab, Level, NodeId, Operation, Placement, Regions,
     RequestId, Scenario,
@@ -15,9 +15,9 @@ struct Followed {
     seen: u64,
     stale: u64,
     /// The reads in progress, each with the guarantee at its beginning, or `None` if a command was given since.
-    reads: BTreeMap<RequestId, Option<Promise>>,
+    reads: BTreeMap<RequestId, Option<ReadGuarantee>>,
     /// The guarantees at the beginning of all stale reads.
-    broken: Vec<Promise>,
+    broken: Vec<ReadGuarantee>,
     /// The number of reads that began while the guarantee applied.
     kept: u64,
 }
@@ -32,15 +32,19 @@ impl Followed {
     fn command(&mut self, command: Command) {
         let expected = match command {
             Command::Quorum { n, r, w } => {
-                ringside_lab::Quorum::new(n, r, w).ok().map(|it| self.lab.promise_under(it))
+                ringside_lab::Quorum::new(n, r, w).ok().map(|it| self.lab.guarantee_under(it))
             }
             _ => None,
         };
-        self.reads.values_mut().for_each(|promise| *promise = None);
+        self.reads.values_mut().for_each(|guarantee| *guarantee = None);
         if self.lab.command(command).is_ok()
-            && let Some(Strength::Kept) = expected.as_ref().map(Promise::strength)
+            && let Some(Strength::Kept) = expected.as_ref().map(ReadGuarantee::strength)
         {
-            assert_eq!(self.lab.promise().strength(), Strength::Kept, "{expected:?} was expected");
+            assert_eq!(
+                self.lab.guarantee().strength(),
+                Strength::Kept,
+                "{expected:?} was expected"
+            );
         }
         self.look();
     }
@@ -58,15 +62,15 @@ impl Followed {
         for entry in new {
             match &entry.kind {
                 EntryKind::Invoked { request, operation: Operation::Get, .. } => {
-                    let promise = self.lab.promise();
-                    self.kept += u64::from(promise.strength() == Strength::Kept);
-                    self.reads.insert(*request, Some(promise));
+                    let guarantee = self.lab.guarantee();
+                    self.kept += u64::from(guarantee.strength() == Strength::Kept);
+                    self.reads.insert(*request, Some(guarantee));
                 }
                 EntryKind::Returned { request, .. } => {
-                    let Some(promise) = self.reads.remove(request) else { continue };
+                    let Some(guarantee) = self.reads.remove(request) else { continue };
                     let stale = self.lab.frame(&Focus::default()).totals.stale;
                     if stale > self.stale {
-                        self.broken.extend(promise);
+                        self.broken.extend(guarantee);
                     }
                     self.stale = stale;
                 }
@@ -135,7 +139,7 @@ fn churn(scenario: Scenario, quorums: &[Command; 3]) -> Followed {
 }
 
 #[test]
-fn no_read_that_begins_under_a_kept_promise_is_stale() {
+fn no_read_that_begins_under_a_kept_guarantee_is_stale() {
     let stores = [
         r#"{ "gossip": { "on": true } }"#,
         r#"{ "gossip": { "on": true }, "versions": { "order": "plain" }, "read_repair": "off" }"#,
@@ -148,18 +152,18 @@ fn no_read_that_begins_under_a_kept_promise_is_stale() {
         let quorums =
             [(3, 1, 1), (3, 2, 2), (4, 2, 3)].map(|(n, r, w)| Command::Quorum { n, r, w });
         let run = churn(scenario(seed, stores[seed as usize % stores.len()]), &quorums);
-        for promise in &run.broken {
-            assert_ne!(promise.strength(), Strength::Kept, "seed {seed}: {promise:?}");
+        for guarantee in &run.broken {
+            assert_ne!(guarantee.strength(), Strength::Kept, "seed {seed}: {guarantee:?}");
         }
         kept += run.kept;
-        despite_overlap += run.broken.iter().filter(|promise| promise.shared > 0).count();
+        despite_overlap += run.broken.iter().filter(|guarantee| guarantee.shared > 0).count();
     }
     assert!(kept > 4_000, "{kept} reads under a kept promise");
     assert!(despite_overlap > 0, "the exceptions explain stale reads that R + W > N excludes");
 }
 
 #[test]
-fn no_read_that_begins_under_levels_that_promise_it_is_stale() {
+fn no_read_that_begins_under_levels_that_guarantee_it_is_stale() {
     let stores = [
         r#"{ "gossip": { "on": true } }"#,
         r#"{ "gossip": { "on": true }, "read_repair": "off" }"#,
@@ -175,8 +179,8 @@ fn no_read_that_begins_under_levels_that_promise_it_is_stale() {
     let (mut kept, mut stale) = (0, 0);
     for seed in 1..=12 {
         let run = churn(placed(seed, stores[seed as usize % stores.len()]), &levels);
-        for promise in &run.broken {
-            assert_ne!(promise.strength(), Strength::Kept, "seed {seed}: {promise:?}");
+        for guarantee in &run.broken {
+            assert_ne!(guarantee.strength(), Strength::Kept, "seed {seed}: {guarantee:?}");
         }
         kept += run.kept;
         stale += run.broken.len();
@@ -192,7 +196,7 @@ fn broken_in(name: &str, change: impl Fn(&mut Scenario)) -> Vec<Exception> {
     let ms = scenario.duration.as_us() / 1_000;
     let mut run = Followed::of(scenario);
     run.run(ms);
-    run.broken.into_iter().flat_map(|promise| promise.exceptions).collect()
+    run.broken.into_iter().flat_map(|guarantee| guarantee.exceptions).collect()
 }
 
 #[test]
@@ -212,30 +216,32 @@ fn stale_reads_despite_an_overlap_have_a_reason() {
 }
 
 #[test]
-fn writes_under_a_weaker_quorum_are_promised_only_once_they_are_repaired() {
+fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
     let mut run = Followed::of(scenario(3, r#"{ "read_repair": "off" }"#));
     run.command(Command::Quorum { n: 3, r: 1, w: 1 });
     assert_eq!(
-        run.lab.promise().words(),
+        run.lab.guarantee().words(),
         "Read and write quorums may not overlap, so a read can be stale."
     );
     run.command(Command::Partition(vec![NodeId(0), NodeId(1)]));
     run.run(2_000);
     run.command(Command::Heal);
     run.command(Command::Quorum { n: 3, r: 2, w: 2 });
-    let promise = run.lab.promise();
-    let [Exception::UnderReplicated(keys)] = promise.exceptions[..] else { panic!("{promise:?}") };
+    let guarantee = run.lab.guarantee();
+    let [Exception::UnderReplicated(keys)] = guarantee.exceptions[..] else {
+        panic!("{guarantee:?}")
+    };
     assert!((5..=20).contains(&keys), "{keys} of 20 keys");
-    assert_eq!(promise.words(), "A read can miss the last write now, although R + W > N.");
+    assert_eq!(guarantee.words(), "A read can miss the last write now, although R + W > N.");
     // Each new write reaches W replicas.
-    assert_eq!(promise.strength_for_new_writes(), Strength::Kept);
+    assert_eq!(guarantee.strength_for_new_writes(), Strength::Kept);
     run.run(8_000);
     assert!(!run.broken.is_empty(), "reads were stale until then");
-    assert_eq!(run.lab.promise().strength(), Strength::Kept, "{:?}", run.lab.promise());
+    assert_eq!(run.lab.guarantee().strength(), Strength::Kept, "{:?}", run.lab.guarantee());
 }
 
 #[test]
-fn the_promise_is_kept_while_a_node_joins() {
+fn the_guarantee_is_kept_while_a_node_joins() {
     let mut run = Followed::of(scenario(
         4,
         r#"{ "gossip": { "on": true }, "streaming": { "keys_per_second": 5 } }"#,
@@ -243,11 +249,11 @@ fn the_promise_is_kept_while_a_node_joins() {
     run.run(1_000);
     run.command(Command::Join(NodeId(5)));
     run.run(1_500);
-    let promise = run.lab.promise();
-    assert!(promise.is_moving && promise.strength() == Strength::Kept, "{promise:?}");
-    assert_eq!(promise.words(), "Read and write quorums always share at least one replica.");
+    let guarantee = run.lab.guarantee();
+    assert!(guarantee.is_moving && guarantee.strength() == Strength::Kept, "{guarantee:?}");
+    assert_eq!(guarantee.words(), "Read and write quorums always share at least one replica.");
     assert_eq!(
-        promise.reason().as_deref(),
+        guarantee.reason().as_deref(),
         Some("While ranges move, writes go to their old and new owners.")
     );
     run.run(3_000);
@@ -255,18 +261,18 @@ fn the_promise_is_kept_while_a_node_joins() {
 }
 
 #[test]
-fn a_sloppy_quorum_promises_nothing_as_soon_as_nodes_can_be_suspected() {
+fn a_sloppy_quorum_guarantees_nothing_as_soon_as_nodes_can_be_suspected() {
     let store = |gossip: bool| {
         format!(r#"{{ "quorum": {{ "sloppy": true }}, "gossip": {{ "on": {gossip} }} }}"#)
     };
     let lab = |gossip| Lab::open(scenario(1, &store(gossip))).expect("a run");
-    assert_eq!(lab(false).promise().strength(), Strength::Kept);
-    assert_eq!(lab(true).promise().exceptions, [Exception::StandIns(Vec::new())]);
+    assert_eq!(lab(false).guarantee().strength(), Strength::Kept);
+    assert_eq!(lab(true).guarantee().exceptions, [Exception::StandIns(Vec::new())]);
     let mut lab = lab(true);
     lab.advance_to(Instant::from_us(3_000_000));
     lab.command(Command::Crash(NodeId(2))).expect("a crash");
     lab.advance_to(Instant::from_us(9_000_000));
-    let [reason, ..] = &lab.promise().exceptions[..] else { panic!("it promises something") };
+    let [reason, ..] = &lab.guarantee().exceptions[..] else { panic!("it promises something") };
     assert_eq!(reason.words(), "Sloppy quorum: fallbacks vote in place of C.");
 }
 
@@ -298,26 +304,26 @@ fn the_last_write_wins_only_by_clocks_that_are_right() {
     let mut scenario = scenario(1, r#"{ "versions": { "order": "last_write_wins" } }"#);
     scenario.load.on = false;
     let mut lab = Lab::open(scenario).expect("a run");
-    assert_eq!(lab.promise().strength(), Strength::Kept);
+    assert_eq!(lab.guarantee().strength(), Strength::Kept);
     let clock = |skew: &str| {
         let json = format!(r#"{{ "clock": {{ "node": "C", "skew": "{skew}" }} }}"#);
         serde_json::from_str::<Command>(&json).expect("a command")
     };
     lab.command(clock("60s")).expect("a clock");
-    assert_eq!(lab.promise().exceptions, [Exception::Clocks(vec![NodeId(2)])]);
+    assert_eq!(lab.guarantee().exceptions, [Exception::Clocks(vec![NodeId(2)])]);
     let answers = answers(&mut lab, &[("first", 2), ("second", 0), ("", 0)]);
     assert_eq!(answers, ["first"], "the second write was acknowledged, and is lost");
     lab.command(clock("0ms")).expect("a clock");
-    assert_eq!(lab.promise().strength(), Strength::Kept);
+    assert_eq!(lab.guarantee().strength(), Strength::Kept);
 }
 
 #[test]
 fn values_that_expire_need_clocks_that_are_right() {
     let scenario = BuiltIn::find("clocks").expect("built in").scenario().expect("a scenario");
     let mut lab = Lab::open(scenario).expect("a run");
-    assert_eq!(lab.promise().strength(), Strength::Kept, "no value expires yet");
+    assert_eq!(lab.guarantee().strength(), Strength::Kept, "no value expires yet");
     lab.advance_to(Instant::from_us(7_500_000));
-    assert_eq!(lab.promise().exceptions, [Exception::Expiry(vec![NodeId(2), NodeId(4)])]);
+    assert_eq!(lab.guarantee().exceptions, [Exception::Expiry(vec![NodeId(2), NodeId(4)])]);
     let answers = answers(&mut lab, &[("", 2), ("", 0)]);
     assert_eq!(answers, ["", "milk"]);
 }
@@ -344,6 +350,7 @@ fn a_read_of_all_replicas_misses_neither_side_of_a_partition() {
         lab.command(command).unwrap();
         lab.advance_to(lab.now() + Duration::from_secs(1));
     }
-    let strength = |r, w| lab.promise_under(ringside_lab::Quorum::new(3, r, w).unwrap()).strength();
+    let strength =
+        |r, w| lab.guarantee_under(ringside_lab::Quorum::new(3, r, w).unwrap()).strength();
     assert_eq!([strength(3, 1), strength(2, 2)], [Strength::Kept, Strength::Broken]);
 }

@@ -9,7 +9,7 @@ use crate::lab::Lab;
 /// The guarantees of a cluster with data centres, derived from the answers that its reads and writes need. Later
 /// repairs add no guarantee, because nobody waits for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct CentresPromise {
+pub struct CentresGuarantee {
     /// The least number of replicas that a read shares with a write, both coordinated in one data centre. At zero or
     /// below, they may share none.
     pub shared_within: i32,
@@ -19,7 +19,7 @@ pub struct CentresPromise {
     pub survives_loss: bool,
 }
 
-impl CentresPromise {
+impl CentresGuarantee {
     /// Returns the least number of replicas that a read shares with a write, wherever they are coordinated.
     pub(super) fn shared(&self) -> i32 {
         self.shared_within.min(self.shared_between)
@@ -51,8 +51,8 @@ impl CentresPromise {
 
 impl Lab {
     /// Returns the current guarantees across data centres, or `None` if there are no data centres.
-    pub fn centres_promise(&self) -> Option<CentresPromise> {
-        self.run.cluster.placement().map(|placement| self.promise_between(placement))
+    pub fn centres_guarantee(&self) -> Option<CentresGuarantee> {
+        self.run.cluster.placement().map(|placement| self.guarantee_between(placement))
     }
 
     /// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
@@ -66,7 +66,7 @@ impl Lab {
         coordinators.map(|node| self.run.cluster.needed(operation, node)).collect()
     }
 
-    pub(super) fn promise_between(&self, placement: &Placement) -> CentresPromise {
+    pub(super) fn guarantee_between(&self, placement: &Placement) -> CentresGuarantee {
         let replicas = &placement.replicas[..];
         let reads = self.needed_by_centre(placement, Operation::Get);
         let writes = self.needed_by_centre(placement, Operation::Put);
@@ -86,7 +86,7 @@ impl Lab {
             let others = Needed::of_centres(others);
             writes.iter().all(|write| write.overlap(&others, replicas) > 0)
         };
-        CentresPromise {
+        CentresGuarantee {
             shared_within,
             shared_between: shared(false).unwrap_or(shared_within),
             survives_loss: (0..replicas.len()).all(survives),

@@ -4,7 +4,7 @@ use ringside_language::text;
 use ringside_store::Quorum;
 use ringside_store::settings::{Ask, Holder, Order, Settings};
 
-use super::CentresPromise;
+use super::CentresGuarantee;
 use crate::scenario::Command;
 
 /// A setting that can depend on another setting.
@@ -76,7 +76,7 @@ impl Need {
 /// Lists the settings that are ineffective because another setting is missing, each at most once. `centres` is the
 /// guarantee across data centres, if there are any. It matters because consistency levels can make reads and writes
 /// overlap where R and W alone do not.
-pub fn needs(settings: &Settings, quorum: Quorum, centres: Option<CentresPromise>) -> Vec<Need> {
+pub fn needs(settings: &Settings, quorum: Quorum, centres: Option<CentresGuarantee>) -> Vec<Need> {
     let found = [
         sloppy(settings),
         digests(settings, quorum),
@@ -147,7 +147,11 @@ fn speculation(settings: &Settings) -> Option<Need> {
 }
 
 /// Returns the setting that registers are missing in order to be linearizable.
-fn register(settings: &Settings, quorum: Quorum, centres: Option<CentresPromise>) -> Option<Need> {
+fn register(
+    settings: &Settings,
+    quorum: Quorum,
+    centres: Option<CentresGuarantee>,
+) -> Option<Need> {
     let rules = &settings.quorum;
     let shared = centres.map(|it| it.shared());
     let (words, remedy, change) = match () {

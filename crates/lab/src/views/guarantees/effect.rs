@@ -3,9 +3,9 @@
 use ringside_language::text;
 use ringside_store::Quorum;
 
-use super::{Promise, Strength};
+use super::{ReadGuarantee, Strength};
 
-impl Promise {
+impl ReadGuarantee {
     /// Describes how a choice of N, R and W affects staleness and latency, as a clause:
     /// `a read set always meets the last write; reads wait for 2 of 3, writes wait for 2 of 3`. This guarantee must
     /// have been computed for `quorum`.
@@ -42,12 +42,12 @@ impl Promise {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::views::promises::Exception;
+    use crate::views::guarantees::Exception;
 
     fn effect((n, r, w): (u16, u16, u16), exceptions: Vec<Exception>) -> String {
         let quorum = Quorum::new(n, r, w).expect("possible sizes");
         let (shared, is_moving, has_levels) = (quorum.overlap(), false, false);
-        Promise { shared, exceptions, is_moving, has_levels, is_sloppy: false }.effect(quorum)
+        ReadGuarantee { shared, exceptions, is_moving, has_levels, is_sloppy: false }.effect(quorum)
     }
 
     #[test]
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_promise_is_not_repeated() {
+    fn a_broken_guarantee_is_not_repeated() {
         let effect = effect((3, 2, 2), vec![Exception::TwoRings]);
         assert!(effect.starts_with("a read can miss the last write now"), "{effect}");
     }

@@ -206,7 +206,7 @@ impl InvariantStatus {
     }
 
     /// Describes whether the invariant is guaranteed now, in a sentence or two.
-    pub fn promise_words(&self) -> String {
+    pub fn describe_guarantee(&self) -> String {
         let words = match (&self.exception, &self.finding) {
             (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
             // A guaranteed invariant cannot break, so the guarantee did not apply at that time.
@@ -226,11 +226,11 @@ impl Lab {
     ///
     /// The call visits every key once: a few tenths of a millisecond for a few thousand keys.
     pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
-        let promise = self.promise();
+        let guarantee = self.guarantee();
         let known = Invariant::ALL.into_iter().filter(|it| verdict.is_some() || !it.is_of_key());
         let status = |invariant| InvariantStatus {
             invariant,
-            exception: self.exception(invariant, &promise),
+            exception: self.exception(invariant, &guarantee),
             finding: self.finding(invariant, verdict),
         };
         known.map(status).collect()
