@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::timeline::Timeline;
-use ringside_lab::twins::{Companion, Knob, Unpaired};
+use ringside_lab::twins::{Companion, TwinSetting, Unpaired};
 use ringside_lab::{BuiltIn, Command, Instant, Lab, Operation, RequestId, Scenario};
 use ringside_sim::EntryKind;
 
@@ -35,7 +35,7 @@ fn ended(mut scenario: Scenario, r: u16, until: Instant) -> BTreeMap<RequestId, 
 #[test]
 fn only_operations_that_both_have_answered_are_measured() {
     let mut shown = Timeline::new(Lab::open(scenario()).expect("a run"));
-    let mut twin = Companion::twin(&shown, Knob::R(1)).expect("a twin");
+    let mut twin = Companion::twin(&shown, TwinSetting::R(1)).expect("a twin");
     let mut open = 0;
     for ms in [700, 1_500, 2_050, 3_333] {
         let until = Instant::from_us(ms * 1_000);
@@ -63,7 +63,7 @@ fn only_operations_that_both_have_answered_are_measured() {
 #[test]
 fn the_measurements_are_those_of_the_runs_once_all_is_answered() {
     let mut shown = Timeline::new(Lab::open(scenario()).expect("a run"));
-    let mut twin = Companion::twin(&shown, Knob::R(1)).expect("a twin");
+    let mut twin = Companion::twin(&shown, TwinSetting::R(1)).expect("a twin");
     shown.advance_to(Instant::from_us(20_000_000));
     let quiet = ringside_lab::scenario::Load { on: false, ..scenario().load };
     shown.command(Command::Load(quiet)).expect("the load goes off");

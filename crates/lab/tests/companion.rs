@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 use ringside_lab::export::{Record, RecordFormat, csv};
 use ringside_lab::timeline::Timeline;
-use ringside_lab::twins::{Companion, Difference, Knob};
+use ringside_lab::twins::{Companion, Difference, TwinSetting};
 use ringside_lab::{
     BuiltIn, Command, Digest, Duration, Instant, Lab, NodeId, Planned, RequestId, Scenario,
 };
@@ -130,7 +130,7 @@ proptest! {
     #[test]
     fn a_twin_equals_a_separate_run(seed in 0..1_000_u64, moves in moves()) {
         let mut shown = shown(seed);
-        let mut twin = Companion::twin(&shown, Knob::R(1)).expect("R = 1 is possible");
+        let mut twin = Companion::twin(&shown, TwinSetting::R(1)).expect("R = 1 is possible");
         for step in moves {
             let follows = matches!(step, Move::Follow);
             go(&mut shown, &step);
@@ -166,7 +166,7 @@ proptest! {
     #[test]
     fn without_a_difference_there_is_no_first_one(seed in 0..1_000_u64, moves in moves()) {
         let mut shown = shown(seed);
-        let mut same = Companion::twin(&shown, Knob::Loss(0.0)).expect("a loss of 0 is possible");
+        let mut same = Companion::twin(&shown, TwinSetting::Loss(0.0)).expect("a loss of 0 is possible");
         for step in moves {
             go(&mut shown, &step);
             while !same.follow(&shown) {}
@@ -212,7 +212,7 @@ fn reopened(shown: &Timeline, r: Option<u16>) -> Lab {
 #[test]
 fn plans_by_hand_are_in_the_exported_scenario_and_in_the_twin() {
     let mut shown = shown(11);
-    let mut twin = Companion::twin(&shown, Knob::W(1)).expect("W = 1 is possible");
+    let mut twin = Companion::twin(&shown, TwinSetting::W(1)).expect("W = 1 is possible");
     let first = shown.lab().scenario().events.len() as u32;
     let plan = |second: u64, command: Command| {
         let (at, command) = (Duration::from_ms(second * 1_000), Box::new(command));
@@ -253,7 +253,7 @@ fn two_forks_differ_from_the_moment_of_their_split() {
     assert_eq!(beside.timeline().now(), shown.now());
     let first = beside.first().expect("reads with R = 1 are faster");
     assert!(first.invoked >= ms(4_900), "{first:?}");
-    assert!(first.told_both > first.invoked && beside.knob().is_none());
+    assert!(first.told_both > first.invoked && beside.setting().is_none());
     // A command to the shown run does not reach its companion.
     shown.command(Command::Crash(NodeId(1))).expect("it is up");
     shown.advance_to(ms(15_000));
@@ -262,23 +262,29 @@ fn two_forks_differ_from_the_moment_of_their_split() {
 }
 
 #[test]
-fn each_knob_can_be_set_to_another_value() {
+fn each_setting_can_be_set_to_another_value() {
     let shown = shown(5);
-    let knobs = Knob::others(shown.lab());
-    assert!(knobs.len() >= 13, "{}", knobs.len());
-    let mut digests: Vec<(Digest, Knob)> = Vec::new();
-    for knob in knobs.iter().flatten() {
-        assert_ne!(knob.in_force(shown.lab()), Some(*knob));
-        assert_eq!(Knob::find(knob.name(), &knob.value()), Some(*knob));
-        let mut twin = Companion::twin(&shown, *knob)
-            .unwrap_or_else(|error| panic!("{} {}: {error}", knob.name(), knob.value()));
-        assert_eq!(twin.knob().map(Knob::value), Some(knob.value()));
+    let settings = TwinSetting::others(shown.lab());
+    assert!(settings.len() >= 13, "{}", settings.len());
+    let mut digests: Vec<(Digest, TwinSetting)> = Vec::new();
+    for setting in settings.iter().flatten() {
+        assert_ne!(setting.in_force(shown.lab()), Some(*setting));
+        assert_eq!(TwinSetting::find(setting.name(), &setting.value()), Some(*setting));
+        let mut twin = Companion::twin(&shown, *setting)
+            .unwrap_or_else(|error| panic!("{} {}: {error}", setting.name(), setting.value()));
+        assert_eq!(twin.setting().map(TwinSetting::value), Some(setting.value()));
         let lab = twin.timeline().lab();
-        assert_eq!(knob.in_force(lab), Some(*knob), "{} = {}", knob.name(), knob.value());
+        assert_eq!(
+            setting.in_force(lab),
+            Some(*setting),
+            "{} = {}",
+            setting.name(),
+            setting.value()
+        );
         let mut run = shown.clone();
         run.advance_to(ms(6_000));
         while !twin.follow(&run) {}
-        digests.push((twin.timeline().lab().digest(), *knob));
+        digests.push((twin.timeline().lab().digest(), *setting));
     }
     let mut run = shown;
     run.advance_to(ms(6_000));

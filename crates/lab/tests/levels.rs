@@ -3,7 +3,7 @@
 use ringside_lab::frame::{Frame, Vote};
 use ringside_lab::guarantees::Strength;
 use ringside_lab::scenario::{read_json, set};
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::{
     BuiltIn, Command, Duration, Focus, Instant, Lab, Level, Levels, NodeId, Quorum, Scenario, pbs,
 };
@@ -199,7 +199,7 @@ fn levels_guarantee_what_their_sets_share() {
 #[test]
 fn twins_of_a_run_with_levels_differ_in_what_decides() {
     let lab = open(&[]);
-    let knobs: Vec<Knob> = Knob::others(&lab).into_iter().flatten().collect();
-    assert!(!knobs.iter().any(|knob| matches!(knob, Knob::N(_))));
-    assert!(knobs.contains(&Knob::R(4)));
+    let settings: Vec<TwinSetting> = TwinSetting::others(&lab).into_iter().flatten().collect();
+    assert!(!settings.iter().any(|setting| matches!(setting, TwinSetting::N(_))));
+    assert!(settings.contains(&TwinSetting::R(4)));
 }

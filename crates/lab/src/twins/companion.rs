@@ -5,8 +5,8 @@ use ringside_store::Instant;
 
 use super::answered::Answered;
 use super::comparison::{ComparedAnswers, Comparison, Difference, Unpaired};
-use super::knob::Knob;
 use super::reader::Reader;
+use super::setting::TwinSetting;
 use crate::lab::Lab;
 use crate::scenario::Command;
 use crate::scenario::ScenarioError;
@@ -34,7 +34,7 @@ use crate::timeline::Timeline;
 #[derive(Clone, Debug)]
 pub struct Companion {
     timeline: Timeline,
-    knob: Option<Knob>,
+    setting: Option<TwinSetting>,
     /// The commands of the shown run at the latest call of `sync_commands`.
     commands: Vec<(Instant, Command)>,
     readers: [Reader; 2],
@@ -49,12 +49,12 @@ impl Companion {
     /// # Errors
     ///
     /// Returns the reason if the run's scenario is invalid with this setting.
-    pub fn twin(shown: &Timeline, knob: Knob) -> Result<Self, ScenarioError> {
+    pub fn twin(shown: &Timeline, setting: TwinSetting) -> Result<Self, ScenarioError> {
         let mut scenario = shown.lab().scenario().clone();
-        knob.apply(&mut scenario);
+        setting.apply(&mut scenario);
         let mut companion = Self::beside(Timeline::new(Lab::open(scenario)?), shown);
-        companion.knob = Some(knob);
-        companion.timeline.adopt(knob.applied_to(&companion.commands));
+        companion.setting = Some(setting);
+        companion.timeline.adopt(setting.applied_to(&companion.commands));
         Ok(companion)
     }
 
@@ -63,7 +63,7 @@ impl Companion {
         Self {
             comparison: compare(shown, &other),
             timeline: other,
-            knob: None,
+            setting: None,
             commands: shown.lab().run.all_commands().to_vec(),
             readers: [Reader::default(), Reader::default()],
             until: Instant::ZERO,
@@ -81,8 +81,8 @@ impl Companion {
     }
 
     /// Returns the setting that is changed in the twin, or `None` if the companion is not a twin.
-    pub const fn knob(&self) -> Option<Knob> {
-        self.knob
+    pub const fn setting(&self) -> Option<TwinSetting> {
+        self.setting
     }
 
     /// Advances towards the present time of the shown run, and compares the operations of both runs.
@@ -164,8 +164,8 @@ impl Companion {
             self.until = Instant::ZERO;
         }
         self.commands = commands.to_vec();
-        if let Some(knob) = self.knob {
-            self.timeline.adopt(knob.applied_to(&self.commands));
+        if let Some(setting) = self.setting {
+            self.timeline.adopt(setting.applied_to(&self.commands));
         }
     }
 }

@@ -3,13 +3,13 @@
 mod answered;
 mod companion;
 mod comparison;
-mod knob;
 mod reader;
+mod setting;
 
 pub use answered::{Answered, AnsweredOperations};
 pub use companion::Companion;
 pub use comparison::{ComparedAnswers, Difference, Unpaired};
-pub use knob::Knob;
+pub use setting::TwinSetting;
 
 use ringside_sim::Entry;
 use ringside_store::Instant;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::guarantees::Strength;
-use ringside_lab::twins::{Companion, Knob};
+use ringside_lab::twins::{Companion, TwinSetting};
 use ringside_lab::{Focus, Instant, Lab, NodeId, timeline::Timeline};
 use ringside_sim::EntryKind;
 use ringside_store::{Event, Key, Range};
@@ -222,7 +222,7 @@ fn a_newcomer_takes_its_range_from_one_node_and_no_other_key_moves() {
 #[test]
 fn a_twin_with_streaming_finds_what_the_run_does_not() {
     let mut shown = Timeline::new(Lab::open(scenario_with("joined-empty", &[])).expect("built in"));
-    let on = Knob::find("Streaming", "on").expect("a knob");
+    let on = TwinSetting::find("Streaming", "on").expect("a knob");
     let mut twin = Companion::twin(&shown, on).expect("it can be switched on");
     shown.advance_to(Instant::from_us(14_000_000));
     while !twin.follow(&shown) {}

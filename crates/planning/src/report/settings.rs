@@ -8,7 +8,7 @@ use super::document::{Block, Table};
 use super::side::{NOTHING, Side, columns, listed};
 use ringside_lab::Lab;
 use ringside_lab::scenario::Legs;
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::words::intervention_words;
 use ringside_lab::words::{
     capital, count, duration, length, levels_words, moment, percent, rounded, span, thousands,
@@ -59,26 +59,27 @@ fn in_force(sides: &[Side<'_>]) -> Table {
     let of_lab = |(name, value): Row| {
         (name, sides.iter().map(|side| value(side.lab)).collect::<Vec<String>>())
     };
-    let knobs: Vec<Vec<Knob>> = sides.iter().map(|side| Knob::all_in_force(side.lab)).collect();
+    let settings: Vec<Vec<TwinSetting>> =
+        sides.iter().map(|side| TwinSetting::all_in_force(side.lab)).collect();
     let mut names: Vec<&'static str> = Vec::new();
-    for knob in knobs.iter().flatten() {
+    for setting in settings.iter().flatten() {
         // The delays have their own rows, because they may not match a preset.
-        if !matches!(knob, Knob::Latency(_)) && !names.contains(&knob.title()) {
-            names.push(knob.title());
+        if !matches!(setting, TwinSetting::Latency(_)) && !names.contains(&setting.title()) {
+            names.push(setting.title());
         }
     }
-    let of_knob = |name: &'static str| {
-        let value = |knobs: &Vec<Knob>| {
-            let knob = knobs.iter().find(|knob| knob.title() == name);
-            knob.map_or_else(nothing, Knob::shown_value)
+    let setting_row = |name: &'static str| {
+        let value = |settings: &Vec<TwinSetting>| {
+            let setting = settings.iter().find(|setting| setting.title() == name);
+            setting.map_or_else(nothing, TwinSetting::shown_value)
         };
-        (name, knobs.iter().map(value).collect::<Vec<String>>())
+        (name, settings.iter().map(value).collect::<Vec<String>>())
     };
     let has_news = |(_, values): &(&str, Vec<String>)| {
         values.iter().any(|value| !matches!(value.as_str(), "off" | NOTHING))
     };
     let rows = FIRST.into_iter().map(of_lab);
-    let rows = rows.chain(names.into_iter().map(of_knob)).chain(LAST.into_iter().map(of_lab));
+    let rows = rows.chain(names.into_iter().map(setting_row)).chain(LAST.into_iter().map(of_lab));
     columns(sides, rows.filter(has_news))
 }
 

@@ -6,7 +6,7 @@ use ringside_lab::frame::Frame;
 use ringside_lab::ring::{Narration, RingFrame, Sentence};
 use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::twins::{Answered, Companion, Difference, Knob, Twins as Pair, Unpaired};
+use ringside_lab::twins::{Answered, Companion, Difference, TwinSetting, Twins as Pair, Unpaired};
 use ringside_lab::{Duration, Instant, NodeId, Quorum};
 use ringside_language::{count, text};
 
@@ -34,7 +34,7 @@ const MOST_SEARCHED_ENTRIES: u64 = 100_000;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum CompareWith {
     /// A twin with one setting changed.
-    Knob(Knob),
+    Setting(TwinSetting),
     /// The run or branch with this number.
     Run(u32),
     /// The run of the advisor's choice of N, R and W.
@@ -43,7 +43,7 @@ pub enum CompareWith {
 
 impl CompareWith {
     pub(crate) const fn exists_in_every_run(self) -> bool {
-        matches!(self, Self::Knob(_))
+        matches!(self, Self::Setting(_))
     }
 }
 
@@ -85,13 +85,13 @@ pub struct TwinsFrame {
     pub versus: Option<CompareWith>,
     /// The shown run's value of the compared setting. It is `None` if the other run is not a twin, or if the shown run
     /// has a custom value.
-    pub here: Option<Knob>,
+    pub here: Option<TwinSetting>,
     /// The reason why there is nothing to compare with.
     pub problem: Option<String>,
     /// The other run's progress in catching up, from 0 to 1, or `None` if it is not behind.
     pub part: Option<f64>,
     /// The settings that a twin can change, each as a list of the values that the shown run does not have.
-    pub knobs: Vec<Vec<Knob>>,
+    pub settings: Vec<Vec<TwinSetting>>,
     /// The shown run and the other run, as of the last time that both were at the same moment.
     pub sides: Option<[Side; 2]>,
     /// The earliest-invoked operation whose outcome or duration differs.
@@ -110,10 +110,11 @@ impl TwinsFrame {
     /// Returns the names of the shown run and the other run. Twins are named after the setting in which they differ.
     pub fn names(&self) -> [String; 2] {
         let this_run = || text!("This run").to_owned();
-        let setting = |knob: Knob| format!("{} {}", knob.title(), knob.shown_value());
+        let setting_name =
+            |setting: TwinSetting| format!("{} {}", setting.title(), setting.shown_value());
         match self.versus {
-            Some(CompareWith::Knob(knob)) => {
-                [self.here.map_or_else(this_run, setting), setting(knob)]
+            Some(CompareWith::Setting(setting)) => {
+                [self.here.map_or_else(this_run, setting_name), setting_name(setting)]
             }
             Some(CompareWith::Run(number)) => {
                 [this_run(), RunName { number, forked_at: None }.short()]
@@ -169,11 +170,11 @@ impl Twins {
         let branches = &session.run.branches;
         // The user may have switched to the branch that she chose earlier. A run is not compared with itself.
         let chosen = session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
-        let versus = chosen.unwrap_or_else(|| CompareWith::Knob(proposal(timeline)));
+        let versus = chosen.unwrap_or_else(|| CompareWith::Setting(proposal(timeline)));
         let beside = |other: &Timeline| Companion::beside(other.clone(), timeline);
         let other = match versus {
-            CompareWith::Knob(knob) => {
-                Companion::twin(timeline, knob).map_err(|error| error.to_string())
+            CompareWith::Setting(setting) => {
+                Companion::twin(timeline, setting).map_err(|error| error.to_string())
             }
             CompareWith::Run(number) => branches
                 .kept(number)
@@ -193,10 +194,10 @@ impl Twins {
             number: self.frame.number + 1,
             versus: Some(comparison.versus),
             here: match comparison.versus {
-                CompareWith::Knob(knob) => knob.in_force(timeline.lab()),
+                CompareWith::Setting(setting) => setting.in_force(timeline.lab()),
                 _ => None,
             },
-            knobs: Knob::others(timeline.lab()),
+            settings: TwinSetting::others(timeline.lab()),
             ..TwinsFrame::default()
         };
         let companion = match &comparison.other {
@@ -346,16 +347,16 @@ fn caption(frame: &TwinsFrame) -> Sentence {
             "So far, {different} of # answers have differed."
         ),
     };
-    let Some(CompareWith::Knob(knob)) = frame.versus else {
+    let Some(CompareWith::Setting(twin_setting)) = frame.versus else {
         return Sentence::new(text!("Two runs at the same time."), so_far);
     };
-    let setting = knob.title();
+    let setting = twin_setting.title();
     let same = text!("Both runs get the same requests and the same delays.");
     let answers = frame.sides.iter().flatten().filter_map(|side| side.ring.answer.as_ref());
     let answers: Vec<_> =
         answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();
     match answers[..] {
-        _ if frame.here == Some(knob) => {
+        _ if frame.here == Some(twin_setting) => {
             Sentence::new(text!("Both runs now have the same {setting}."), so_far)
         }
         [one, other] if one != other => {
@@ -366,7 +367,7 @@ fn caption(frame: &TwinsFrame) -> Sentence {
 }
 
 /// Returns the default setting to compare with: another R if there is one, and otherwise 5% message loss.
-fn proposal(timeline: &Timeline) -> Knob {
-    let mut knobs = Knob::others(timeline.lab()).into_iter().flatten();
-    knobs.find(|knob| matches!(knob, Knob::R(_))).unwrap_or(Knob::Loss(0.05))
+fn proposal(timeline: &Timeline) -> TwinSetting {
+    let mut settings = TwinSetting::others(timeline.lab()).into_iter().flatten();
+    settings.find(|setting| matches!(setting, TwinSetting::R(_))).unwrap_or(TwinSetting::Loss(0.05))
 }

@@ -86,7 +86,7 @@ impl Session {
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
             twin: match self.twin {
-                Some(CompareWith::Knob(knob)) => Some(knob),
+                Some(CompareWith::Setting(setting)) => Some(setting),
                 // A URL holds only one run.
                 _ => None,
             },
@@ -110,7 +110,7 @@ impl Session {
             self.selection.key = key;
         }
         self.selection.operation = params.operation.or(self.selection.operation);
-        self.twin = params.twin.map(CompareWith::Knob).or(self.twin);
+        self.twin = params.twin.map(CompareWith::Setting).or(self.twin);
         if let Some(speed) = params.speed {
             self.speed = self.speed.adopt(speed);
         }

@@ -11,7 +11,7 @@
 //! The run is encoded as a link, which the lab writes and reads. Instead of a link, a parameter can name a built-in
 //! scenario. A URL without parameters is valid, and an unknown parameter is ignored.
 
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};
 
 use crate::state::language::Language;
@@ -33,7 +33,7 @@ pub struct ViewParams {
     /// The selected operation, if any.
     pub operation: Option<RequestId>,
     /// The setting in which the twin differs, if one was chosen.
-    pub twin: Option<Knob>,
+    pub twin: Option<TwinSetting>,
     /// The speed of time.
     pub speed: Option<SpeedChoice>,
     /// The position within the run, or `None` for its end.
@@ -76,7 +76,7 @@ impl ViewParams {
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
                     let parts = value.split_once(IS);
-                    params.twin = parts.and_then(|(name, value)| Knob::find(name, value));
+                    params.twin = parts.and_then(|(name, value)| TwinSetting::find(name, value));
                 }
                 "scenario" if run.is_empty() => params.scenario = Some(value),
                 "tour" if run.is_empty() => params.tour = value.parse().ok(),
@@ -118,7 +118,8 @@ impl ViewParams {
         let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
-        let twin = self.twin.map(|knob| ("twin", format!("{}{IS}{}", knob.name(), knob.value())));
+        let twin =
+            self.twin.map(|setting| ("twin", format!("{}{IS}{}", setting.name(), setting.value())));
         let speed = self.speed.map(|speed| ("speed", speed.written()));
         let at = self
             .position
@@ -193,7 +194,7 @@ mod tests {
                 let view = Some(view);
                 let key = Some(key.to_owned());
                 let operation = Some(RequestId(7));
-                let twin = Some(Knob::Loss(0.05));
+                let twin = Some(TwinSetting::Loss(0.05));
                 let lesson = Some(LessonPlace::read("hints~01ab23cd"));
                 let speed = SpeedChoice::read("1-200");
                 let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });
@@ -229,8 +230,8 @@ mod tests {
     }
 
     #[test]
-    fn a_knob_whose_name_has_spaces_is_read() {
-        let twin = Knob::find("Read repair", "before the reply");
+    fn a_setting_whose_name_has_spaces_is_read() {
+        let twin = TwinSetting::find("Read repair", "before the reply");
         assert!(twin.is_some());
         let params = ViewParams { twin, ..ViewParams::default() };
         assert_eq!(ViewParams::read(&params.behind("AbC")), params);

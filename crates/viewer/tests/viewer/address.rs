@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Instant, Scenario};
 use ringside_viewer::features::address::AddressMessage;
 use ringside_viewer::features::navigation::RunMessage;
@@ -174,7 +174,7 @@ fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
     let mut tab = run_by_hand();
     tab.type_key("k 1&?#\u{e9}");
     tab.look(ViewKind::Twins);
-    tab.send(TwinsMessage::Compare(CompareWith::Knob(Knob::W(3))));
+    tab.send(TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(3))));
     let link = tab.share();
     assert_eq!(
         (link.as_str(), tab.notice().as_str()),
@@ -190,7 +190,7 @@ fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
         let ViewFrame::Twins(twins) = &other.model().snapshot.view_frame else {
             panic!("the lens is not open")
         };
-        assert_eq!(twins.versus, Some(CompareWith::Knob(Knob::W(3))));
+        assert_eq!(twins.versus, Some(CompareWith::Setting(TwinSetting::W(3))));
     }
 }
 

@@ -6,7 +6,7 @@
 use ringside_lab::checklist::Task;
 use ringside_lab::pbs::Preset;
 use ringside_lab::settings::{Ask, Order, ReadRepair};
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::{CoordinatorChoice, Instant, Lab, RequestId, clean_link};
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
 use ringside_viewer::state::embedding::Embedding;
@@ -41,45 +41,45 @@ const VIEWS: [(&str, &str, ViewKind); 12] = [
 ];
 
 /// The settings of a twin. Their names and values are English in every language.
-const TWINS: [(&str, Knob); 38] = [
-    ("N~5", Knob::N(5)),
-    ("R~2", Knob::R(2)),
-    ("W~1", Knob::W(1)),
-    ("Quorum~sloppy", Knob::Sloppy(true)),
-    ("Quorum~strict", Knob::Sloppy(false)),
-    ("Reads%20ask~all%20N", Knob::Ask(Ask::All)),
-    ("Reads%20ask~R%20only", Knob::Ask(Ask::Quorum)),
-    ("Read%20repair~off", Knob::ReadRepair(ReadRepair::Off)),
-    ("Read%20repair~after%20the%20reply", Knob::ReadRepair(ReadRepair::Asynchronous)),
-    ("Read%20repair~before%20the%20reply", Knob::ReadRepair(ReadRepair::Blocking)),
-    ("Hinted%20handoff~on", Knob::Hints(true)),
-    ("Hinted%20handoff~off", Knob::Hints(false)),
-    ("Anti-entropy~on", Knob::AntiEntropy(true)),
-    ("Anti-entropy~off", Knob::AntiEntropy(false)),
-    ("Gossip~on", Knob::Gossip(true)),
-    ("Gossip~off", Knob::Gossip(false)),
-    ("Streaming~on", Knob::Streaming(true)),
-    ("Streaming~off", Knob::Streaming(false)),
-    ("Versions~dotted%20vectors", Knob::Versions(Order::Dotted)),
-    ("Versions~plain%20vectors", Knob::Versions(Order::Plain)),
-    ("Versions~last%20write%20wins", Knob::Versions(Order::LastWriteWins)),
-    ("Linearizable%20register~on", Knob::Register(true)),
-    ("Linearizable%20register~off", Knob::Register(false)),
-    ("Latency~LNKD-SSD", Knob::Latency(Some(Preset::LnkdSsd))),
-    ("Latency~LNKD-DISK", Knob::Latency(Some(Preset::LnkdDisk))),
-    ("Latency~YMMR", Knob::Latency(Some(Preset::Ymmr))),
-    ("Latency~WAN", Knob::Latency(Some(Preset::Wan))),
-    ("Latency~the%20network%E2%80%99s%20own", Knob::Latency(None)),
-    ("Loss~0%25", Knob::Loss(0.0)),
-    ("Loss~1%25", Knob::Loss(0.01)),
-    ("Loss~5%25", Knob::Loss(0.05)),
-    ("Loss~10%25", Knob::Loss(0.1)),
-    ("Loss~20%25", Knob::Loss(0.2)),
-    ("Coordinator~a%20replica", Knob::Coordinator(CoordinatorChoice::Replica)),
-    ("Coordinator~any%20node", Knob::Coordinator(CoordinatorChoice::Any)),
-    ("Coordinator~always%20the%20same", Knob::Coordinator(CoordinatorChoice::Fixed)),
-    ("Coordinator~the%20fastest", Knob::Coordinator(CoordinatorChoice::Fastest)),
-    ("Coordinator~no%20replica", Knob::Coordinator(CoordinatorChoice::Apart)),
+const TWINS: [(&str, TwinSetting); 38] = [
+    ("N~5", TwinSetting::N(5)),
+    ("R~2", TwinSetting::R(2)),
+    ("W~1", TwinSetting::W(1)),
+    ("Quorum~sloppy", TwinSetting::Sloppy(true)),
+    ("Quorum~strict", TwinSetting::Sloppy(false)),
+    ("Reads%20ask~all%20N", TwinSetting::Ask(Ask::All)),
+    ("Reads%20ask~R%20only", TwinSetting::Ask(Ask::Quorum)),
+    ("Read%20repair~off", TwinSetting::ReadRepair(ReadRepair::Off)),
+    ("Read%20repair~after%20the%20reply", TwinSetting::ReadRepair(ReadRepair::Asynchronous)),
+    ("Read%20repair~before%20the%20reply", TwinSetting::ReadRepair(ReadRepair::Blocking)),
+    ("Hinted%20handoff~on", TwinSetting::Hints(true)),
+    ("Hinted%20handoff~off", TwinSetting::Hints(false)),
+    ("Anti-entropy~on", TwinSetting::AntiEntropy(true)),
+    ("Anti-entropy~off", TwinSetting::AntiEntropy(false)),
+    ("Gossip~on", TwinSetting::Gossip(true)),
+    ("Gossip~off", TwinSetting::Gossip(false)),
+    ("Streaming~on", TwinSetting::Streaming(true)),
+    ("Streaming~off", TwinSetting::Streaming(false)),
+    ("Versions~dotted%20vectors", TwinSetting::Versions(Order::Dotted)),
+    ("Versions~plain%20vectors", TwinSetting::Versions(Order::Plain)),
+    ("Versions~last%20write%20wins", TwinSetting::Versions(Order::LastWriteWins)),
+    ("Linearizable%20register~on", TwinSetting::Register(true)),
+    ("Linearizable%20register~off", TwinSetting::Register(false)),
+    ("Latency~LNKD-SSD", TwinSetting::Latency(Some(Preset::LnkdSsd))),
+    ("Latency~LNKD-DISK", TwinSetting::Latency(Some(Preset::LnkdDisk))),
+    ("Latency~YMMR", TwinSetting::Latency(Some(Preset::Ymmr))),
+    ("Latency~WAN", TwinSetting::Latency(Some(Preset::Wan))),
+    ("Latency~the%20network%E2%80%99s%20own", TwinSetting::Latency(None)),
+    ("Loss~0%25", TwinSetting::Loss(0.0)),
+    ("Loss~1%25", TwinSetting::Loss(0.01)),
+    ("Loss~5%25", TwinSetting::Loss(0.05)),
+    ("Loss~10%25", TwinSetting::Loss(0.1)),
+    ("Loss~20%25", TwinSetting::Loss(0.2)),
+    ("Coordinator~a%20replica", TwinSetting::Coordinator(CoordinatorChoice::Replica)),
+    ("Coordinator~any%20node", TwinSetting::Coordinator(CoordinatorChoice::Any)),
+    ("Coordinator~always%20the%20same", TwinSetting::Coordinator(CoordinatorChoice::Fixed)),
+    ("Coordinator~the%20fastest", TwinSetting::Coordinator(CoordinatorChoice::Fastest)),
+    ("Coordinator~no%20replica", TwinSetting::Coordinator(CoordinatorChoice::Apart)),
 ];
 
 /// The speeds with their fixed ratio to real time, or the factor of the automatic pace.
@@ -152,7 +152,7 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
         view: Some(ViewKind::Twins),
         key: Some("colour".to_owned()),
         operation: Some(RequestId(281_474_976_710_656)),
-        twin: Some(Knob::R(2)),
+        twin: Some(TwinSetting::R(2)),
         speed: SpeedChoice::read("1-30"),
         position: Some(Position { at: Instant::from_us(1_500_000), written: 4_711 }),
         ..ViewParams::default()
@@ -207,8 +207,8 @@ fn every_value_of_an_address_has_its_meaning() {
     for (name, _, view_kind) in VIEWS {
         assert_eq!(view(&format!("?lens={name}")).view, Some(view_kind), "lens={name}");
     }
-    for (twin, knob) in TWINS {
-        assert_eq!(view(&format!("?twin={twin}")).twin, Some(knob), "twin={twin}");
+    for (twin, setting) in TWINS {
+        assert_eq!(view(&format!("?twin={twin}")).twin, Some(setting), "twin={twin}");
     }
     for (text, is_automatic, factor) in SPEEDS {
         let speed = view(&format!("?speed={text}")).speed;

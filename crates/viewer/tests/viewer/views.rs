@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::features::gossip::{GossipFrame, GossipMessage};
 use ringside_viewer::features::hash_ring::HashRingMessage;
@@ -35,8 +35,8 @@ fn gossip(tab: &Tab) -> Rc<GossipFrame> {
 fn the_twin_is_at_the_moment_of_the_run_and_gets_its_commands() {
     let mut tab = Tab::quiet();
     tab.look(ViewKind::Twins);
-    assert!(matches!(twins(&tab).versus, Some(CompareWith::Knob(Knob::R(_)))));
-    tab.send(TwinsMessage::Compare(CompareWith::Knob(Knob::W(3))));
+    assert!(matches!(twins(&tab).versus, Some(CompareWith::Setting(TwinSetting::R(_)))));
+    tab.send(TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(3))));
     tab.write_at(C, "green");
     tab.play_for_ms(100);
     for _ in 0..2 {
@@ -87,7 +87,7 @@ fn a_branch_is_compared_with_the_run_that_it_left() {
     assert_eq!((tab.now(), tab.operation().request), (first.told_both, first.request));
     tab.send(TimeMessage::SwitchBranch(0));
     assert!(
-        matches!(twins(&tab).versus, Some(CompareWith::Knob(_))),
+        matches!(twins(&tab).versus, Some(CompareWith::Setting(_))),
         "no run is compared with itself"
     );
     tab.send(TwinsMessage::Compare(CompareWith::Run(99)));

@@ -1,7 +1,7 @@
 //! The details panel of the Twins view: selectors for the twin, the first difference, and the figures of both runs.
 
 use ringside_lab::guarantees::{Dependent, needs};
-use ringside_lab::twins::{Difference, Knob, Unpaired};
+use ringside_lab::twins::{Difference, TwinSetting, Unpaired};
 use ringside_language::{Label, count, label, text};
 use ringside_viewer::features::twins::{CompareWith, Side, TwinsFrame, TwinsMessage};
 use ringside_viewer::state::timeline_position::TimelinePosition;
@@ -83,29 +83,35 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
 /// twin.
 fn choosers(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
     let option = |name: String, versus| (name, Message::from(TwinsMessage::Compare(versus)));
-    let knobs = twins.knobs.iter().filter_map(|values| values.first());
-    let mut options: Vec<_> =
-        knobs.map(|knob| option(knob.title().to_owned(), CompareWith::Knob(*knob))).collect();
+    let settings = twins.settings.iter().filter_map(|values| values.first());
+    let mut options: Vec<_> = settings
+        .map(|setting| option(setting.title().to_owned(), CompareWith::Setting(*setting)))
+        .collect();
     let branches = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
     options.extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
-    let Some(CompareWith::Knob(knob)) = twins.versus else {
+    let Some(CompareWith::Setting(setting)) = twins.versus else {
         let [_, other] = twins.names();
         if let Some(advised @ CompareWith::Advised(_)) = twins.versus {
             options.push(option(other.clone(), advised));
         }
         return select(runtime, text!("Differs in"), options, &other);
     };
-    let mut values: Vec<Knob> =
-        twins.knobs.iter().flatten().filter(|other| other.name() == knob.name()).copied().collect();
-    if !values.contains(&knob) {
-        values.push(knob);
+    let mut values: Vec<TwinSetting> = twins
+        .settings
+        .iter()
+        .flatten()
+        .filter(|other| other.name() == setting.name())
+        .copied()
+        .collect();
+    if !values.contains(&setting) {
+        values.push(setting);
     }
     let values =
-        values.into_iter().map(|value| option(value.shown_value(), CompareWith::Knob(value)));
+        values.into_iter().map(|value| option(value.shown_value(), CompareWith::Setting(value)));
     html! {
         <>
-            { select(runtime, text!("Differs in"), options, knob.title()) }
-            { select(runtime, text!("In the twin"), values.collect(), &knob.shown_value()) }
+            { select(runtime, text!("Differs in"), options, setting.title()) }
+            { select(runtime, text!("In the twin"), values.collect(), &setting.shown_value()) }
         </>
     }
 }
@@ -148,17 +154,17 @@ fn stale_share(side: &Side) -> String {
 /// Describes how the twin differs from the shown run.
 fn comparison(twins: &TwinsFrame) -> String {
     match twins.versus {
-        Some(CompareWith::Knob(knob)) if twins.here == Some(knob) => text!(
+        Some(CompareWith::Setting(setting)) if twins.here == Some(setting) => text!(
             "Both have {knob} = {value} now: choose another value for the twin.",
-            knob = knob.title(),
-            value = knob.shown_value()
+            knob = setting.title(),
+            value = setting.shown_value()
         ),
-        Some(CompareWith::Knob(knob)) => text!(
+        Some(CompareWith::Setting(setting)) => text!(
             "The twin has {knob} = {value} from its start. Both runs have the same seed, workload, \
              faults and commands, except commands on single messages.{lack}",
-            knob = knob.title(),
-            value = knob.shown_value(),
-            lack = lacks(twins, knob)
+            knob = setting.title(),
+            value = setting.shown_value(),
+            lack = lacks(twins, setting)
         ),
         Some(CompareWith::Run(_) | CompareWith::Advised(_)) => {
             text!("Both runs are shown at the same time. Your commands apply only to this run.")
@@ -169,10 +175,10 @@ fn comparison(twins: &TwinsFrame) -> String {
 }
 
 /// Says what else the twin needs before the changed setting has an effect. Returns an empty string if nothing is missing.
-fn lacks(twins: &TwinsFrame, knob: Knob) -> String {
-    let of = match knob {
-        Knob::Sloppy(true) => Dependent::Sloppy,
-        Knob::Register(true) => Dependent::Register,
+fn lacks(twins: &TwinsFrame, setting: TwinSetting) -> String {
+    let of = match setting {
+        TwinSetting::Sloppy(true) => Dependent::Sloppy,
+        TwinSetting::Register(true) => Dependent::Register,
         _ => return String::new(),
     };
     let Some([_, twin]) = &twins.sides else { return String::new() };

@@ -5,7 +5,7 @@ mod form;
 use std::rc::Rc;
 
 use ringside_lab::timeline::Timeline;
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Lab, Quorum, Scenario};
 use ringside_planning::advisor::Row;
 use ringside_planning::latencies::Setup;
@@ -149,8 +149,8 @@ impl Advisor {
             unreachable!("the advisor proposes only possible quorums");
         };
         let has_latencies = self.state(session).has_opened(&session.run.scenario);
-        match knob(session.lab().cluster().quorum(), wanted) {
-            Some(knob) if has_latencies => session.twin = Some(CompareWith::Knob(knob)),
+        match differing_setting(session.lab().cluster().quorum(), wanted) {
+            Some(setting) if has_latencies => session.twin = Some(CompareWith::Setting(setting)),
             _ => match Lab::open(scenario) {
                 Ok(lab) => {
                     session.post(TwinsMessage::CompareAdvised(wanted, Rc::new(Timeline::new(lab))));
@@ -199,10 +199,10 @@ impl Feature for Advisor {
 }
 
 /// Returns the one setting that changes `from` into `to`, or `None` unless exactly one of R and W differs.
-fn knob(from: Quorum, to: Quorum) -> Option<Knob> {
+fn differing_setting(from: Quorum, to: Quorum) -> Option<TwinSetting> {
     match (from.n() == to.n(), from.r() == to.r(), from.w() == to.w()) {
-        (true, false, true) => Some(Knob::R(to.r())),
-        (true, true, false) => Some(Knob::W(to.w())),
+        (true, false, true) => Some(TwinSetting::R(to.r())),
+        (true, true, false) => Some(TwinSetting::W(to.w())),
         _ => None,
     }
 }

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::strategy::Union;
-use ringside_lab::twins::Knob;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Duration, Instant, NodeId, Person};
 use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::features::find::FindMessage;
@@ -253,7 +253,7 @@ fn views() -> BoxedStrategy<Action> {
             VersionsMessage::MakeConflict.into(),
             MerkleMessage::LoseWrite.into(),
             GossipMessage::SetSubject(NodeId(1)).into(),
-            TwinsMessage::Compare(CompareWith::Knob(Knob::W(1))).into(),
+            TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(1))).into(),
             TwinsMessage::Compare(CompareWith::Run(1)).into(),
             TwinsMessage::ToNextDifference.into(),
             FindMessage::Open(None).into(),

@@ -16,7 +16,7 @@ use crate::words::rounded;
 
 /// The one setting in which a twin differs from the shown run, with its value in the twin.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub enum Knob {
+pub enum TwinSetting {
     /// The number of replicas of a key.
     N(u16),
     /// The number of answers that a read needs.
@@ -54,7 +54,7 @@ const LOSSES: [f64; 5] = [0.0, 0.01, 0.05, 0.1, 0.2];
 /// The highest N that can be selected.
 const MOST_REPLICAS: u16 = 7;
 
-impl Knob {
+impl TwinSetting {
     /// Lists the alternatives for a run: for each setting, all selectable values except the current value. A setting
     /// without alternatives is left out.
     pub fn others(lab: &Lab) -> Vec<Vec<Self>> {
@@ -73,7 +73,7 @@ impl Knob {
     /// Lists every setting with its current value in a run. The latency is left out if the run has custom legs.
     pub fn all_in_force(lab: &Lab) -> Vec<Self> {
         let any = choices(1..=1, 1..=1).into_iter().filter_map(|values| values.first().copied());
-        any.filter_map(|knob| knob.in_force(lab)).collect()
+        any.filter_map(|setting| setting.in_force(lab)).collect()
     }
 
     /// Finds a setting by its [name](Self::name) and its [value](Self::value), or returns `None` if there is no such
@@ -284,7 +284,7 @@ impl Knob {
 }
 
 /// Lists all settings, each with its selectable values. N comes from `replicas`, and R and W come from `needed`.
-fn choices(replicas: RangeInclusive<u16>, needed: RangeInclusive<u16>) -> [Vec<Knob>; 15] {
+fn choices(replicas: RangeInclusive<u16>, needed: RangeInclusive<u16>) -> [Vec<TwinSetting>; 15] {
     let both = [false, true];
     let orders = [Order::Dotted, Order::Plain, Order::LastWriteWins];
     let repairs = [ReadRepair::Off, ReadRepair::Asynchronous, ReadRepair::Blocking];
@@ -297,20 +297,20 @@ fn choices(replicas: RangeInclusive<u16>, needed: RangeInclusive<u16>) -> [Vec<K
     ];
     let presets = Preset::ALL.into_iter().map(Some).chain([None]);
     [
-        replicas.map(Knob::N).collect(),
-        needed.clone().map(Knob::R).collect(),
-        needed.map(Knob::W).collect(),
-        repairs.map(Knob::ReadRepair).to_vec(),
-        both.map(Knob::Hints).to_vec(),
-        both.map(Knob::AntiEntropy).to_vec(),
-        both.map(Knob::Sloppy).to_vec(),
-        orders.map(Knob::Versions).to_vec(),
-        presets.map(Knob::Latency).collect(),
-        LOSSES.map(Knob::Loss).to_vec(),
-        both.map(Knob::Gossip).to_vec(),
-        both.map(Knob::Streaming).to_vec(),
-        [Ask::All, Ask::Quorum].map(Knob::Ask).to_vec(),
-        both.map(Knob::Register).to_vec(),
-        choices.map(Knob::Coordinator).to_vec(),
+        replicas.map(TwinSetting::N).collect(),
+        needed.clone().map(TwinSetting::R).collect(),
+        needed.map(TwinSetting::W).collect(),
+        repairs.map(TwinSetting::ReadRepair).to_vec(),
+        both.map(TwinSetting::Hints).to_vec(),
+        both.map(TwinSetting::AntiEntropy).to_vec(),
+        both.map(TwinSetting::Sloppy).to_vec(),
+        orders.map(TwinSetting::Versions).to_vec(),
+        presets.map(TwinSetting::Latency).collect(),
+        LOSSES.map(TwinSetting::Loss).to_vec(),
+        both.map(TwinSetting::Gossip).to_vec(),
+        both.map(TwinSetting::Streaming).to_vec(),
+        [Ask::All, Ask::Quorum].map(TwinSetting::Ask).to_vec(),
+        both.map(TwinSetting::Register).to_vec(),
+        choices.map(TwinSetting::Coordinator).to_vec(),
     ]
 }
