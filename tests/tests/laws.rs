@@ -9,7 +9,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 16, max_shrink_iters: 0, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_random_cluster_obeys_the_laws_of_counters_and_judges(seed: u32) {
+    fn a_random_cluster_obeys_the_laws_of_counters_and_checkers(seed: u32) {
         prop_assert_eq!(swarm::run(seed.into(), true, &mut |_| {}).failure, None);
     }
 }

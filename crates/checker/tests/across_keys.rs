@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use ringside_checker::register::{self, SearchLimits};
-use ringside_checker::sessions::{self, Guarantee, Judgement};
+use ringside_checker::sessions::{self, Guarantee, GuaranteeVerdict};
 use ringside_checker::{Call, Completion, History, Operation, OperationId};
 
 type Op = Operation<u8, u32>;
@@ -72,13 +72,13 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn writes_on_several_keys_are_judged_by_their_definition(steps in steps()) {
+    fn writes_on_several_keys_are_checked_by_their_definition(steps in steps()) {
         let history = history(&steps);
         let report = sessions::check(&history, &NOTHING);
         for guarantee in [Guarantee::MonotonicWrites, Guarantee::WritesFollowReads] {
             let is_broken = is_broken(&history, guarantee);
             match report.of(guarantee) {
-                Judgement::Contested(witness) => {
+                GuaranteeVerdict::Contested(witness) => {
                     // A contradiction on one key may have come first.
                     let get = |id: &OperationId| history.get(*id).unwrap().key;
                     let keys = witness.operations.iter().map(get);

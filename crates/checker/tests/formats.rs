@@ -1,6 +1,6 @@
 //! File formats: JSON layouts, the details of EDN, and histories of objects other than registers.
 
-use ringside_checker::sessions::{self, Judgement};
+use ringside_checker::sessions::{self, GuaranteeVerdict};
 use ringside_checker::{Call, Completion, Datum, OperationId};
 
 use crate::files::{int, parsed, read_error};
@@ -145,8 +145,8 @@ fn histories_of_other_objects_are_refused_as_what_they_are() {
         (":frobnicate", "1", "frobnicate"),
     ] {
         let event = format!("{{:process 1, :type :invoke, :f {f}, :value {value}}}");
-        let judged = "but Ringside checks only registers: read, write, cas and delete";
-        assert_eq!(read_error(&event), format!("line 1: this is {what}, {judged}"));
+        let reason = "but Ringside checks only registers: read, write, cas and delete";
+        assert_eq!(read_error(&event), format!("line 1: this is {what}, {reason}"));
     }
 }
 
@@ -229,16 +229,16 @@ fn logs_of_jepsen_are_read() {
 fn siblings_leave_the_guarantees_undecided() {
     let log = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n0\t:invoke\t:delete\n0\t:ok\t:delete\n\
                1\t:invoke\t:read\n1\t:ok\t:read\tnil\n2\t:invoke\t:write\t2\n2\t:ok\t:write\t2\n";
-    let judge = |text: &str| {
+    let check_sessions = |text: &str| {
         let history = parsed(text).history;
         sessions::check_with_siblings(&history, &Datum::Nil, Datum::as_list)
     };
-    assert_eq!(judge(log).all_hold(), Some(true));
+    assert_eq!(check_sessions(log).all_hold(), Some(true));
     let siblings = format!("{log}1\t:invoke\t:read\n1\t:ok\t:read\t[1 2]\n");
-    let report = judge(&siblings);
+    let report = check_sessions(&siblings);
     assert_eq!(report.all_hold(), None);
-    for (_, judgement) in report.judgements {
-        let Judgement::Undecided { why, .. } = judgement else { panic!("{judgement:?}") };
+    for (_, verdict) in report.judgements {
+        let GuaranteeVerdict::Undecided { why, .. } = verdict else { panic!("{verdict:?}") };
         assert!(why.starts_with("process 1's read of [1 2] returned siblings"), "{why}");
     }
 }

@@ -6,7 +6,7 @@
 use std::fmt::Write;
 
 use ringside_checker::register::{self, SearchLimits, Verdict};
-use ringside_checker::sessions::{self, Judgement};
+use ringside_checker::sessions::{self, GuaranteeVerdict};
 use ringside_checker::{Datum, History};
 
 use crate::drawings;
@@ -34,13 +34,15 @@ fn verdicts(history: &History<String, Datum>) -> String {
         }
         .unwrap();
     }
-    for (guarantee, judgement) in sessions::check(history, &Datum::Nil).judgements {
+    for (guarantee, verdict) in sessions::check(history, &Datum::Nil).judgements {
         let name = guarantee.name();
-        match judgement {
-            Judgement::Holds => Ok(()),
-            Judgement::Broken(witness) => writeln!(text, "{name}: broken: {}", witness.why),
-            Judgement::Contested(witness) => writeln!(text, "{name}: contested: {}", witness.why),
-            Judgement::Undecided { why, .. } => writeln!(text, "{name}: undecided: {why}"),
+        match verdict {
+            GuaranteeVerdict::Holds => Ok(()),
+            GuaranteeVerdict::Broken(witness) => writeln!(text, "{name}: broken: {}", witness.why),
+            GuaranteeVerdict::Contested(witness) => {
+                writeln!(text, "{name}: contested: {}", witness.why)
+            }
+            GuaranteeVerdict::Undecided { why, .. } => writeln!(text, "{name}: undecided: {why}"),
         }
         .unwrap();
     }

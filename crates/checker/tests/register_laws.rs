@@ -164,7 +164,7 @@ proptest! {
     /// A typical history of a store, with deletes and time-outs, takes hardly more than one visit of each
     /// operation: a page that shows the verdict cannot wait for more.
     #[test]
-    fn typical_histories_are_judged_in_few_steps(history in histories(Values::Deletes, 400)) {
+    fn typical_histories_are_checked_in_few_steps(history in histories(Values::Deletes, 400)) {
         let limits = SearchLimits { steps: 20_000, ..SearchLimits::default() };
         let report = register::check(&history, &INITIAL, limits);
         prop_assert!(report.is_linearizable().is_some(), "{:?}", report.exhausted());
@@ -319,7 +319,7 @@ fn looking_ahead_orders_overlapping_writes() {
 /// Equal writes that overlap can be exchanged, so the search tries no two orders that differ only in them. The
 /// values are written often enough to be read in turn, or once less.
 #[test]
-fn overlapping_writes_of_few_values_are_judged() {
+fn overlapping_writes_of_few_values_are_decided() {
     for (reads, is_linearizable) in [(24, true), (25, false)] {
         let mut history = History::new();
         let writes: Vec<OperationId> =
@@ -368,7 +368,7 @@ fn a_stale_read_among_overlapping_writes_is_found() {
 }
 
 #[test]
-fn long_histories_are_judged() {
+fn long_histories_are_decided() {
     let mut history = History::new();
     for round in 0..2_000_u32 {
         let write = history.invoke(0, 0, Call::Write(round % 5 + 1));

@@ -1,7 +1,7 @@
 //! The session checkers, compared with the definitions pair by pair and order by order.
 
 use proptest::prelude::*;
-use ringside_checker::sessions::{self, Guarantee, Judgement};
+use ringside_checker::sessions::{self, Guarantee, GuaranteeVerdict};
 use ringside_checker::{Call, Completion, Operation, OperationId};
 
 use crate::random::{INITIAL, Random, Values, histories};
@@ -174,9 +174,9 @@ proptest! {
     #[test]
     fn verdicts_follow_from_the_table(history in histories(Values::Chains, 16)) {
         let report = sessions::check(&history, &INITIAL);
-        for (guarantee, judgement) in &report.judgements {
+        for (guarantee, verdict) in &report.judgements {
             let broken = is_broken(history.operations(), *guarantee);
-            let (Judgement::Broken(witness) | Judgement::Contested(witness)) = judgement else {
+            let (GuaranteeVerdict::Broken(witness) | GuaranteeVerdict::Contested(witness)) = verdict else {
                 prop_assert!(!broken, "{:?}", guarantee);
                 continue;
             };
@@ -198,10 +198,10 @@ proptest! {
     ) {
         let report = sessions::check(&history, &INITIAL);
         let ops = effective(history.operations());
-        for (guarantee, judgement) in &report.judgements {
+        for (guarantee, verdict) in &report.judgements {
             let evidence = evidence(&ops, *guarantee);
             let all: Pairs = evidence.iter().chain(&rows(&ops, *guarantee)).copied().collect();
-            if matches!(judgement, Judgement::Broken(_) | Judgement::Contested(_)) {
+            if matches!(verdict, GuaranteeVerdict::Broken(_) | GuaranteeVerdict::Contested(_)) {
                 prop_assert!(!some_order(&all), "{:?}", guarantee);
             } else {
                 prop_assert!(some_order(&all) || !some_order(&evidence), "{:?}", guarantee);
@@ -212,18 +212,18 @@ proptest! {
     /// Values are written several times here, and deletes are writes of the first value. A guarantee is broken only
     /// if it is whichever writes the reads found, and holds only if it does for some of them.
     #[test]
-    fn repeated_values_are_judged_by_all_writes_that_may_have_left_them(
+    fn repeated_values_are_checked_against_all_writes_that_may_have_written_them(
         histories in (histories(Values::Few, 7), histories(Values::Deletes, 10)),
     ) {
         for history in [histories.0, histories.1] {
             let readings = readings(&history);
             let report = sessions::check(&history, &INITIAL);
-            for (guarantee, judgement) in &report.judgements {
+            for (guarantee, verdict) in &report.judgements {
                 let is_broken = |reading: &Vec<Op>| is_broken(reading, *guarantee);
-                match judgement {
-                    Judgement::Holds => prop_assert!(!readings.iter().all(is_broken)),
-                    Judgement::Undecided { .. } => {}
-                    Judgement::Broken(witness) | Judgement::Contested(witness) => {
+                match verdict {
+                    GuaranteeVerdict::Holds => prop_assert!(!readings.iter().all(is_broken)),
+                    GuaranteeVerdict::Undecided { .. } => {}
+                    GuaranteeVerdict::Broken(witness) | GuaranteeVerdict::Contested(witness) => {
                         prop_assert!(readings.iter().all(is_broken), "{}", witness.why);
                         prop_assert!(witness.why.contains(guarantee.name()));
                     }
@@ -234,7 +234,7 @@ proptest! {
 
     /// Versions are sets of bits here: some include others, and others are concurrent.
     #[test]
-    fn ordered_versions_are_judged_pair_by_pair(history in histories(Values::Chains, 16)) {
+    fn ordered_versions_are_checked_pair_by_pair(history in histories(Values::Chains, 16)) {
         let includes = |a: &u32, b: &u32| a & b == *b;
         let report = sessions::check_with_version_order(&history, includes);
         let all = history.operations();
@@ -244,11 +244,11 @@ proptest! {
             it.may_count() && version(it, true).is_some_and(|it| found.any(|by| includes(&by, &it)))
         };
         let ops: Vec<&Op> = all.iter().filter(|it| certain.contains(it) || is_seen(it)).collect();
-        for (guarantee, judgement) in &report.judgements {
+        for (guarantee, verdict) in &report.judgements {
             let rows = rows(&ops, *guarantee);
             let broken = rows.iter().any(|(older, newer)| !includes(newer, older));
-            prop_assert_eq!(broken, *judgement != Judgement::Holds, "{:?}", guarantee);
-            if let Judgement::Broken(witness) = judgement {
+            prop_assert_eq!(broken, *verdict != GuaranteeVerdict::Holds, "{:?}", guarantee);
+            if let GuaranteeVerdict::Broken(witness) = verdict {
                 let (from, to) = table(*guarantee);
                 let [earlier, later] = witness.operations[..] else {
                     return Err(TestCaseError::fail("a pair is two operations"));
@@ -287,9 +287,9 @@ fn random_histories_break_and_keep_every_guarantee() {
     for _ in 0..1_000 {
         let history = histories(Values::Chains, 16).new_tree(&mut runner).unwrap().current();
         let report = sessions::check(&history, &INITIAL);
-        for (count, (_, judgement)) in broken.iter_mut().zip(&report.judgements) {
-            *count += u32::from(*judgement != Judgement::Holds);
-            contested += u32::from(matches!(judgement, Judgement::Contested(_)));
+        for (count, (_, verdict)) in broken.iter_mut().zip(&report.judgements) {
+            *count += u32::from(*verdict != GuaranteeVerdict::Holds);
+            contested += u32::from(matches!(verdict, GuaranteeVerdict::Contested(_)));
         }
     }
     assert!(broken.iter().all(|count| (5..900).contains(count)), "{broken:?}");
@@ -308,7 +308,7 @@ fn overlapping_operations_of_a_session_are_unordered() {
     assert_eq!(sessions::check(&history, &INITIAL).all_hold(), Some(true));
     history.ok_read(late, INITIAL);
     let report = sessions::check(&history, &INITIAL);
-    let Judgement::Broken(witness) = report.of(Guarantee::ReadYourWrites) else {
+    let GuaranteeVerdict::Broken(witness) = report.of(Guarantee::ReadYourWrites) else {
         panic!("the late read misses the write");
     };
     assert_eq!(witness.operations, [write, late]);

@@ -2,6 +2,7 @@
 
 mod advise;
 mod check;
+mod checkers;
 mod examples;
 mod export;
 mod files;
@@ -9,7 +10,6 @@ mod find;
 mod history;
 mod input;
 mod invariants;
-mod judges;
 mod lesson;
 mod misread;
 mod orders;

@@ -9,7 +9,7 @@ use ringside_store::{Instant, Key, RequestId, Token};
 use crate::observers::checklist::Task;
 use crate::observers::metrics::Summary;
 use crate::observers::ring::Shares;
-use crate::observers::{Interest, Judge, Mark, Observers, is_about_operations};
+use crate::observers::{Interest, Mark, Observers, RunChecker, is_about_operations};
 use crate::run::{ByHand, Refusal, Run};
 use crate::run::{CommandError, LinkError};
 use crate::scenario::Command;
@@ -34,7 +34,7 @@ const IDLE_TIMERS_PER_NODE: u64 = 60;
 #[derive(Clone, Debug)]
 pub struct Lab {
     pub(crate) run: Run,
-    pub(crate) judge: Judge,
+    pub(crate) checker: RunChecker,
     pub(crate) observers: Observers,
     /// The shares of the ring that nodes own.
     pub(crate) shares: Shares,
@@ -69,7 +69,7 @@ impl Lab {
         run.cluster.watch();
         let cluster = &run.cluster;
         Self {
-            judge: Judge::begin(cluster, run.scenario.slo.clone()),
+            checker: RunChecker::begin(cluster, run.scenario.slo.clone()),
             observers: Observers::begin(cluster),
             shares: Shares::of(cluster.ring(), cluster.quorum().n()),
             run,
@@ -182,7 +182,7 @@ impl Lab {
 
     /// Returns the counters of the run.
     pub const fn summary(&self) -> &Summary {
-        &self.judge.summary
+        &self.checker.summary
     }
 
     /// Returns the user's commands up to now, each with its time.
@@ -305,7 +305,7 @@ impl Lab {
 
     /// Removes and returns the marks since the last call, oldest first. Only the latest 10,000 are sure to be kept.
     pub fn take_marks(&mut self) -> Vec<Mark> {
-        self.judge.take_marks()
+        self.checker.take_marks()
     }
 
     /// Returns the same run at time zero. The user's commands will be replayed as it advances.
@@ -321,7 +321,7 @@ impl Lab {
         let first = self.written().saturating_sub(KEPT_AT_CHECKPOINT);
         Self {
             run: self.run.copy_since(first),
-            judge: self.judge.thinned(),
+            checker: self.checker.thinned(),
             observers: self.observers.thinned(),
             shares: self.shares.clone(),
             seen: self.seen,
@@ -353,14 +353,14 @@ impl Lab {
             while observations.as_slice().first().is_some_and(is_earlier) {
                 observations.next().into_iter().for_each(|it| self.record(it));
             }
-            self.judge.observe(entry);
+            self.checker.observe(entry);
             if has_details {
-                self.observers.observe(entry, &self.judge.anomalies);
+                self.observers.observe(entry, &self.checker.anomalies);
             }
             sink(entry);
         }
         observations.for_each(|observation| self.record(observation));
-        self.judge.pass(self.run.now(), &journal);
+        self.checker.pass(self.run.now(), &journal);
         self.seen = journal.written();
         let kept = if has_details { KEPT } else { 0 };
         journal.forget_before(self.seen.saturating_sub(kept));
@@ -373,6 +373,6 @@ impl Lab {
         if self.interest.has_details() {
             self.observers.record(&observation);
         }
-        self.judge.record(observation);
+        self.checker.record(observation);
     }
 }

@@ -122,7 +122,7 @@ fn an_acknowledged_write_that_was_dropped_is_a_lost_update() {
 }
 
 #[test]
-fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_judged() {
+fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     let mut late = open("not-linearizable");
     late.advance_to(ms(14_000));
     assert_eq!(marks(&late, MarkKind::NotLinearizable), []);

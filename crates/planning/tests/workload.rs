@@ -217,7 +217,7 @@ fn a_profile_without_a_mix_or_with_an_unknown_query_is_refused() {
 
 /// Runs a scenario, and counts its read-modify-writes and their conflicts twice: with the metrics, which see the
 /// versions, and with the checker, which sees the values that clients have read and written.
-fn judged(scenario: Scenario) -> [(u64, u64); 2] {
+fn count_updates(scenario: Scenario) -> [(u64, u64); 2] {
     let until = Instant::ZERO + scenario.duration;
     let mut lab = Lab::open(scenario).expect("possible");
     let (mut transcript, mut history) = (Transcript::new(&lab), Vec::new());
@@ -234,18 +234,18 @@ fn judged(scenario: Scenario) -> [(u64, u64); 2] {
 #[test]
 fn the_checker_finds_the_lost_updates_that_the_metrics_count() {
     let lost_update = || BuiltIn::find("lost-update").expect("built in").scenario().expect("read");
-    let [counted, found] = judged(lost_update());
+    let [counted, found] = count_updates(lost_update());
     assert_eq!(counted, found);
     assert!(found.1 > 10, "{found:?}");
     let mut siblings = lost_update();
     siblings.store = Settings::default();
-    let [counted, found] = judged(siblings);
+    let [counted, found] = count_updates(siblings);
     assert_eq!(counted, found);
     // YCSB F as it is, with R = W = 1.
     let mut scenario = lost_update();
     let preset = workload::preset("ycsb-f").expect("known").expect("read");
     scenario.load = Load { rate: 400.0, clients: 20, ..preset.over(&scenario.load) };
-    let [counted, found] = judged(scenario);
+    let [counted, found] = count_updates(scenario);
     assert_eq!(counted, found);
     assert!(found.1 > 10, "{found:?}");
 }

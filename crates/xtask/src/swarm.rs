@@ -41,7 +41,7 @@ pub(crate) fn swarm(context: &Context, options: &SwarmOptions) -> Result<()> {
 /// Runs the seeds of `cargo xtask test`: the saved failures, and a fixed range.
 pub(crate) fn check(context: &Context) -> Result<()> {
     program(context)?
-        .args(["--saved", "--seeds", SEEDS_IN_TEST, "--judge-every", "8"])
+        .args(["--saved", "--seeds", SEEDS_IN_TEST, "--check-every", "8"])
         .run(SWARM_ADVICE)
 }
 

@@ -43,9 +43,9 @@ mod sweep {
         /// The first seed.
         #[arg(long, default_value_t = 0)]
         from: u64,
-        /// Hold one seed in this many to the laws of the judges.
-        #[arg(long, default_value_t = 1)]
-        judge_every: u64,
+        /// Run the slow checks on one seed in this many.
+        #[arg(long, alias = "judge-every", default_value_t = 1)]
+        check_every: u64,
         /// Also replay the seeds in tests/swarm-regressions.txt, with all laws.
         #[arg(long)]
         saved: bool,
@@ -139,7 +139,7 @@ mod sweep {
                         SEED.set(seed);
                         let report = swarm::run(
                             seed,
-                            seed.is_multiple_of(arguments.judge_every),
+                            seed.is_multiple_of(arguments.check_every),
                             &mut |_| {},
                         );
                         bar.inc(1);

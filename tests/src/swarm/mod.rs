@@ -2,13 +2,13 @@
 //! healed.
 //!
 //! The swarm checks three kinds of property, like Stateright. *Always*: no journal entry may break a rule in [`rules`],
-//! and the checks in [`accounts`], [`judges`], [`proofs`] and [`data_types`] must pass. *Eventually*: after the faults,
+//! and the checks in [`accounts`], [`checkers`], [`proofs`] and [`data_types`] must pass. *Eventually*: after the faults,
 //! the cluster must reach [`quiescence`]. *Sometimes*: some seed of the sweep must reach each rare case in
 //! [`sometimes`], because otherwise the swarm covers less than it should.
 
 pub mod accounts;
+pub mod checkers;
 pub mod data_types;
-pub mod judges;
 pub mod plan;
 pub mod proofs;
 pub mod quiescence;
@@ -18,7 +18,7 @@ pub mod sometimes;
 use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
 
 use accounts::Accounts;
-use judges::Judges;
+use checkers::Checkers;
 use plan::Plan;
 use rules::Rules;
 use sometimes::CaseCounts;
@@ -48,20 +48,20 @@ pub struct SeedReport {
 }
 
 /// Runs one seed, and passes each journal entry to `sink`. The slow checks (checkers, model checking and data types)
-/// take as long as several runs, and are made only if `is_judged` is true.
+/// take as long as several runs, and are made only if `runs_slow_checks` is true.
 ///
 /// # Panics
 ///
 /// Panics if a node or the simulator panics, which also counts as a failure.
-pub fn run(seed: u64, is_judged: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
-    let mut report = play(seed, SLICE, is_judged, sink);
+pub fn run(seed: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
+    let mut report = play(seed, SLICE, runs_slow_checks, sink);
     if seed.is_multiple_of(RUN_TWICE_EVERY) && report.failure.is_none() {
         let again = play(seed, ODD_SLICE, false, &mut |_| {});
         let same = again.digest == report.digest;
         let failure = || "the journal depends on the size of the steps of time".to_owned();
         report.failure = (!same).then(failure);
     }
-    if is_judged && report.failure.is_none() {
+    if runs_slow_checks && report.failure.is_none() {
         match proofs::check(seed) {
             Ok(confirmed) => report.case_counts.count_confirmed(confirmed),
             Err(failure) => report.failure = Some(failure),
@@ -71,18 +71,18 @@ pub fn run(seed: u64, is_judged: bool, sink: &mut dyn FnMut(&Entry)) -> SeedRepo
     report
 }
 
-fn play(seed: u64, slice: u64, is_judged: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
+fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
     let plan = Plan::draw(seed);
     let mut run = Run {
         lab: Lab::open(plan.scenario.clone()).expect("plans are possible"),
         rules: Rules::new(&plan),
         accounts: Accounts::default(),
-        judges: None,
+        checkers: None,
         case_counts: CaseCounts::default(),
         sink,
         slice,
     };
-    run.judges = is_judged.then(|| Judges::new(&run.lab));
+    run.checkers = runs_slow_checks.then(|| Checkers::new(&run.lab));
     let failure = run.play(&plan).err();
     let (digest, handled) = (run.lab.digest(), run.lab.cluster().handled());
     SeedReport { failure, case_counts: run.case_counts, digest, handled }
@@ -93,7 +93,7 @@ struct Run<'a> {
     lab: Lab,
     rules: Rules,
     accounts: Accounts,
-    judges: Option<Judges>,
+    checkers: Option<Checkers>,
     case_counts: CaseCounts,
     sink: &'a mut dyn FnMut(&Entry),
     slice: u64,
@@ -108,7 +108,7 @@ impl Run<'_> {
         }
         self.advance(plan.end)?;
         self.accounts.check(&mut self.lab)?;
-        self.judges.take().map_or(Ok(()), |judges| judges.check(&mut self.lab))?;
+        self.checkers.take().map_or(Ok(()), |checkers| checkers.check(&mut self.lab))?;
         let nodes = self.lab.cluster().nodes().count() as u16;
         for command in plan.heal(nodes) {
             self.command(command)?;
@@ -151,7 +151,7 @@ impl Run<'_> {
     fn observe(&mut self, entry: &Entry) -> Result<(), String> {
         self.case_counts.observe(entry);
         self.accounts.observe(entry);
-        self.judges.iter_mut().for_each(|judges| judges.observe(entry));
+        self.checkers.iter_mut().for_each(|checkers| checkers.observe(entry));
         (self.sink)(entry);
         let place = || format!("entry {} at {}", entry.number, entry.at);
         self.rules.observe(entry).map_err(|broken| format!("{broken} ({})", place()))

@@ -105,7 +105,8 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
     limits: SearchLimits,
 ) -> RegisterReport<K> {
     let keys = history.by_key().into_iter();
-    let reports = keys.map(|(key, ids)| judge(history, key, &ids, initial, limits, Method::Zones));
+    let reports =
+        keys.map(|(key, ids)| check_key(history, key, &ids, initial, limits, Method::Zones));
     RegisterReport { keys: reports.collect() }
 }
 
@@ -116,11 +117,12 @@ pub fn check_by_search<K: Ord + Clone, V: Ord + Display>(
     limits: SearchLimits,
 ) -> RegisterReport<K> {
     let keys = history.by_key().into_iter();
-    let reports = keys.map(|(key, ids)| judge(history, key, &ids, initial, limits, Method::Search));
+    let reports =
+        keys.map(|(key, ids)| check_key(history, key, &ids, initial, limits, Method::Search));
     RegisterReport { keys: reports.collect() }
 }
 
-fn judge<K: Ord + Clone, V: Ord + Display>(
+fn check_key<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     key: &K,
     ids: &[OperationId],

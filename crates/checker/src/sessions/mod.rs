@@ -27,7 +27,7 @@
 //!   - *Monotonic writes* and *writes follow reads* define what that order must be, so they cannot be
 //!     checked against it. They are checked against the order in which the sessions' reads found versions,
 //!     which is evidence only if reads are monotonic. So the verdict is weaker,
-//!     [`Judgement::Contested`]: this guarantee and monotonic reads do not both hold.
+//!     [`GuaranteeVerdict::Contested`]: this guarantee and monotonic reads do not both hold.
 //!
 //!   A guarantee is broken if one of its rows is part of a cycle of such constraints between two versions
 //!   or more. A history without a cycle does not prove that the store keeps the guarantee: it proves that
@@ -42,7 +42,7 @@
 //! A delete writes "no value", and there may be many deletes. If a read's value could come from several writes,
 //! [`check`] reports a broken guarantee only if it is broken for all of them. Otherwise the guarantee holds if it holds
 //! for the last of these writes before the read, or if the key is linearizable. If neither is true, the result is
-//! [`Judgement::Undecided`].
+//! [`GuaranteeVerdict::Undecided`].
 //!
 //! A read that returned siblings counts as a read of a version that was written with one of them. A history does not
 //! record which writes a sibling includes, so for such a key a guarantee that nothing contradicts is undecided.
@@ -114,7 +114,7 @@ impl Guarantee {
 
 /// The result of checking one session guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Judgement<K> {
+pub enum GuaranteeVerdict<K> {
     /// Nothing in the history contradicts the guarantee.
     Holds,
     /// The guarantee is broken.
@@ -132,6 +132,10 @@ pub enum Judgement<K> {
     },
 }
 
+/// The former name of [`GuaranteeVerdict`].
+#[deprecated(note = "renamed to `GuaranteeVerdict`")]
+pub type Judgement<K> = GuaranteeVerdict<K>;
+
 /// A minimal set of operations that breaks a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionWitness<K> {
@@ -147,14 +151,14 @@ pub struct SessionWitness<K> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionReport<K> {
     /// One verdict per guarantee, in the order of [`Guarantee::ALL`].
-    pub judgements: [(Guarantee, Judgement<K>); 4],
+    pub judgements: [(Guarantee, GuaranteeVerdict<K>); 4],
 }
 
 impl<K> SessionReport<K> {
     /// Returns the verdict on a guarantee.
-    pub fn of(&self, guarantee: Guarantee) -> &Judgement<K> {
+    pub fn of(&self, guarantee: Guarantee) -> &GuaranteeVerdict<K> {
         let [first, rest @ ..] = &self.judgements;
-        rest.iter().find(|(it, _)| *it == guarantee).map_or(&first.1, |(_, judgement)| judgement)
+        rest.iter().find(|(it, _)| *it == guarantee).map_or(&first.1, |(_, verdict)| verdict)
     }
 
     /// Whether a guarantee is kept, or `None` if that is unknown.
@@ -164,11 +168,11 @@ impl<K> SessionReport<K> {
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let is_ordered = || {
             let of_writes = self.judgements.iter().filter(|(it, _)| it.orders_versions());
-            of_writes.into_iter().all(|(_, judgement)| matches!(judgement, Judgement::Holds))
+            of_writes.into_iter().all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
         };
         match self.of(guarantee) {
-            Judgement::Broken(_) => Some(false),
-            Judgement::Holds if guarantee.orders_versions() || is_ordered() => Some(true),
+            GuaranteeVerdict::Broken(_) => Some(false),
+            GuaranteeVerdict::Holds if guarantee.orders_versions() || is_ordered() => Some(true),
             _ => None,
         }
     }
@@ -176,12 +180,13 @@ impl<K> SessionReport<K> {
     /// Whether all four guarantees hold. A contested guarantee gives `Some(false)`, because either it or monotonic
     /// reads is broken. Returns `None` if some guarantee is undecided and none is broken or contested.
     pub fn all_hold(&self) -> Option<bool> {
-        let is_bad =
-            |it: &Judgement<K>| matches!(it, Judgement::Broken(_) | Judgement::Contested(_));
-        if self.judgements.iter().any(|(_, judgement)| is_bad(judgement)) {
+        let is_bad = |it: &GuaranteeVerdict<K>| {
+            matches!(it, GuaranteeVerdict::Broken(_) | GuaranteeVerdict::Contested(_))
+        };
+        if self.judgements.iter().any(|(_, verdict)| is_bad(verdict)) {
             return Some(false);
         }
-        self.judgements.iter().all(|(_, it)| matches!(it, Judgement::Holds)).then_some(true)
+        self.judgements.iter().all(|(_, it)| matches!(it, GuaranteeVerdict::Holds)).then_some(true)
     }
 }
 
@@ -209,18 +214,18 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     let register = OnceCell::new();
     // A linearizable key keeps all four guarantees.
     let is_linearizable = |index: usize| {
-        let judge = || register::check(history, initial, SearchLimits::default());
-        register.get_or_init(judge).keys[index].verdict == Verdict::Linearizable
+        let check_registers = || register::check(history, initial, SearchLimits::default());
+        register.get_or_init(check_registers).keys[index].verdict == Verdict::Linearizable
     };
-    let judgements = Guarantee::ALL.map(|guarantee| {
+    let verdicts = Guarantee::ALL.map(|guarantee| {
         let witnesses = keys.iter().filter_map(|(key, ops)| {
             let suspects = without_version_order::cycle(ops, &ops.ops, guarantee)?;
             Some(smallest(history, initial, key, ops, &suspects, guarantee))
         });
         let smallest = witnesses.min_by_key(|witness| witness.operations.len());
         let across = || AcrossKeys::new(&keys, guarantee).broken(history);
-        let judgement = if guarantee.orders_versions() {
-            smallest.or_else(across).map(Judgement::Contested)
+        let verdict = if guarantee.orders_versions() {
+            smallest.or_else(across).map(GuaranteeVerdict::Contested)
         } else {
             smallest.map(|witness| broken_unless_between_processes(history, witness))
         };
@@ -247,9 +252,9 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                 if holds { unordered() } else { Some(undecided(history, key, doubt)) }
             })
         };
-        (guarantee, judgement.or_else(undecided).unwrap_or(Judgement::Holds))
+        (guarantee, verdict.or_else(undecided).unwrap_or(GuaranteeVerdict::Holds))
     });
-    SessionReport { judgements }
+    SessionReport { judgements: verdicts }
 }
 
 /// Returns the verdict for a witness against a read guarantee, which is normally that the guarantee is broken.
@@ -260,13 +265,13 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
 fn broken_unless_between_processes<K: Clone, V: Display>(
     history: &History<K, V>,
     witness: SessionWitness<K>,
-) -> Judgement<K> {
+) -> GuaranteeVerdict<K> {
     let operations = witness.operations.iter().filter_map(|id| Some((*id, history.get(*id)?)));
     let reads = operations.filter(|(_, it)| matches!(it.call, Call::Read(_)));
     let mut marked = reads.clone().filter(|(_, it)| it.is_unordered);
     match marked.find(|(_, it)| reads.clone().any(|(_, other)| other.process != it.process)) {
         Some((read, _)) => unordered(history, &witness.key, read),
-        None => Judgement::Broken(witness),
+        None => GuaranteeVerdict::Broken(witness),
     }
 }
 
@@ -297,7 +302,7 @@ fn unordered<K: Clone, V: Display>(
     history: &History<K, V>,
     key: &K,
     operation: OperationId,
-) -> Judgement<K> {
+) -> GuaranteeVerdict<K> {
     let name = history.describe(operation);
     let is_known = history.get(operation).is_some_and(|it| it.returned() != u32::MAX);
     let takes = if is_known {
@@ -306,10 +311,14 @@ fn unordered<K: Clone, V: Display>(
         "it is not known whether the store considers"
     };
     let why = format!("{takes} {name} newer than everything that its process had seen");
-    Judgement::Undecided { key: key.clone(), read: operation, why }
+    GuaranteeVerdict::Undecided { key: key.clone(), read: operation, why }
 }
 
-fn undecided<K: Clone, V: Display>(history: &History<K, V>, key: &K, doubt: Doubt) -> Judgement<K> {
+fn undecided<K: Clone, V: Display>(
+    history: &History<K, V>,
+    key: &K,
+    doubt: Doubt,
+) -> GuaranteeVerdict<K> {
     let (read, problem) = match doubt {
         Doubt::Repeated(read) => (read, "returned a value that could come from several writes"),
         Doubt::Siblings(read) => (
@@ -324,5 +333,5 @@ fn undecided<K: Clone, V: Display>(history: &History<K, V>, key: &K, doubt: Doub
         ),
     };
     let why = format!("{} {problem}", history.describe(read));
-    Judgement::Undecided { key: key.clone(), read, why }
+    GuaranteeVerdict::Undecided { key: key.clone(), read, why }
 }

@@ -4,7 +4,7 @@ use ringside_sorted::sort_by;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use super::{Guarantee, Judgement, SessionReport, SessionWitness};
+use super::{Guarantee, GuaranteeVerdict, SessionReport, SessionWitness};
 use crate::{Completion, History, Operation, OperationId};
 
 /// Checks the four guarantees when the order of the versions is known: values are versions, or sets of versions.
@@ -12,7 +12,7 @@ use crate::{Completion, History, Operation, OperationId};
 /// `includes(a, b)` is whether `a` is `b` or causally after it. It must be reflexive and transitive, and
 /// every version must include the one that a register begins with.
 ///
-/// Nothing is [`Judgement::Contested`] or [`Judgement::Undecided`] here.
+/// Nothing is [`GuaranteeVerdict::Contested`] or [`GuaranteeVerdict::Undecided`] here.
 ///
 /// ```
 /// use ringside_checker::{Call, History, sessions::{self, Guarantee, Judgement}};
@@ -32,16 +32,20 @@ pub fn check_with_version_order<K: Ord + Clone, V: Display>(
     includes: impl Fn(&V, &V) -> bool,
 ) -> SessionReport<K> {
     let keys = history.by_key();
-    let judgements = Guarantee::ALL.map(|guarantee| {
-        let judge = GuaranteeCheck { history, includes: &includes, guarantee };
+    let verdicts = Guarantee::ALL.map(|guarantee| {
+        let checker = GuaranteeCheck { history, includes: &includes, guarantee };
         let broken = keys.iter().find_map(|(key, ids)| {
-            let (earlier, later) = judge.broken(ids)?;
+            let (earlier, later) = checker.broken(ids)?;
             let operations = vec![earlier, later];
-            Some(SessionWitness { key: (*key).clone(), operations, why: judge.why(earlier, later) })
+            Some(SessionWitness {
+                key: (*key).clone(),
+                operations,
+                why: checker.why(earlier, later),
+            })
         });
-        (guarantee, broken.map_or(Judgement::Holds, Judgement::Broken))
+        (guarantee, broken.map_or(GuaranteeVerdict::Holds, GuaranteeVerdict::Broken))
     });
-    SessionReport { judgements }
+    SessionReport { judgements: verdicts }
 }
 
 struct GuaranteeCheck<'history, K, V, F> {

@@ -1,6 +1,6 @@
 //! Whether the four session guarantees hold.
 
-use ringside_lab::checker::sessions::{self, Judgement};
+use ringside_lab::checker::sessions::{self, GuaranteeVerdict};
 use ringside_lab::checker::{Datum, RecordedHistory};
 use serde_json::json;
 
@@ -13,14 +13,14 @@ pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
     let holds = report.all_hold();
     let (mut rows, mut text) = (Vec::new(), Vec::new());
     let mut reason = String::new();
-    for (guarantee, judgement) in &report.judgements {
+    for (guarantee, verdict) in &report.judgements {
         let name = guarantee.name();
-        let (word, witness) = match judgement {
-            Judgement::Holds if report.is_kept(*guarantee).is_none() => ("unknown", None),
-            Judgement::Holds => ("holds", None),
-            Judgement::Broken(witness) => ("broken", Some(witness)),
-            Judgement::Contested(witness) => ("contested", Some(witness)),
-            Judgement::Undecided { .. } => ("unknown", None),
+        let (word, witness) = match verdict {
+            GuaranteeVerdict::Holds if report.is_kept(*guarantee).is_none() => ("unknown", None),
+            GuaranteeVerdict::Holds => ("holds", None),
+            GuaranteeVerdict::Broken(witness) => ("broken", Some(witness)),
+            GuaranteeVerdict::Contested(witness) => ("contested", Some(witness)),
+            GuaranteeVerdict::Undecided { .. } => ("unknown", None),
         };
         text.push(format!("{name}: {word}"));
         let mut row = json!({ "guarantee": name, "judgement": word });
@@ -28,11 +28,11 @@ pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
             row["witness"] = to_json(record, &witness.key, &witness.operations, &witness.why);
             text.extend(lines(record, &witness.key, &witness.operations, &witness.why));
         }
-        if word == "unknown" && *judgement == Judgement::Holds {
+        if word == "unknown" && *verdict == GuaranteeVerdict::Holds {
             row["why"] = "it depends on the order of the writes, which is unknown".into();
             text.push("  It depends on the order of the writes, which is unknown.".to_owned());
         }
-        if let Judgement::Undecided { key, read, why } = judgement {
+        if let GuaranteeVerdict::Undecided { key, read, why } = verdict {
             let line = record.line(*read);
             let why = format!("nothing contradicts it, but {why} (line {line})");
             // The reason is often the same for all guarantees.

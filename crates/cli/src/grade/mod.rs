@@ -138,7 +138,7 @@ fn text((work, graded): &(Work, Graded)) -> String {
         vec![format!("{}: {}", work.name, coloured(verdict(graded), reason(graded).is_none()))];
     match graded {
         Ok(grading) => {
-            lines.extend(grading.judged.iter().map(|it| {
+            lines.extend(grading.verdicts.iter().map(|it| {
                 let sign = if it.met { "met    " } else { "NOT MET" };
                 format!("  {sign}  {} ({})", it.words, moment(it.at))
             }));
@@ -172,7 +172,7 @@ fn table(graded: &[(Work, Graded)]) -> Result<String, Problem> {
 fn gradescope(lesson: &Lesson, graded: &Graded) -> Result<String, Problem> {
     let tests = match graded {
         Ok(grading) => {
-            let test = |it: &lesson::Judged| {
+            let test = |it: &lesson::CriterionVerdict| {
                 json!({
                     "name": it.words,
                     "score": u8::from(it.met),
@@ -181,7 +181,7 @@ fn gradescope(lesson: &Lesson, graded: &Graded) -> Result<String, Problem> {
                     "output": format!("{} at {}", if it.met { "met" } else { "not met" }, moment(it.at)),
                 })
             };
-            grading.judged.iter().map(test).collect()
+            grading.verdicts.iter().map(test).collect()
         }
         Err(refused) => vec![json!({
             "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": refused,

@@ -54,7 +54,7 @@ fn a_history_that_does_not_hold_exits_with_1_and_has_a_witness() {
 }
 
 #[test]
-fn each_session_guarantee_is_judged_by_itself() {
+fn each_session_guarantee_is_checked_separately() {
     let (status, result) = check(STALE, "sessions.jsonl", &["--model", "session"]);
     assert_eq!((status, &result["holds"]), (Some(1), &false.into()), "{result}");
     let rows = result["guarantees"].as_array().expect("an array");

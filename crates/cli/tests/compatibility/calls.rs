@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::command_line::CommandLine;
 use crate::differences::is_same;
-use crate::judge::all_hold;
+use crate::guarantees::all_hold;
 use crate::program::{parse, run};
 use crate::scratch::Scratch;
 

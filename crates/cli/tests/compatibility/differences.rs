@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::judge::Compared;
+use crate::guarantees::Compared;
 
 /// The most letters of a value that a message shows.
 const SHOWN_MAX: usize = 90;

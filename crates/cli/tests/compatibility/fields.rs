@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::judge::Compared;
+use crate::guarantees::Compared;
 
 /// A field that occurs less often than this may be missing after a correction of the store.
 const OFTEN: usize = 3;

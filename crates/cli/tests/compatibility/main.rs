@@ -9,7 +9,7 @@ mod command_line;
 mod corpus;
 mod differences;
 mod fields;
-mod judge;
+mod guarantees;
 mod names;
 mod outputs;
 mod program;

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::command_line::CommandLine;
 use crate::corpus::calls;
 use crate::fields::{Fields, compare_fields};
-use crate::judge::{Found, in_threads, judge, report};
+use crate::guarantees::{Found, check_against_records, in_threads, report};
 use crate::names::names;
 use crate::program::parse;
 use crate::scratch::Scratch;
@@ -79,7 +79,7 @@ fn keeps(kind: &str, add: Add) {
         let must = fields.map(|fields| fields.recorded(kind == "lines"));
         (format!("{kind} {name}"), must.map(|must| Found { must, may: Value::Null }))
     });
-    report(&judge(&tried.collect::<Vec<_>>(), compare_fields));
+    report(&check_against_records(&tried.collect::<Vec<_>>(), compare_fields));
 }
 
 /// Runs a call, and returns the content of the file that it names, or else what it has printed.

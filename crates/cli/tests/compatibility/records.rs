@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::corpus::{self, entries, text};
 use crate::fields::{Fields, compare_fields};
-use crate::judge::{Found, report};
+use crate::guarantees::{Found, report};
 use crate::outputs::add_lines;
 use crate::program;
 use crate::scratch::Scratch;
@@ -33,12 +33,12 @@ const COUNTS: [&str; 8] = [
 #[test]
 fn histories_are_read_whole() {
     let files = entries("histories").into_iter().filter(|file| file != JOURNAL);
-    let judged = files.flat_map(|file| {
+    let checks = files.flat_map(|file| {
         let name = file.trim_start_matches("histories/").to_owned();
         ["register", "session"]
             .map(|model| (format!("history {name} {model}"), (file.clone(), model)))
     });
-    all_open(judged, |(file, model)| {
+    all_open(checks, |(file, model)| {
         let found = program::json(&["check", file, "--model", model, "--json"])?;
         let counts = ["operations", "keys", "processes", "succeeded", "failed", "open"];
         let verdict = [&found["linearizable"], &found["holds"]];

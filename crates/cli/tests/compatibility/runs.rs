@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::corpus::{links, scenarios};
 use crate::differences::compare_stored;
-use crate::judge::{Found, Tried, in_threads, judge, report};
+use crate::guarantees::{Found, Tried, check_against_records, in_threads, report};
 use crate::program;
 
 /// The moment of the links, and the one up to which scenarios run.
@@ -21,7 +21,7 @@ fn links_and_scenario_files_open_the_same_runs_as_before() {
     let stored: Vec<(String, Vec<String>)> = links.chain(files).collect();
     let opened = in_threads(&stored, |(_, arguments)| open(arguments));
     let tried: Vec<Tried> = stored.into_iter().map(|(name, _)| name).zip(opened).collect();
-    let mut broken = judge(&tried, compare_stored);
+    let mut broken = check_against_records(&tried, compare_stored);
     broken.extend(other_runs(&tried));
     report(&broken);
 }

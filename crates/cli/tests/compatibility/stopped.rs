@@ -5,7 +5,7 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use crate::command_line::CommandLine;
-use crate::judge::all_hold;
+use crate::guarantees::all_hold;
 use crate::program::command;
 
 /// The number of attempts. The program has twice as much time to start in each as in the one before.

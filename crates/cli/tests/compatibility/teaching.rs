@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::corpus::{entries, links, scenarios, text};
 use crate::differences::compare_stored;
-use crate::judge::{Found, Tried, in_threads, judge, report};
+use crate::guarantees::{Found, Tried, check_against_records, in_threads, report};
 use crate::program;
 
 /// Scenarios that take several seconds in a development build. A quarter of their load has the same story.
@@ -79,5 +79,5 @@ pub(crate) fn all_open<T: Sync>(
     let stored: Vec<(String, T)> = stored.collect();
     let opened = in_threads(&stored, |(_, it)| open(it));
     let tried: Vec<Tried> = stored.into_iter().map(|(name, _)| name).zip(opened).collect();
-    report(&judge(&tried, compare_stored));
+    report(&check_against_records(&tried, compare_stored));
 }

@@ -47,7 +47,7 @@ fn a_handout_has_its_key_on_a_page_of_its_own() {
 }
 
 #[test]
-fn a_lesson_of_a_teacher_is_judged_with_its_line() {
+fn a_lesson_file_is_checked_and_its_errors_name_the_line() {
     let structure = include_str!("../../../teaching/lessons/durability.json");
     let words = include_str!("../../../teaching/lessons/en/durability.json");
     let whole = structure.trim_end().trim_end_matches('}').trim_end().to_owned();

@@ -143,7 +143,7 @@ fn a_scenario_is_read_as_people_type_it() {
 }
 
 #[test]
-fn a_history_is_not_judged_against_its_own_times_and_keys() {
+fn a_history_gets_no_verdict_that_contradicts_its_times_and_keys() {
     let status = |arguments: &[&str]| ringside(&[&["check"], arguments].concat()).status.code();
     let joined = case("joined.jsonl");
     assert!(refused(&["check", &joined]).contains("line 4: the lines and the times disagree"));

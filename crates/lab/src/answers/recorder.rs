@@ -184,7 +184,7 @@ impl Recorder {
         };
         let mut sentences = reasons::of_outcome(record);
         if let Some(found) = record.found() {
-            let anomalies = lab.judge.anomalies.of(record.request);
+            let anomalies = lab.checker.anomalies.of(record.request);
             let is_history_whole = !self.has_workload && earlier.len() < LOOKED_BACK;
             let read = Read::new(record, found, earlier);
             sentences.extend(if key.data_type().is_some() {

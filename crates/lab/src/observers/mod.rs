@@ -1,6 +1,6 @@
 //! Observers of a run. They record its journal and the nodes' true state, for the views.
 //!
-//! An observer only reads, so the run is the same without it. The [`Judge`] is always present, and finds the operations
+//! An observer only reads, so the run is the same without it. The [`RunChecker`] is always present, and finds the operations
 //! that a single server would have answered differently. [`Observers`] lists the others.
 
 mod anomalies;
@@ -8,7 +8,6 @@ pub(crate) mod checklist;
 pub(crate) mod gossip;
 mod interest;
 mod interventions;
-mod judge;
 mod line;
 mod marks;
 mod mechanisms;
@@ -16,6 +15,7 @@ pub(crate) mod merkle;
 pub(crate) mod metrics;
 mod operations;
 pub(crate) mod ring;
+mod run_checker;
 pub(crate) mod verdict;
 pub(crate) mod versions;
 
@@ -23,13 +23,13 @@ pub use anomalies::Anomaly;
 pub(crate) use anomalies::{Anomalies, FirstAnomaly, joined_words};
 pub use interest::Interest;
 pub(crate) use interest::is_about_operations;
-pub(crate) use judge::Judge;
 pub use line::Column;
 pub use marks::{Mark, MarkKind};
 pub use mechanisms::{
     AskCounters, DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
     RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
+pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};
 

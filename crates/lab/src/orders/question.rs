@@ -68,7 +68,7 @@ impl Question {
             Self::Siblings => matches!(anomaly, Anomaly::Conflict { .. }),
             Self::LostWrite => matches!(anomaly, Anomaly::Lost { .. }),
         };
-        lab.judge.anomalies.first(is_it).copied()
+        lab.checker.anomalies.first(is_it).copied()
     }
 
     /// Whether a run has shown the anomaly so far.

@@ -183,7 +183,7 @@ impl Timeline {
         let full = (!is_full).then(|| self.with_full_journal());
         let lab = full.as_ref().unwrap_or(&self.lab);
         let mut explanation = lab.explain(request)?;
-        self.explain_breach(&mut explanation, lab.judge.anomalies.of(request));
+        self.explain_breach(&mut explanation, lab.checker.anomalies.of(request));
         Some(explanation)
     }
 

@@ -5,9 +5,9 @@
 
 mod checkpoints;
 mod diff;
-mod judged;
 mod landmarks;
 mod sequences;
+mod verdicts;
 
 pub use crate::observers::{Column, Mark, MarkKind};
 pub use diff::FrameDiff;

@@ -42,12 +42,12 @@ pub struct AnsweredOperations {
 
 /// Checks the answers of one run. It sees only the clients' operations, not the state of the replicas.
 #[derive(Clone, Debug)]
-pub(super) struct Judge {
+pub(super) struct AnswerChecker {
     oracle: Oracle<RingsideStore>,
     rules: Rules,
 }
 
-impl Judge {
+impl AnswerChecker {
     /// Creates the checker for a run that begins with these settings.
     pub(super) fn new(settings: &Settings) -> Self {
         // Without replicas, each write has converged at once.

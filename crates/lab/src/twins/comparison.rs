@@ -8,7 +8,7 @@ use ringside_staleness::Finding;
 use ringside_store::{Instant, Key, Operation, RequestId, Response, Settings, Value};
 use serde::Serialize;
 
-use super::answered::{Answered, Judge, Meter};
+use super::answered::{AnswerChecker, Answered, Meter};
 use crate::words::{capital, client_name, operation_name, read_result};
 
 /// The maximum number of ended operations of one run that wait for the other run. A limit is needed because an
@@ -24,7 +24,7 @@ pub(super) struct Comparison {
     asked: [SortedMap<RequestId, Asked>; 2],
     /// The operations that have ended in this run, but not yet in the other run.
     waiting: [SortedMap<RequestId, End>; 2],
-    judges: [Judge; 2],
+    checkers: [AnswerChecker; 2],
     /// The measurements of the operations that have ended in both runs.
     meters: [Meter; 2],
     first: Option<First>,
@@ -115,7 +115,7 @@ impl Comparison {
         Self {
             asked: Default::default(),
             waiting: Default::default(),
-            judges: settings.map(Judge::new),
+            checkers: settings.map(AnswerChecker::new),
             meters: Default::default(),
             first: None,
             first_answer: None,
@@ -126,7 +126,7 @@ impl Comparison {
 
     /// Processes a journal entry of one run. `side` is the index of the run, 0 or 1.
     pub(super) fn take(&mut self, side: usize, entry: &Entry) {
-        let finding = self.judges[side].take(entry);
+        let finding = self.checkers[side].take(entry);
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 let (at, operation) = (entry.at, *operation);

@@ -15,7 +15,7 @@ use super::distribution::{Distribution, UNMEASURED_MS};
 use super::model::{Model, RoundTrips};
 
 /// The quantiles whose bucket widths determine the range of a share of fresh reads.
-const JUDGED: [f64; 3] = [0.5, 0.95, 0.99];
+const REFERENCE_QUANTILES: [f64; 3] = [0.5, 0.95, 0.99];
 /// A time after which every read is fresh, in milliseconds: eleven days.
 const FOREVER_MS: f64 = 1e9;
 /// The sampling error, in standard deviations, that is allowed for when a quantile falls on a bucket's bound.
@@ -99,7 +99,8 @@ impl Ranges {
         };
         let ([least_read, most_read], [least_write, most_write]) = (reads.ends(), writes.ends());
         let ends = [round_trips(least_read, least_write), round_trips(most_read, most_write)];
-        let (of_reads, of_writes) = (ratios(reads, &JUDGED), ratios(writes, &JUDGED));
+        let (of_reads, of_writes) =
+            (ratios(reads, &REFERENCE_QUANTILES), ratios(writes, &REFERENCE_QUANTILES));
         ModelRanges {
             tails: tails(&model.legs, writes).map(|legs| self.place(legs)),
             round_trips: Some(ends.map(|legs| self.place(legs))),

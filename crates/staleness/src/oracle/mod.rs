@@ -326,7 +326,7 @@ impl<S: StoreModel> Oracle<S> {
     pub fn read(&mut self, at: u64, request: S::Request, answer: &S::Copy) {
         self.advance(at);
         if let Some(operation) = self.operations.remove(request) {
-            let read = self.judge(at, &operation, answer);
+            let read = self.check_read(at, &operation, answer);
             self.ledger.findings.push(Finding::Read(read));
         }
         self.close();
@@ -413,7 +413,7 @@ impl<S: StoreModel> Oracle<S> {
     }
 
     /// Measures a read, and updates its client's session.
-    fn judge(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
+    fn check_read(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
         let OpenOperation { key, client, start, place, newest, .. } = operation;
         let Lacking { missed, went_back, missed_own } = match &mut self.keys[*key as usize].updates
         {

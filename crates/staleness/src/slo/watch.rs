@@ -147,7 +147,7 @@ impl SloWatch {
             let meter = track.meter;
             let latest = latest.span(number, &meter, pending);
             let window = self.window.span(number, &meter, pending);
-            track.judge(number, at_ms, self.timing, latest, window, &mut self.alerts);
+            track.evaluate(number, at_ms, self.timing, latest, window, &mut self.alerts);
         }
         self.end_s += self.timing.part_s;
     }
@@ -211,7 +211,7 @@ impl TargetTrack {
 
     /// Evaluates the target's rules against the latest part, which ended at `at_ms`, and the whole window. Begins,
     /// continues or ends its alerts accordingly.
-    fn judge(
+    fn evaluate(
         &mut self,
         number: usize,
         at_ms: f64,
@@ -277,7 +277,7 @@ impl TargetTrack {
         }
     }
 
-    fn status(&self, unjudged: u64) -> TargetStatus {
+    fn status(&self, unevaluated: u64) -> TargetStatus {
         let TargetCounts { events, over: [bad, ..] } = self.counted;
         let allowed = self.meter.allowed() * events as f64;
         TargetStatus {
@@ -288,7 +288,7 @@ impl TargetTrack {
             budget_left: (events > 0).then(|| 1.0 - bad as f64 / allowed),
             events,
             bad,
-            unjudged,
+            unjudged: unevaluated,
         }
     }
 }

@@ -110,13 +110,13 @@ impl Naive {
             alerts: Vec::new(),
         };
         for number in 0..slo.objectives.len() {
-            naive.judge(number, compression, part * SECOND_US, parts, events, now_us);
+            naive.evaluate(number, compression, part * SECOND_US, parts, events, now_us);
         }
         naive.alerts.sort_by(|a, b| a.since_ms.total_cmp(&b.since_ms));
         naive
     }
 
-    fn judge(
+    fn evaluate(
         &mut self,
         number: usize,
         compression: u64,

@@ -164,7 +164,7 @@ impl Lesson {
             .collect();
         let mut flaws = Vec::new();
         let lesson = Arc::new(self.clone());
-        let mut judge = |commands: &[(Instant, Command)], passes: bool| {
+        let mut check_attempt = |commands: &[(Instant, Command)], passes: bool| {
             let link = self.attempt(commands).map_err(|error| error.within("challenge"))?;
             let grading = grade(&lesson, &link).map_err(|error| Flaw::new("challenge", error))?;
             if let (true, Some(failed)) = (passes, grading.failed()) {
@@ -176,8 +176,8 @@ impl Lesson {
             }
             Ok::<(), ScenarioError>(())
         };
-        judge(&solution, true)?;
-        judge(&[], false)?;
+        check_attempt(&solution, true)?;
+        check_attempt(&[], false)?;
         Ok(flaws)
     }
 

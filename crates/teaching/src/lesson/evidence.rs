@@ -30,14 +30,18 @@ impl Finding {
 
 impl Condition {
     /// Evaluates the condition tree. `found` yields the finding for each leaf, in order.
-    pub(super) fn judge(&self, found: &mut dyn Iterator<Item = Finding>, end: Instant) -> Finding {
+    pub(super) fn evaluate(
+        &self,
+        found: &mut dyn Iterator<Item = Finding>,
+        end: Instant,
+    ) -> Finding {
         match self {
             Self::All(all) | Self::Any(all) => {
-                let findings: Vec<Finding> = all.iter().map(|it| it.judge(found, end)).collect();
+                let findings: Vec<Finding> = all.iter().map(|it| it.evaluate(found, end)).collect();
                 Finding::combine(&findings, matches!(self, Self::All(_)), end)
             }
             Self::Not(condition) => {
-                let finding = condition.judge(found, end);
+                let finding = condition.evaluate(found, end);
                 Finding { holds: !finding.holds, ..finding }
             }
             _ => found.next().unwrap_or(Finding::new(false, end)),

@@ -36,14 +36,14 @@ pub fn marked_challenge(value: &str) -> Option<&str> {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Grading {
     /// The verdict on each criterion, in order.
-    pub judged: Vec<Judged>,
+    pub verdicts: Vec<CriterionVerdict>,
     /// The challenge's score as text, if it has a score. Lower values are better.
     pub score: Option<String>,
 }
 
 /// The verdict on one criterion of a challenge.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Judged {
+pub struct CriterionVerdict {
     /// A description of the criterion.
     pub words: String,
     /// Whether the criterion is met.
@@ -109,12 +109,12 @@ fn lesson_of(link: &str) -> Option<&str> {
 impl Grading {
     /// Whether all criteria are met.
     pub fn passed(&self) -> bool {
-        self.judged.iter().all(|it| it.met)
+        self.verdicts.iter().all(|it| it.met)
     }
 
     /// Returns the criterion that failed earliest, if any failed.
-    pub fn failed(&self) -> Option<&Judged> {
-        self.judged.iter().filter(|it| !it.met).min_by_key(|it| it.at)
+    pub fn failed(&self) -> Option<&CriterionVerdict> {
+        self.verdicts.iter().filter(|it| !it.met).min_by_key(|it| it.at)
     }
 }
 
@@ -171,7 +171,7 @@ impl Grader {
         let Self { lesson, moment, trial } = self;
         let Some(challenge) = &lesson.challenge else { unreachable!("only a challenge is graded") };
         let end = Instant::ZERO + challenge.lasts;
-        let mut judged: Vec<Judged> = Vec::new();
+        let mut verdicts: Vec<CriterionVerdict> = Vec::new();
         if !challenge.allowed.is_empty() {
             let commands = trial.lab().commands();
             let other = commands.iter().find(|(_, command)| !challenge.allows(command));
@@ -183,12 +183,12 @@ impl Grader {
                 None => text!("Only allowed actions were used").to_owned(),
             };
             let at = other.map_or(trial.until(), |it| it.0);
-            judged.push(Judged { words, met: other.is_none(), at });
+            verdicts.push(CriterionVerdict { words, met: other.is_none(), at });
         }
         let words = text!("The run lasts {length}", length = challenge.lasts);
-        judged.push(Judged { words, met: *moment >= end, at: end.min(*moment) });
+        verdicts.push(CriterionVerdict { words, met: *moment >= end, at: end.min(*moment) });
         let goals = challenge.goals.iter().zip(trial.findings());
-        judged.extend(goals.map(|(goal, finding)| Judged {
+        verdicts.extend(goals.map(|(goal, finding)| CriterionVerdict {
             words: match lesson.text.find(&goal.id) {
                 Some(words) => translated(words).to_owned(),
                 None => capital(&goal.when.words()),
@@ -202,7 +202,7 @@ impl Grader {
                 .map_or_else(|| text!("unknown").to_owned(), |it| rounded(it, 3) + figure.unit());
             format!("{}: {value}", capital(figure.words()))
         });
-        Grading { judged, score }
+        Grading { verdicts, score }
     }
 }
 

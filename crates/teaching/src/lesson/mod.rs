@@ -24,7 +24,9 @@ pub use check::{Flaw, Report};
 pub use condition::Condition;
 pub use evidence::Finding;
 pub use figure::Figure;
-pub use grade::{Grader, Grading, Judged, Refused, challenge_mark, grade, marked_challenge};
+pub use grade::{
+    CriterionVerdict, Grader, Grading, Refused, challenge_mark, grade, marked_challenge,
+};
 pub use question::{Answer, Choice, Question};
 pub use simplified::{Simplified, simplified};
 pub use source::Source;

@@ -118,8 +118,11 @@ impl Trial {
 
     /// Returns the finding for each condition. Call this after [`Self::advance`] has returned `true`.
     pub fn findings(&self) -> Vec<Finding> {
-        let mut leaves = self.leaves.iter().map(|leaf| self.judge(leaf));
-        self.conditions.iter().map(|condition| condition.judge(&mut leaves, self.until)).collect()
+        let mut leaves = self.leaves.iter().map(|leaf| self.evaluate(leaf));
+        self.conditions
+            .iter()
+            .map(|condition| condition.evaluate(&mut leaves, self.until))
+            .collect()
     }
 
     /// Returns the lab in which the trial runs.
@@ -159,7 +162,7 @@ impl Trial {
         }
     }
 
-    fn judge(&self, leaf: &Leaf) -> Finding {
+    fn evaluate(&self, leaf: &Leaf) -> Finding {
         let end = self.until;
         let at = leaf.decided.unwrap_or(end);
         let is_same = |one: &[String], other: &[String]| sorted(one) == sorted(other);

@@ -29,7 +29,7 @@ pub enum KeyVerdict {
     /// No key is selected.
     NoKey,
     /// The history of this key is being checked.
-    Judging(String),
+    Checking(String),
     /// No client has asked for this key.
     Unused(String),
     /// The verdict of the present moment.
@@ -43,13 +43,13 @@ impl KeyVerdict {
     pub fn latest(&self) -> Option<&Verdict> {
         match self {
             Self::Now(verdict) | Self::UpTo(_, verdict) => Some(verdict),
-            Self::NoKey | Self::Judging(_) | Self::Unused(_) => None,
+            Self::NoKey | Self::Checking(_) | Self::Unused(_) => None,
         }
     }
 
     /// Returns the state of a key that has not been checked yet.
     pub(crate) fn before_any(key: Option<&str>) -> Self {
-        key.map_or(Self::NoKey, |key| Self::Judging(key.to_owned()))
+        key.map_or(Self::NoKey, |key| Self::Checking(key.to_owned()))
     }
 }
 
@@ -111,7 +111,7 @@ impl Readings {
                 KeyVerdict::UpTo(*at, verdict.clone())
             }
             // A verdict of the future says nothing about the past.
-            _ => KeyVerdict::Judging(key.to_owned()),
+            _ => KeyVerdict::Checking(key.to_owned()),
         }
     }
 }

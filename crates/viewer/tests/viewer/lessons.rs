@@ -138,7 +138,7 @@ fn check(tab: &mut Tab) -> Vec<bool> {
     tab.wait_until(|model| {
         model.snapshot.lesson.as_ref().is_some_and(|frame| frame.grade.is_some())
     });
-    grade(tab).expect("a grade").judged.iter().map(|criterion| criterion.met).collect()
+    grade(tab).expect("a grade").verdicts.iter().map(|criterion| criterion.met).collect()
 }
 
 #[test]

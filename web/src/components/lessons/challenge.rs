@@ -1,7 +1,7 @@
 //! The challenge of a lesson, with the verdict that a teacher's command would give.
 
 use ringside_language::{count, text, translated};
-use ringside_teaching::lesson::{Grading, Judged, Lesson};
+use ringside_teaching::lesson::{CriterionVerdict, Grading, Lesson};
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
@@ -95,14 +95,14 @@ fn verdict(grade: &Result<Grading, String>) -> Html {
     html! {
         <>
             <p class="lesson-verdict">{ words }</p>
-            <ul class="lesson-judged">{ for grading.judged.iter().map(criterion) }</ul>
+            <ul class="lesson-criteria">{ for grading.verdicts.iter().map(criterion) }</ul>
             <p class="lesson-hint">{ grading.score.clone() }</p>
         </>
     }
 }
 
-fn criterion(judged: &Judged) -> Html {
-    let (picture, class, word) = if judged.met {
+fn criterion(result: &CriterionVerdict) -> Html {
+    let (picture, class, word) = if result.met {
         (Picture::Fine, "is-met", text!("met: "))
     } else {
         (Picture::Warning, "is-failed", text!("not met: "))
@@ -110,7 +110,7 @@ fn criterion(judged: &Judged) -> Html {
     html! {
         <li {class}>
             { icon(picture) }
-            <span><span class="visually-hidden">{ word }</span>{ translated(&judged.words) }</span>
+            <span><span class="visually-hidden">{ word }</span>{ translated(&result.words) }</span>
         </li>
     }
 }

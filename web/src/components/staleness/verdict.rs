@@ -38,7 +38,7 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
     let empty = |words: &'static str| html! { <p class="empty">{ words }</p> };
     let (key, body) = match &props.verdict {
         KeyVerdict::NoKey => (None, empty(text!("Type a key to check its history."))),
-        KeyVerdict::Judging(key) => (Some(key), empty(text!("Checking its history\u{2026}"))),
+        KeyVerdict::Checking(key) => (Some(key), empty(text!("Checking its history\u{2026}"))),
         KeyVerdict::Unused(key) => {
             let words = text!(
                 "No operations on this key yet: click Write or Read, or select a workload key (k0, \

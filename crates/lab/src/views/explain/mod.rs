@@ -55,14 +55,14 @@ impl Lab {
         explanation.begin(&evidence, &frame);
         match evidence.returned().map(|(entry, outcome)| (entry, outcome.clone())) {
             Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
-                let anomalies = self.judge.anomalies.of(request);
+                let anomalies = self.checker.anomalies.of(request);
                 explanation.read(&evidence, &frame, entry, &siblings, anomalies);
                 explanation.went_back(&evidence, anomalies, &siblings);
             }
             Some((entry, Outcome::Answered(Response::Stored { version }))) => {
                 explanation.written(&evidence, &frame, entry, &version);
-                explanation.overwritten(self.judge.anomalies.of(request), &version);
-                explanation.lost(self, self.judge.anomalies.of(request), &version);
+                explanation.overwritten(self.checker.anomalies.of(request), &version);
+                explanation.lost(self, self.checker.anomalies.of(request), &version);
             }
             Some((entry, outcome)) => explanation.failed(&evidence, &frame, entry, &outcome),
             None => explanation.open(&evidence, &frame),

@@ -66,8 +66,8 @@ impl Lab {
             planned: self.run.schedule.iter().len(),
             key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| self.key_frame(key)),
             operation: self.operation_frame(focus.operation),
-            totals: self.judge.summary.totals(self.judge.metrics.stale_reads()),
-            mechanisms: self.judge.summary.mechanisms().clone(),
+            totals: self.checker.summary.totals(self.checker.metrics.stale_reads()),
+            mechanisms: self.checker.summary.mechanisms().clone(),
         }
     }
 
@@ -172,7 +172,7 @@ impl Lab {
             operation_frame(entries.filter(|entry| entry.kind.request() == Some(request)))
         }?;
         frame.neighbours = self.neighbours(request);
-        frame.anomalies = self.judge.anomalies.of(request).to_vec();
+        frame.anomalies = self.checker.anomalies.of(request).to_vec();
         frame.time_limit = self.time_limit(request);
         let key = self.key(&frame.key);
         for hint in &mut frame.hints {

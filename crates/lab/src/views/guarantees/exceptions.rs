@@ -33,12 +33,12 @@ impl Lab {
             found.push(Exception::Clocks(off));
         }
         let has_deleted = || {
-            let dropped = self.judge.summary.mechanisms().tombstones.collected > 0;
+            let dropped = self.checker.summary.mechanisms().tombstones.collected > 0;
             dropped || self.run.cluster.nodes().any(|view| view.disk.tombstones() > 0)
         };
         if let Some(grace) = settings.deletes.grace
             // A delete that has failed is on fewer replicas, however high W is.
-&& (quorum.w() < quorum.n() || self.judge.summary.totals(0).writes.failed > 0)
+&& (quorum.w() < quorum.n() || self.checker.summary.totals(0).writes.failed > 0)
             && has_deleted()
         {
             found.push(Exception::Tombstones(grace));
@@ -85,7 +85,7 @@ impl Lab {
                 Needed::OfCentres(_) => needed.is_met_by(replicas),
             })
         };
-        let can_miss = self.judge.metrics.key_statuses().filter(|status| {
+        let can_miss = self.checker.metrics.key_statuses().filter(|status| {
             if status.is_lost() {
                 return true;
             }

@@ -80,7 +80,7 @@ impl Lab {
     /// Counts, for each node in node order, the keys that have been in its backlog for longer than the request timeout.
     pub fn overdue_keys(&self) -> Vec<u32> {
         let mut overdue = vec![0; self.cluster().nodes().count()];
-        for status in self.judge.metrics.key_statuses() {
+        for status in self.checker.metrics.key_statuses() {
             for (node, since_us) in status.debtors() {
                 overdue[node.index()] += u32::from(self.is_overdue(since_us));
             }
@@ -94,7 +94,7 @@ impl Lab {
 
     /// Whether the replicas hold more than one key.
     pub fn holds_several_keys(&self) -> bool {
-        self.judge.metrics.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
+        self.checker.metrics.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
     }
 
     /// Returns the data for the Hash ring view, with at most the given number of keys.
@@ -104,7 +104,7 @@ impl Lab {
         let (mut held, mut disagreeing) = (0, 0);
         let mut debts: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut keys = Vec::new();
-        for status in self.judge.metrics.key_statuses() {
+        for status in self.checker.metrics.key_statuses() {
             for (node, since) in status.debtors() {
                 let debt = debts.entry(node).or_default();
                 debt.0 += 1;

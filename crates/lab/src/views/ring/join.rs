@@ -29,7 +29,7 @@ impl Lab {
     }
 
     fn held_keys(&self) -> impl Iterator<Item = &Key> {
-        let statuses = self.judge.metrics.key_statuses();
+        let statuses = self.checker.metrics.key_statuses();
         statuses.filter(KeyStatus::is_held).map(|status| status.key())
     }
 

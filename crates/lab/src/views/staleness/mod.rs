@@ -24,82 +24,82 @@ use crate::lab::Lab;
 impl Lab {
     /// Returns all measurements of the run so far.
     pub fn measured(&self) -> Measured {
-        self.judge.metrics.monitor.measured(self.now().as_us())
+        self.checker.metrics.monitor.measured(self.now().as_us())
     }
 
     /// Returns the numbers of read-modify-writes so far, and of those that were lost.
     pub const fn updates(&self) -> Updates {
-        self.judge.metrics.updates.counts()
+        self.checker.metrics.updates.counts()
     }
 
     /// Returns the counts and histograms behind [`Lab::measured`]. They can be summed over several runs.
     pub fn tallies(&self) -> Tallies {
-        self.judge.metrics.monitor.tallies()
+        self.checker.metrics.monitor.tallies()
     }
 
     /// Lists the windows of the time series, oldest first, over the whole run: 600 at most, of equal
     /// length but for the last one, which is not over.
     pub fn series(&self) -> Vec<Window> {
-        self.judge.metrics.monitor.series(self.now().as_us())
+        self.checker.metrics.monitor.series(self.now().as_us())
     }
 
     /// Lists the seconds of the last minute that are over, oldest first.
     pub fn recent_seconds(&self) -> Vec<Window> {
-        self.judge.metrics.monitor.recent_seconds()
+        self.checker.metrics.monitor.recent_seconds()
     }
 
     /// Returns the status of the run against its SLO.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
-        self.judge.metrics.monitor.slo_status(timescale)
+        self.checker.metrics.monitor.slo_status(timescale)
     }
 
     /// Lists the points of the measured staleness curve that have reads, by time since the commit. The curve
     /// restarts whenever a setting changes on which predictions depend.
     pub fn curve(&self) -> Vec<CurvePoint> {
-        self.judge.metrics.monitor.curve()
+        self.checker.metrics.monitor.curve()
     }
 
     /// Lists the measurements under each (N, R, W) that has been in force since [`Lab::by_quorum_since`], in the
     /// order of N, R and W.
     pub fn by_quorum(&self) -> Vec<QuorumFigures> {
-        self.judge.metrics.quorums.figures(self.now())
+        self.checker.metrics.quorums.figures(self.now())
     }
 
     /// Returns the stale reads and all reads of the row of [`Lab::by_quorum`] that is in force.
     pub fn reads_in_force(&self) -> (u64, u64) {
-        self.judge.metrics.quorums.reads()
+        self.checker.metrics.quorums.reads()
     }
 
     /// Returns the number of reads that have been answered or have failed.
     pub fn reads_ended(&self) -> u64 {
-        let reads = self.judge.summary.totals(0).reads;
+        let reads = self.checker.summary.totals(0).reads;
         reads.ok + reads.failed
     }
 
     /// Returns the time since which the latencies, the workload and the store's settings have not changed. The
     /// measurements by N, R and W begin at this time.
     pub fn by_quorum_since(&self) -> Instant {
-        self.judge.metrics.quorums.began()
+        self.checker.metrics.quorums.began()
     }
 
     /// Starts counting the metrics that an instrumented store would export.
     pub fn export_metrics(&mut self, metrics: Metrics) {
-        self.judge.metrics.export(metrics);
+        self.checker.metrics.export(metrics);
     }
 
     /// Returns the exported metrics, or `None` if the run has none.
     pub const fn metrics(&self) -> Option<&Metrics> {
-        self.judge.metrics.metrics()
+        self.checker.metrics.metrics()
     }
 
     /// Returns the number of acknowledged writes that have not converged.
     pub fn pending(&self) -> u64 {
-        self.judge.metrics.pending()
+        self.checker.metrics.pending()
     }
 
     /// Returns the number of unconverged writes that are at most `limit_ms` old at `end`, which is the end of a second.
     /// Only the second of each acknowledgement is known, so a write counts with its lowest possible age, as for SLOs.
     pub fn pending_within(&self, limit_ms: f64, end: Instant) -> u64 {
-        self.judge.metrics.pending_within(limit_ms, end)
+        self.checker.metrics.pending_within(limit_ms, end)
     }
 }

@@ -3,7 +3,7 @@
 use ringside_store::{Instant, RequestId};
 use serde::Serialize;
 
-use super::register::{self, Judgement};
+use super::register::{self, RegisterVerdict};
 use crate::observers::verdict::{History, HistoryEvent, KeyOperation};
 use crate::observers::{Mark, MarkKind};
 
@@ -37,36 +37,36 @@ impl From<Breach> for Mark {
 ///
 /// A violation is reported for the shortest prefix of the history that shows it, together with the answer that ends
 /// that prefix. So the verdict stays the same while the history grows.
-pub(super) fn judge(history: &History) -> (Judgement, Option<Breach>) {
+pub(super) fn check(history: &History) -> (RegisterVerdict, Option<Breach>) {
     let (mut sound, mut broken) = (0, history.happenings.len());
-    let mut judgement = register::judge(history, broken);
-    if judgement.linearizable != Some(false) {
-        return (judgement, None);
+    let mut verdict = register::check(history, broken);
+    if verdict.linearizable != Some(false) {
+        return (verdict, None);
     }
     let mut halve = false;
     while sound + 1 < broken {
         // Usually the witness ends with the offending answer. Then two checks suffice: one with that answer, and one
         // without it.
-        let end = witness_end(history, &judgement, broken);
+        let end = witness_end(history, &verdict, broken);
         let probe = match (end < broken, halve) {
             (true, _) => end.max(sound + 1),
             (false, false) => broken - 1,
             (false, true) => usize::midpoint(sound, broken),
         };
         halve = !halve;
-        let earlier = register::judge(history, probe);
+        let earlier = register::check(history, probe);
         if earlier.linearizable == Some(false) {
-            (broken, judgement) = (probe, earlier);
+            (broken, verdict) = (probe, earlier);
         } else {
             sound = probe;
         }
     }
-    (judgement, last_answer(history, broken))
+    (verdict, last_answer(history, broken))
 }
 
 /// Returns the number of events up to the last answer of a witness, at most `until`.
-fn witness_end(history: &History, judgement: &Judgement, until: usize) -> usize {
-    let operations = judgement.witness.iter().flat_map(|witness| &witness.operations);
+fn witness_end(history: &History, verdict: &RegisterVerdict, until: usize) -> usize {
+    let operations = verdict.witness.iter().flat_map(|witness| &witness.operations);
     let requests: Vec<RequestId> = operations.map(|operation| operation.request).collect();
     let is_answer = |event: &HistoryEvent| match event {
         HistoryEvent::Over(number) => requests.contains(&history.operations[*number].request),

@@ -124,7 +124,8 @@ impl Lab {
             );
             return Some(unknown(key, why));
         }
-        let verdict = self.observers.histories.show(&self.key(key), |history| judge(key, history));
+        let verdict =
+            self.observers.histories.show(&self.key(key), |history| check_history(key, history));
         let why = || text!("there were too many keys to record the history of each").to_owned();
         verdict.or_else(|| self.observers.histories.overlooked().then(|| unknown(key, why())))
     }
@@ -132,7 +133,7 @@ impl Lab {
     /// Checks the history of every key so far, in the order of the keys' first use. The cost grows with the total
     /// number of operations.
     pub fn verdicts(&self) -> Vec<Verdict> {
-        let keys = self.judge.metrics.key_statuses().map(|status| status.key().name());
+        let keys = self.checker.metrics.key_statuses().map(|status| status.key().name());
         keys.filter_map(|key| self.verdict(key)).collect()
     }
 
@@ -144,17 +145,17 @@ impl Lab {
     }
 }
 
-fn judge(key: &str, history: &History) -> Verdict {
-    let (judgement, broken_by) = breach::judge(history);
+fn check_history(key: &str, history: &History) -> Verdict {
+    let (register_verdict, broken_by) = breach::check(history);
     Verdict {
         key: key.to_owned(),
         operations: history.operations.len() as u64,
         left_out: history.left_out,
-        linearizable: judgement.linearizable,
-        unknown: judgement.unknown,
-        witness: judgement.witness,
+        linearizable: register_verdict.linearizable,
+        unknown: register_verdict.unknown,
+        witness: register_verdict.witness,
         broken_by,
-        sessions: sessions::judge(history, judgement.linearizable, broken_by),
+        sessions: sessions::check(history, register_verdict.linearizable, broken_by),
         clients: clients(history),
         related: siblings::related(history),
     }

@@ -20,7 +20,7 @@ const LIMITS: SearchLimits = SearchLimits { steps: 200_000, memory_bytes: 16 << 
 const STORE: u64 = 1 << 16;
 
 /// The result of checking a key for linearizability.
-pub(super) struct Judgement {
+pub(super) struct RegisterVerdict {
     pub(super) linearizable: Option<bool>,
     pub(super) unknown: Option<String>,
     pub(super) witness: Option<WitnessFrame>,
@@ -95,7 +95,7 @@ struct Translation<'log> {
 ///
 /// A read that returns siblings is a violation by itself. It is reported only if the earlier operations show no
 /// violation.
-pub(super) fn judge(history: &History, until: usize) -> Judgement {
+pub(super) fn check(history: &History, until: usize) -> RegisterVerdict {
     let translation = translate(history, until);
     let report = register::check(&translation.register, &Value::Nothing, LIMITS);
     match (report.keys.into_iter().next().map(|key| key.verdict), translation.siblings) {
@@ -108,16 +108,16 @@ pub(super) fn judge(history: &History, until: usize) -> Judgement {
         (_, Some(read)) => violated(siblings(history, read)),
         (Some(Verdict::Unknown(exhausted)), None) => {
             let unknown = Some(exhausted.reason());
-            Judgement { linearizable: None, unknown, witness: None }
+            RegisterVerdict { linearizable: None, unknown, witness: None }
         }
         (Some(Verdict::Linearizable) | None, None) => {
-            Judgement { linearizable: Some(true), unknown: None, witness: None }
+            RegisterVerdict { linearizable: Some(true), unknown: None, witness: None }
         }
     }
 }
 
-const fn violated(witness: WitnessFrame) -> Judgement {
-    Judgement { linearizable: Some(false), unknown: None, witness: Some(witness) }
+const fn violated(witness: WitnessFrame) -> RegisterVerdict {
+    RegisterVerdict { linearizable: Some(false), unknown: None, witness: Some(witness) }
 }
 
 fn siblings(history: &History, read: usize) -> WitnessFrame {
@@ -180,9 +180,9 @@ fn translate<'log>(history: &History<'log>, until: usize) -> Translation<'log> {
 }
 
 /// The data needed to describe a witness.
-struct Words<'judged, 'log> {
-    history: &'judged History<'log>,
-    translation: &'judged Translation<'log>,
+struct Words<'checked, 'log> {
+    history: &'checked History<'log>,
+    translation: &'checked Translation<'log>,
 }
 
 impl Words<'_, '_> {

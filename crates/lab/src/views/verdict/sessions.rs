@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ringside_checker::sessions::{Guarantee, Judgement, check_with_version_order};
+use ringside_checker::sessions::{Guarantee, GuaranteeVerdict, check_with_version_order};
 use ringside_checker::{Call, History as Sessions, OperationId};
 use ringside_language::{label, text};
 use ringside_store::version::Version;
@@ -53,7 +53,7 @@ impl<'log> Had<'log> {
 ///
 /// A linearizable register keeps all four guarantees, even where the store has not ordered two writes. So no guarantee
 /// counts as broken before `stopped`, the answer that first made the history non-linearizable.
-pub(super) fn judge(
+pub(super) fn check(
     history: &History,
     linearizable: Option<bool>,
     stopped: Option<Breach>,
@@ -61,7 +61,7 @@ pub(super) fn judge(
     let seen = Seen::new(history);
     let sessions = translate(history, &seen);
     let report = check_with_version_order(&sessions, |newer, older| newer.includes(*older, &seen));
-    let verdict = |(guarantee, judgement)| {
+    let verdict = |(guarantee, checked)| {
         let unkept = match guarantee {
             Guarantee::ReadYourWrites => Some(history.unkept.missed_own),
             Guarantee::MonotonicReads => Some(history.unkept.went_back),
@@ -70,8 +70,8 @@ pub(super) fn judge(
         if let Some(read) = unkept {
             return of_reads(history, &seen, guarantee, read);
         }
-        let witness = match judgement {
-            Judgement::Broken(witness) if linearizable != Some(true) => witness,
+        let witness = match checked {
+            GuaranteeVerdict::Broken(witness) if linearizable != Some(true) => witness,
             _ => {
                 let guarantee = name(guarantee);
                 return SessionVerdict { guarantee, holds: true, witness: None, broken_by: None };

@@ -138,7 +138,7 @@ impl Lab {
         }
         let inputs =
             inputs.0.into_iter().map(|(version, nodes)| describe(&Siblings::of(version), &nodes));
-        let truth = self.judge.metrics.truth.of(&key).cloned().unwrap_or_default();
+        let truth = self.checker.metrics.truth.of(&key).cloned().unwrap_or_default();
         Some(Merge {
             key: key.name().to_owned(),
             data_type,

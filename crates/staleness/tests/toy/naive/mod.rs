@@ -166,7 +166,7 @@ impl Naive {
             }
             Call::Read { .. } => {
                 let place = self.events.len() - 1;
-                let read = self.judge(place);
+                let read = self.check_read(place);
                 self.went_back.extend(read.went_back.then_some(place));
                 let is_refuted = self.returned(place).is_some_and(|read| self.contradicts(&read));
                 self.refuted.extend(is_refuted.then_some(place));

@@ -167,7 +167,7 @@ impl Naive {
         Toy::has_value(read.answer) && read.answer.0.keys().all(is_left)
     }
 
-    pub(super) fn judge(&self, ended: usize) -> Read {
+    pub(super) fn check_read(&self, ended: usize) -> Read {
         let read = self.returned(ended).expect("a read");
         let Returned { began, start, client, key, answer, .. } = read;
         let known = self.acknowledged(key, began);

@@ -62,10 +62,10 @@ impl Lab {
     pub(crate) fn log_with(
         &self,
         count: usize,
-        judged: impl Fn(RequestId) -> Option<Anomaly>,
+        extra_anomaly: impl Fn(RequestId) -> Option<Anomaly>,
     ) -> Vec<LogLine> {
         let lines = self.journal(0..u64::MAX).rev();
-        let lines = lines.filter_map(|entry| self.line_with(entry, &judged));
+        let lines = lines.filter_map(|entry| self.line_with(entry, &extra_anomaly));
         let mut lines: Vec<LogLine> = lines.take(count).collect();
         lines.reverse();
         lines
@@ -75,7 +75,7 @@ impl Lab {
     fn line_with(
         &self,
         entry: &Entry,
-        judged: &impl Fn(RequestId) -> Option<Anomaly>,
+        extra_anomaly: &impl Fn(RequestId) -> Option<Anomaly>,
     ) -> Option<LogLine> {
         let mut line = line(entry)?;
         if let EntryKind::Intervention(intervention) = &entry.kind {
@@ -87,9 +87,9 @@ impl Lab {
             outcome,
             Outcome::Answered(Response::Found { siblings, .. }) if siblings.values().count() > 1
         );
-        let mut anomalies = self.judge.anomalies.of(*request).to_vec();
+        let mut anomalies = self.checker.anomalies.of(*request).to_vec();
         if !anomalies.iter().any(Anomaly::is_stale) {
-            anomalies.extend(judged(*request));
+            anomalies.extend(extra_anomaly(*request));
         }
         if anomalies.is_empty() {
             return Some(line);

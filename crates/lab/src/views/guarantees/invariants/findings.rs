@@ -14,7 +14,7 @@ impl Lab {
     /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
     pub(super) fn finding(&self, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
         let measured =
-            |is: fn(Anomaly) -> bool| self.judge.anomalies.first(is).copied().map(Evidence::from);
+            |is: fn(Anomaly) -> bool| self.checker.anomalies.first(is).copied().map(Evidence::from);
         let broken = |evidence: Option<Evidence>| evidence.map_or(Finding::Holds, Finding::Broken);
         match invariant {
             Invariant::Durable => broken(measured(|it| matches!(it, Anomaly::Lost { .. }))),
@@ -24,13 +24,13 @@ impl Lab {
             Invariant::MonotonicReads => broken(measured(|it| it == Anomaly::WentBack)),
             of_key => verdict.map_or_else(
                 || Finding::Unknown(text!("no key is selected").to_owned()),
-                |verdict| judged(of_key, verdict),
+                |verdict| finding_from_verdict(of_key, verdict),
             ),
         }
     }
 
     fn agreement(&self, selected: Option<&str>) -> Finding {
-        let differing = self.judge.metrics.key_statuses().filter(|status| {
+        let differing = self.checker.metrics.key_statuses().filter(|status| {
             // All replicas may agree and still lack a write that only a fallback holds.
             !status.is_full() || status.debtors().next().is_some()
         });
@@ -49,13 +49,14 @@ impl Lab {
     /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
     /// a lost write that is to be expected.
     fn false_value(&self) -> Option<Evidence> {
-        if self.judge.anomalies.first(|anomaly| matches!(anomaly, Anomaly::Lost { .. })).is_some() {
+        if self.checker.anomalies.first(|anomaly| matches!(anomaly, Anomaly::Lost { .. })).is_some()
+        {
             return None;
         }
         let cluster = self.cluster();
-        let mut keys = self.judge.metrics.key_statuses().map(|status| status.key());
+        let mut keys = self.checker.metrics.key_statuses().map(|status| status.key());
         keys.find_map(|key| {
-            let truth = self.judge.metrics.truth.of(key)?;
+            let truth = self.checker.metrics.truth.of(key)?;
             let replica = *cluster.preference_list(key).first()?;
             let state = cluster.nodes().find(|view| view.id == replica)?.disk.get(key)?.state()?;
             (!truth.admits(state)).then(|| Evidence {
@@ -73,7 +74,7 @@ impl Lab {
 }
 
 /// Returns the finding on a per-key invariant, from the verdict on that key.
-fn judged(invariant: Invariant, verdict: &Verdict) -> Finding {
+fn finding_from_verdict(invariant: Invariant, verdict: &Verdict) -> Finding {
     if let (None, Some(why)) = (verdict.linearizable, &verdict.unknown)
         && (invariant == Invariant::Linearizable || verdict.sessions.is_empty())
     {

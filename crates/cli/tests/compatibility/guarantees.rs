@@ -45,7 +45,10 @@ pub(crate) fn all_hold(kind: &str, attempt: impl Fn(&Call) -> Result<(), String>
 }
 
 /// Compares the results of tested guarantees with the recorded results. Returns one line for each broken guarantee.
-pub(crate) fn judge(tried: &[Tried], compare: fn(&Value, &Value) -> Compared) -> Vec<String> {
+pub(crate) fn check_against_records(
+    tried: &[Tried],
+    compare: fn(&Value, &Value) -> Compared,
+) -> Vec<String> {
     if recorded::is_blessing() {
         let found = || tried.iter().filter_map(|(name, found)| Some((name, found.as_ref().ok()?)));
         recorded::replace(EXPECTED, found().map(|(name, it)| (name.clone(), it.must.clone())));

@@ -1,7 +1,7 @@
 //! The laws of the checkers: all checkers of a guarantee agree or are undecided, no run breaks a guarantee that
 //! applies, and the app and the command line say the same about an operation.
 
-use ringside_lab::checker::sessions::{self, Guarantee, Judgement};
+use ringside_lab::checker::sessions::{self, Guarantee, GuaranteeVerdict};
 use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
 use ringside_lab::frame::Focus;
@@ -15,14 +15,14 @@ const OPERATIONS_COMPARED: usize = 16;
 
 /// Cross-checks a run's checkers. It exports the run's history, so that an independent checker can read it.
 #[derive(Debug)]
-pub struct Judges {
+pub struct Checkers {
     transcript: Transcript,
     history: Vec<u8>,
     /// The operations that have ended, in that order.
     ended: Vec<RequestId>,
 }
 
-impl Judges {
+impl Checkers {
     /// Creates the checkers for a run that was just opened.
     pub fn new(lab: &Lab) -> Self {
         Self { transcript: Transcript::new(lab), history: Vec::new(), ended: Vec::new() }
@@ -110,7 +110,7 @@ impl Judges {
             let who = |says: bool| verdicts.iter().find(|it| it.1 == Some(says)).map(|it| it.0);
             if let (Some(kept), Some(broken)) = (who(true), who(false)) {
                 let why = match (checked.of(guarantee), status.map(|it| &it.finding)) {
-                    (Judgement::Broken(witness), _) => format!(": {}", witness.why),
+                    (GuaranteeVerdict::Broken(witness), _) => format!(": {}", witness.why),
                     (_, Some(Finding::Broken(it))) => format!(" at {}: {}", it.at, it.why),
                     _ => String::new(),
                 };

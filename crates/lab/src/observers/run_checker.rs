@@ -12,7 +12,7 @@ use super::{Anomalies, Mark, is_about_operations};
 
 /// The measurements of a run, with the anomalies and the marks that follow from them.
 #[derive(Clone, Debug)]
-pub(crate) struct Judge {
+pub(crate) struct RunChecker {
     pub(crate) summary: Summary,
     /// The metrics are boxed, because they are a large part of a run.
     pub(crate) metrics: Box<MetricsObserver>,
@@ -20,7 +20,7 @@ pub(crate) struct Judge {
     marks: MarkLog,
 }
 
-impl Judge {
+impl RunChecker {
     /// Creates the checker for a run at time zero, which is measured against `slo`.
     pub(crate) fn begin(cluster: &Cluster, slo: Slo) -> Self {
         let (ring, quorum) = (Arc::clone(cluster.ring()), cluster.quorum());

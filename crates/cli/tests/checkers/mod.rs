@@ -7,7 +7,7 @@ use super::{Scratch, json, refused, ringside};
 
 /// Returns the path of a file with an extension; any other name is a built-in scenario.
 fn case(name: &str) -> String {
-    if name.contains('.') { format!("tests/judges/cases/{name}") } else { name.to_owned() }
+    if name.contains('.') { format!("tests/checkers/cases/{name}") } else { name.to_owned() }
 }
 
 fn printed(arguments: &[&str]) -> String {
@@ -64,8 +64,13 @@ fn a_session_guarantee_has_one_verdict() {
         let report = checked(name, &["--model", "session", "--json"]);
         let report: Value = serde_json::from_str(&report).expect("JSON");
         let mut rows = report["guarantees"].as_array().expect("an array").iter();
-        let judged = rows.find(|row| row["guarantee"] == id.replace('_', " ")).expect("its row");
-        assert_ne!(judged["judgement"], if holds { "broken" } else { "holds" }, "{name}: {id}");
+        let guarantee_row =
+            rows.find(|row| row["guarantee"] == id.replace('_', " ")).expect("its row");
+        assert_ne!(
+            guarantee_row["judgement"],
+            if holds { "broken" } else { "holds" },
+            "{name}: {id}"
+        );
     }
     assert!(ringside(&["find", "resurrection", "backward-read", "--seeds", "1"]).status.success());
 }
