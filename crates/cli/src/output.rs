@@ -220,7 +220,7 @@ pub(crate) fn note_refusals(lab: &Lab) {
 fn staleness(lab: &Lab) -> Vec<String> {
     let measured = lab.measured();
     let ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
-    let Measured { staleness, convergence_ms: convergence, debt, .. } = &measured;
+    let Measured { staleness, convergence_ms: convergence, debt: backlog, .. } = &measured;
     let rate = match staleness.reads {
         0 => "-".to_owned(),
         reads => share_of(staleness.stale, reads),
@@ -252,7 +252,7 @@ fn staleness(lab: &Lab) -> Vec<String> {
         ),
         format!(
             "{:<14} {:>18}  {} added, {} repaired",
-            "repair backlog", debt.pairs, debt.accrued, debt.paid
+            "repair backlog", backlog.pairs, backlog.accrued, backlog.paid
         ),
     ];
     let Updates { ok, lost, siblings } = lab.updates();

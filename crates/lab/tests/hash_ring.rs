@@ -104,9 +104,9 @@ proptest! {
             let apart = expected.values().filter(|it| it.0 != Agreement::Full).count();
             prop_assert_eq!(frame.disagreeing, apart as u64);
             prop_assert!(frame.keys.is_sorted_by(|a, b| a.place <= b.place));
-            let debt: u64 = frame.nodes.iter().map(|node| u64::from(node.debt)).sum();
-            prop_assert_eq!(debt, lab.measured().debt.pairs);
-            prop_assert!(frame.nodes.iter().all(|node| node.overdue <= node.debt));
+            let backlog: u64 = frame.nodes.iter().map(|node| u64::from(node.backlog)).sum();
+            prop_assert_eq!(backlog, lab.measured().debt.pairs);
+            prop_assert!(frame.nodes.iter().all(|node| node.overdue <= node.backlog));
             let shares = lab.cluster().ring().shares(lab.cluster().quorum().n());
             for node in &frame.nodes {
                 let share = shares.iter().find(|it| it.0 == node.id).map_or(0.0, |it| it.1);
@@ -142,7 +142,7 @@ proptest! {
 }
 
 #[test]
-fn the_debt_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
+fn the_backlog_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     let mut lab = open("hints", 3);
     lab.advance_to(ms(11_900));
     // B is down: no message is in flight to it, and hints wait for it.
@@ -150,14 +150,14 @@ fn the_debt_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     let lacks = |frame: &HashRingData, node: u16| {
         frame.keys.iter().filter(|it| it.lacking.contains(&NodeId(node))).count() as u32
     };
-    let debt = frame.nodes[1].debt;
-    assert!(debt > 5, "{debt}");
-    assert!(frame.nodes[1].overdue > 5 && frame.nodes[1].overdue <= debt);
-    assert!(lacks(&frame, 1) >= debt);
+    let backlog = frame.nodes[1].backlog;
+    assert!(backlog > 5, "{backlog}");
+    assert!(frame.nodes[1].overdue > 5 && frame.nodes[1].overdue <= backlog);
+    assert!(lacks(&frame, 1) >= backlog);
     assert!(frame.nodes.iter().all(|node| node.id == NodeId(1) || node.overdue == 0));
     lab.advance_to(ms(25_000));
     let frame = lab.hash_ring_data(usize::MAX);
-    assert!(frame.nodes.iter().all(|node| node.debt == 0));
+    assert!(frame.nodes.iter().all(|node| node.backlog == 0));
     assert_eq!(frame.disagreeing, 0);
 }
 

@@ -12,8 +12,8 @@ use ringside_store::Key;
 /// Checks the laws on a run that is not quiescent yet. `keys` has the key of each operation.
 pub(crate) fn check(lab: &Lab, marks: &[Mark], keys: &BTreeMap<RequestId, String>, place: &str) {
     let (report, measured) = (lab.summary().report(), lab.measured());
-    let Measured { debt, convergence_ms: written, hint_queue: queue, .. } = &measured;
-    assert_eq!(debt.accrued, debt.paid + debt.written_off + debt.pairs, "{place}");
+    let Measured { debt: backlog, convergence_ms: written, hint_queue: queue, .. } = &measured;
+    assert_eq!(backlog.accrued, backlog.paid + backlog.written_off + backlog.pairs, "{place}");
     let never_converged = written.pending + written.lost - written.lost_later + written.given_up;
     let ended = written.writes + never_converged;
     assert_eq!(report.writes.ok, ended, "{place}");
@@ -77,9 +77,9 @@ impl ByHand {
     }
 
     /// Returns the counters of the repair backlog: accrued, paid, written off and open.
-    fn debt(&self) -> [u64; 4] {
-        let debt = self.lab.measured().debt;
-        [debt.accrued, debt.paid, debt.written_off, debt.pairs]
+    fn backlog(&self) -> [u64; 4] {
+        let backlog = self.lab.measured().debt;
+        [backlog.accrued, backlog.paid, backlog.written_off, backlog.pairs]
     }
 
     fn is_linearizable(&self) -> Option<bool> {
@@ -99,7 +99,7 @@ fn a_later_write_that_has_not_seen_the_first_replaces_it_under_last_write_wins()
     run.get(0, 1_000);
     assert_eq!(run.is_linearizable(), Some(true));
     assert_eq!(run.violations(), [0; 4], "both had converged");
-    let [accrued, paid, written_off, open] = run.debt();
+    let [accrued, paid, written_off, open] = run.backlog();
     assert_eq!(
         (accrued, written_off, open),
         (paid, 0, 0),
@@ -112,9 +112,9 @@ fn an_update_that_a_slow_clock_drops_is_lost_and_missed_by_its_client_alone() {
     let scenario = BuiltIn::find("dropped-update").expect("it is built in").scenario();
     let mut lab = Lab::open(scenario.expect("it can be read")).expect("it can be opened");
     lab.advance_to(Instant::from_us(8_000_000));
-    let Measured { staleness, sessions, convergence_ms, debt, .. } = lab.measured();
+    let Measured { staleness, sessions, convergence_ms, debt: backlog, .. } = lab.measured();
     assert_eq!((staleness.stale, sessions.read_your_writes, convergence_ms.lost), (0, 1, 1));
-    assert_eq!(debt.accrued, 0);
+    assert_eq!(backlog.accrued, 0);
     let verdict = lab.verdict("cart").expect("a client asked for it");
     let broken = verdict.sessions.iter().filter(|session| !session.holds);
     assert_eq!(broken.map(|it| it.guarantee).collect::<Vec<_>>(), ["read your writes"]);
@@ -129,7 +129,7 @@ fn a_delete_whose_tombstones_are_dropped_is_owed_by_nobody() {
     run.put("bread", 1, 1_000);
     run.get(0, 1_000);
     assert_eq!(run.is_linearizable(), Some(true));
-    let [accrued, paid, written_off, open] = run.debt();
+    let [accrued, paid, written_off, open] = run.backlog();
     assert_eq!(run.violations(), [0; 4]);
     assert_eq!((accrued, written_off, open), (paid, 0, 0));
 }
@@ -149,12 +149,12 @@ fn hints_for_a_node_that_is_removed_are_dropped() {
     let hints = run.lab.summary().mechanisms().hints;
     assert_eq!((hints.kept, hints.delivered, hints.expired, hints.dropped), (1, 0, 0, 1));
     assert_eq!(run.lab.measured().hint_queue.held, 0);
-    let [accrued, paid, written_off, open] = run.debt();
+    let [accrued, paid, written_off, open] = run.backlog();
     assert!(written_off > 0 && open == 0 && accrued == paid + written_off);
 }
 
 #[test]
-fn a_change_of_the_order_of_versions_leaves_no_debt_behind() {
+fn a_change_of_the_order_of_versions_leaves_no_backlog_behind() {
     for orders in [[Order::Dotted, Order::LastWriteWins], [Order::LastWriteWins, Order::Dotted]] {
         let mut run = ByHand::new(|scenario| scenario.store.versions.order = orders[0]);
         run.put("one", 0, 1_000);
@@ -166,6 +166,6 @@ fn a_change_of_the_order_of_versions_leaves_no_debt_behind() {
         run.put("three", 0, 1_000);
         run.get(1, 1_000);
         let [stale, back, own, _] = run.violations();
-        assert_eq!(([stale, back, own], run.debt()[3]), ([0; 3], 0), "{orders:?}");
+        assert_eq!(([stale, back, own], run.backlog()[3]), ([0; 3], 0), "{orders:?}");
     }
 }

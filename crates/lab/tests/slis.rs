@@ -186,7 +186,7 @@ impl Naive {
     }
 
     /// Counts the pairs of key and replica that lack a write after which no other acknowledged write comes.
-    fn debt(&self, lab: &Lab) -> u64 {
+    fn backlog(&self, lab: &Lab) -> u64 {
         let disks: Vec<_> = lab.cluster().nodes().map(|node| node.disk).collect();
         let mut pairs = std::collections::BTreeSet::new();
         for write in &self.writes {
@@ -305,9 +305,9 @@ proptest! {
 
         let conflicts = naive.reads.iter().filter(|read| read.answer.len() > 1).count();
         prop_assert_eq!(measured.conflicts.reads, conflicts as u64);
-        prop_assert_eq!(measured.debt.pairs, naive.debt(&lab));
-        let debt = &measured.debt;
-        prop_assert_eq!(debt.accrued, debt.paid + debt.written_off + debt.pairs);
+        prop_assert_eq!(measured.debt.pairs, naive.backlog(&lab));
+        let backlog = &measured.debt;
+        prop_assert_eq!(backlog.accrued, backlog.paid + backlog.written_off + backlog.pairs);
         let sessions = &measured.sessions;
         let count = |broken: &dyn Fn(&Read) -> bool| naive.reads.iter().filter(|it| broken(it)).count() as u64;
         // Of the reads that contradict each other, the oracle counts only those of the write that was read less often.

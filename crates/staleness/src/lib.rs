@@ -39,8 +39,10 @@ mod units;
 pub use finding::{Finding, Gauges, OperationKind, Read, Write};
 pub use histogram::Histogram;
 pub use monitor::Monitor;
+#[expect(deprecated, reason = "the former name stays available")]
+pub use report::Debt;
 pub use report::{
-    Ages, ClientSessions, Conflicts, Convergence, CurvePoint, Debt, HintQueue, Lags, Measured,
+    Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,
     Quorums, Repairs, ReplicaLag, Sessions, Staleness, Window,
 };
 pub use sli::Meters;

@@ -123,7 +123,7 @@ impl<S: StoreModel> Monitor<S> {
             on_finding(at, &finding);
             self.meters.record(at, &finding);
         }
-        let (debt, hints) = self.oracle.levels();
-        self.meters.note_levels(debt, hints);
+        let (backlog, hints) = self.oracle.levels();
+        self.meters.note_levels(backlog, hints);
     }
 }

@@ -20,7 +20,7 @@ pub struct Measured {
     /// Replica lag when writes are acknowledged.
     pub replica_lag: ReplicaLag,
     /// The repair backlog: divergent pairs of key and replica.
-    pub debt: Debt,
+    pub debt: Backlog,
     /// Hints that nodes hold for others.
     pub hint_queue: HintQueue,
     /// Differences that repairs found and fixed.
@@ -129,7 +129,7 @@ pub struct ReplicaLag {
 
 /// The repair backlog: divergent pairs of key and intended replica.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Debt {
+pub struct Backlog {
     /// The current number of divergent pairs.
     pub pairs: u64,
     /// The peak number of divergent pairs.
@@ -146,6 +146,10 @@ pub struct Debt {
     /// The rate at which pairs were repaired over the last minute.
     pub payoff_per_s: f64,
 }
+
+/// The former name of [`Backlog`].
+#[deprecated(note = "renamed to `Backlog`")]
+pub type Debt = Backlog;
 
 /// Hints that nodes hold for others.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

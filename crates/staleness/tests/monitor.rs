@@ -64,14 +64,14 @@ proptest! {
     /// A maximum covers every moment, not only the ends of seconds: it is never below the present value.
     #[test]
     fn maxima_are_those_of_all_moments(run in runs(200)) {
-        let (mut monitor, mut hints, mut debt) = (monitor(), 0, 0);
+        let (mut monitor, mut hints, mut backlog) = (monitor(), 0, 0);
         for (at, call) in run.calls() {
             call.observe_by(at, &mut monitor);
             let gauges = monitor.gauges();
-            (hints, debt) = (gauges.hints.max(hints), gauges.debt.max(debt));
+            (hints, backlog) = (gauges.hints.max(hints), gauges.debt.max(backlog));
             let measured = monitor.measured(at);
             prop_assert_eq!(measured.hint_queue.most, hints);
-            prop_assert!(measured.debt.most >= debt);
+            prop_assert!(measured.debt.most >= backlog);
         }
     }
 }

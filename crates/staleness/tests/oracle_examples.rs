@@ -197,7 +197,7 @@ fn a_value_vanishes_when_it_expires() {
 }
 
 #[test]
-fn concurrent_writes_are_siblings_and_all_count_as_debt() {
+fn concurrent_writes_are_siblings_and_all_count_as_backlog() {
     let mut scenario = Scenario::new();
     let (left, right) = (Versions::of(0, []), Versions::of(1, []));
     let both = left.merged(&right);
@@ -287,7 +287,7 @@ fn all_writes_converge_at_once_when_a_partition_heals() {
 }
 
 #[test]
-fn a_joining_node_adds_debt_for_the_keys_it_takes_over() {
+fn a_joining_node_adds_backlog_for_the_keys_it_takes_over() {
     let (mut scenario, v) = (Scenario::new(), chain(1));
     let converged = Finding::Converged { took_us: 0 };
     assert!(scenario.write(10, 1, &v[0], &[A, B, C]).contains(&converged));

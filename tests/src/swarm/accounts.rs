@@ -41,7 +41,7 @@ impl Accounts {
     /// Lists what was counted in, and what became of it.
     fn books(&self, lab: &Lab, report: &Report, measured: &Measured) -> [Book; 8] {
         let (hints, queue) = (&report.mechanisms.hints, &measured.hint_queue);
-        let (debt, written) = (&measured.debt, &measured.convergence_ms);
+        let (backlog, written) = (&measured.debt, &measured.convergence_ms);
         let (reads, writes, quorums) = (&report.reads, &report.writes, &measured.quorums);
         let messages = &report.messages;
         let sum = |counts: &SortedMap<&str, u64>| counts.values().sum::<u64>();
@@ -80,8 +80,12 @@ impl Accounts {
             ),
             (
                 "debt accrued",
-                debt.accrued,
-                vec![("paid", debt.paid), ("written off", debt.written_off), ("open", debt.pairs)],
+                backlog.accrued,
+                vec![
+                    ("paid", backlog.paid),
+                    ("written off", backlog.written_off),
+                    ("open", backlog.pairs),
+                ],
             ),
             (
                 "acknowledged writes",

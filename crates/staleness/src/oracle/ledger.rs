@@ -12,7 +12,7 @@ use crate::units::SECOND_US;
 pub(super) struct Ledger {
     pub(super) findings: Vec<Finding>,
     /// The repair backlog: the number of divergent pairs of key and intended replica.
-    pub(super) debt: u64,
+    pub(super) backlog: u64,
     /// Pairs that began to diverge in this call.
     accrued: u32,
     /// Pairs that stopped diverging in this call because the replica received new versions.
@@ -29,7 +29,7 @@ impl Ledger {
     pub(super) const fn new() -> Self {
         Self {
             findings: Vec::new(),
-            debt: 0,
+            backlog: 0,
             accrued: 0,
             paid: 0,
             written_off: 0,
@@ -85,19 +85,19 @@ impl Ledger {
 
     /// Records that a pair of key and intended replica began to diverge.
     pub(super) const fn accrue(&mut self) {
-        self.debt += 1;
+        self.backlog += 1;
         self.accrued += 1;
     }
 
     /// Records that a pair stopped diverging because the replica received new versions.
     pub(super) const fn pay(&mut self) {
-        self.debt -= 1;
+        self.backlog -= 1;
         self.paid += 1;
     }
 
     /// Records that a pair stopped diverging, although the replica's versions have not changed.
     pub(super) const fn write_off(&mut self) {
-        self.debt -= 1;
+        self.backlog -= 1;
         self.written_off += 1;
     }
 

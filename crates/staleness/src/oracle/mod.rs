@@ -377,7 +377,7 @@ impl<S: StoreModel> Oracle<S> {
     /// Returns the gauges as of the last call.
     pub fn gauges(&self) -> Gauges {
         Gauges {
-            debt: self.ledger.debt,
+            debt: self.ledger.backlog,
             pending: self.ledger.pending.len() as u64,
             oldest_pending: self.ledger.pending.first().map(|it| it.at),
             hints: self.hints.held,
@@ -388,7 +388,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Returns the size of the repair backlog and the number of hints as of the last call.
     pub const fn levels(&self) -> (u64, u64) {
-        (self.ledger.debt, self.hints.held)
+        (self.ledger.backlog, self.hints.held)
     }
 
     /// Lists the status of every key ever used, in the order of first use. Visiting all of them takes linear time.

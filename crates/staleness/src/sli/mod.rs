@@ -110,8 +110,8 @@ impl Meters {
 
     /// Records the size of the repair backlog and the number of hints after an event, so that the reported maxima
     /// include peaks within a second.
-    pub fn note_levels(&mut self, debt: u64, hints: u64) {
-        self.totals.note_levels(debt, hints);
+    pub fn note_levels(&mut self, backlog: u64, hints: u64) {
+        self.totals.note_levels(backlog, hints);
     }
 
     /// Whether the current second has ended by `at_us`, so that [`advance_to`](Self::advance_to) must be called.

@@ -7,7 +7,7 @@ use super::tally::Tally;
 use crate::finding::{Finding, Gauges, OperationKind};
 use crate::histogram::Histogram;
 use crate::report::{
-    Ages, Conflicts, Convergence, Debt, HintQueue, Lags, Measured, Quorums, Repairs, ReplicaLag,
+    Ages, Backlog, Conflicts, Convergence, HintQueue, Lags, Measured, Quorums, Repairs, ReplicaLag,
     Sessions, Staleness,
 };
 use crate::tallies::Tallies;
@@ -33,7 +33,7 @@ pub(super) struct Totals {
     accrued: u64,
     paid: u64,
     written_off: u64,
-    most_debt: u64,
+    peak_backlog: u64,
     most_hints: u64,
     repairs: Repairs,
     /// For each recent second, the number of pairs that entered the backlog and the number that were repaired.
@@ -137,8 +137,8 @@ impl Totals {
     }
 
     /// Updates the peak backlog and the peak number of hints after an event.
-    pub(super) fn note_levels(&mut self, debt: u64, hints: u64) {
-        self.most_debt = self.most_debt.max(debt);
+    pub(super) fn note_levels(&mut self, backlog: u64, hints: u64) {
+        self.peak_backlog = self.peak_backlog.max(backlog);
         self.most_hints = self.most_hints.max(hints);
     }
 
@@ -191,7 +191,7 @@ impl Totals {
                 failed_writes: writes.failed,
             },
             replica_lag: self.replica_lag(),
-            debt: self.debt(gauges),
+            debt: self.backlog(gauges),
             hint_queue: HintQueue {
                 held: gauges.hints,
                 bytes: gauges.hint_bytes,
@@ -254,15 +254,15 @@ impl Totals {
         }
     }
 
-    fn debt(&self, gauges: Gauges) -> Debt {
+    fn backlog(&self, gauges: Gauges) -> Backlog {
         let seconds = self.flow.len().max(1) as f64;
         let (accrued, paid) = self
             .flow
             .iter()
             .fold((0, 0), |(accrued, paid), (more, less)| (accrued + more, paid + less));
-        Debt {
+        Backlog {
             pairs: gauges.debt,
-            most: self.most_debt.max(gauges.debt),
+            most: self.peak_backlog.max(gauges.debt),
             accrued: self.accrued,
             paid: self.paid,
             written_off: self.written_off,

@@ -45,7 +45,9 @@ pub enum Figure {
     /// The number of reads that went back in time for their client.
     BackwardReads,
     /// The repair backlog: the number of pairs of key and replica in which the replica is currently stale.
-    Debt,
+    #[serde(rename = "debt")]
+    #[strum(serialize = "debt")]
+    Backlog,
     /// The peak number of undelivered hints.
     HintsMost,
     /// The current number of undelivered hints.
@@ -94,7 +96,7 @@ impl Figure {
                     Self::Pending => count(measured.convergence_ms.pending),
                     Self::Conflicts => count(measured.conflicts.reads),
                     Self::BackwardReads => count(measured.sessions.monotonic_reads),
-                    Self::Debt => count(measured.debt.pairs),
+                    Self::Backlog => count(measured.debt.pairs),
                     Self::HintsMost => count(measured.hint_queue.most),
                     Self::Hints => count(measured.hint_queue.held),
                     Self::ReadRepairs => count(measured.repairs.read_repairs),
@@ -135,7 +137,7 @@ impl Figure {
             Self::Pending => text!("the number of writes that have not reached all their replicas"),
             Self::Conflicts => text!("the number of reads with siblings"),
             Self::BackwardReads => text!("the number of reads that went back in time"),
-            Self::Debt => text!("the repair backlog"),
+            Self::Backlog => text!("the repair backlog"),
             Self::HintsMost => text!("the greatest number of hints"),
             Self::Hints => text!("the number of undelivered hints"),
             Self::ReadRepairs => text!("the number of read repairs"),

@@ -48,7 +48,7 @@ fn node_row(node: &NodeFrame, shares: &HashRingNode) -> Vec<String> {
         format::thousands(node.keys.into()),
         format::whole_percent(shares.primary),
         format::whole_percent(shares.share),
-        format::thousands(shares.debt.into()),
+        format::thousands(shares.backlog.into()),
     ]
 }
 

@@ -111,18 +111,18 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         id: "debt",
         title: label!("Repair backlog"),
         empty: NO_WRITES,
-        plot: debt,
+        plot: backlog,
         sentence: |it| {
-            let debt = &it.measured.debt;
+            let backlog = &it.measured.debt;
             count!(
-                debt.pairs,
+                backlog.pairs,
                 "{pairs} replica is stale now. Over the last minute, {accrued} replicas a second \
                  became stale, and {paid} a second were repaired.",
                 "{pairs} replicas are stale now. Over the last minute, {accrued} replicas a second \
                  became stale, and {paid} a second were repaired.",
-                pairs = debt.pairs,
-                accrued = format::fixed(debt.accrual_per_s, 1),
-                paid = format::fixed(debt.payoff_per_s, 1)
+                pairs = backlog.pairs,
+                accrued = format::fixed(backlog.accrual_per_s, 1),
+                paid = format::fixed(backlog.payoff_per_s, 1)
             )
         },
     },
@@ -217,7 +217,7 @@ fn convergence(source: &Source<'_>) -> Plot {
     over_time(source, up, lines, limits)
 }
 
-fn debt(source: &Source<'_>) -> Plot {
+fn backlog(source: &Source<'_>) -> Plot {
     let lines = vec![
         line(source, text!("backlog"), Stroke::Solid, |it| Some(it.debt as f64)),
         line(source, text!("added"), Stroke::Dashed, |it| Some(it.accrued as f64)),

@@ -56,7 +56,7 @@ pub struct HashRingNode {
     /// number of replicas.
     pub share: f64,
     /// The node's repair backlog: the number of keys for which the node lacks an acknowledged write.
-    pub debt: u32,
+    pub backlog: u32,
     /// The number of keys in the backlog that are older than the request timeout, and so are not merely in transit.
     pub overdue: u32,
 }
@@ -102,13 +102,13 @@ impl Lab {
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
     pub fn hash_ring_data(&self, most: usize) -> HashRingData {
         let (mut held, mut disagreeing) = (0, 0);
-        let mut debts: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
+        let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut keys = Vec::new();
         for status in self.checker.metrics.key_statuses() {
             for (node, since) in status.debtors() {
-                let debt = debts.entry(node).or_default();
-                debt.0 += 1;
-                debt.1 += u32::from(self.is_overdue(since));
+                let backlog = backlogs.entry(node).or_default();
+                backlog.0 += 1;
+                backlog.1 += u32::from(self.is_overdue(since));
             }
             if !status.is_held() {
                 continue;
@@ -126,9 +126,9 @@ impl Lab {
         }
         sort_by_key(&mut keys, |it| it.2);
         let node = |id: NodeId| {
-            let (debt, overdue) = debts.get(&id).copied().unwrap_or_default();
+            let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
             let [primary, share] = self.shares.of_node(id);
-            HashRingNode { id, primary, share, debt, overdue }
+            HashRingNode { id, primary, share, backlog, overdue }
         };
         HashRingData {
             keys: keys.iter().map(|it| key_point(&it.3)).collect(),

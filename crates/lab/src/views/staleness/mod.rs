@@ -12,7 +12,7 @@ pub use changes::{ClusterChange, PartitionSpan};
 pub use model::ModelParameters;
 pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
-    Ages, ClientSessions, Conflicts, Convergence, CurvePoint, Debt, HintQueue, Lags, Measured,
+    Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,
     Quorums, Repairs, ReplicaLag, Sessions, Staleness, Tallies, Window,
 };
 

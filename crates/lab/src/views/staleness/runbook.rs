@@ -172,12 +172,12 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     };
     let held_back = frame.mechanisms.anti_entropy.throttled;
     let held_back = count!(held_back, "throttled # time", "throttled # times");
-    let debt = text!(
+    let backlog = text!(
         "each second, {accrual} replicas become stale and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
-    format!("{exchanges}, {handoff}, {held_back}; {debt}")
+    format!("{exchanges}, {handoff}, {held_back}; {backlog}")
 }
 
 fn partitions(frame: &Frame) -> String {
