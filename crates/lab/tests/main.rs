@@ -2,7 +2,6 @@
 
 mod anomalies;
 mod answered;
-mod beliefs;
 mod built_in;
 mod by_quorum;
 mod checklist;
@@ -27,6 +26,7 @@ mod model_parameters;
 mod needs;
 mod orders;
 mod pace;
+mod peer_views;
 mod ring;
 mod run;
 mod scenario;

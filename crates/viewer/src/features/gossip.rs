@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::gossip::{Belief, Beliefs, PhiTrace};
+use ringside_lab::gossip::{PeerView, PeerViews, PhiTrace};
 use ringside_lab::ring::Sentence;
 use ringside_lab::words::list;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
@@ -43,9 +43,9 @@ pub enum Opinion {
 
 impl Opinion {
     /// Reduces a node's view of a peer to an opinion. Suspicion takes precedence over the gossiped status.
-    pub const fn of(belief: &Belief) -> Self {
-        match belief.standing {
-            _ if belief.suspected => Self::Down,
+    pub const fn of(peer_view: &PeerView) -> Self {
+        match peer_view.standing {
+            _ if peer_view.suspected => Self::Down,
             None => Self::Unknown,
             Some(Status::Joining) => Self::Joining,
             Some(Status::Normal) => Self::Up,
@@ -75,7 +75,7 @@ impl Opinion {
 #[derive(Clone, Debug, PartialEq)]
 pub struct GossipFrame {
     /// Each node's view of its peers, and the true state of each node.
-    pub beliefs: Beliefs,
+    pub peer_views: PeerViews,
     /// The node that the picture is about.
     pub subject: NodeId,
     /// The opinion of each other running member about the subject.
@@ -109,12 +109,12 @@ impl GossipFrame {
 
     /// Whether the subject answers other nodes.
     pub(crate) fn answers(&self) -> bool {
-        self.beliefs.truths[self.subject.index()].answers()
+        self.peer_views.truths[self.subject.index()].answers()
     }
 
     /// Returns the true state of the subject as one word.
     pub(crate) fn truth(&self) -> &'static str {
-        let truth = self.beliefs.truths[self.subject.index()];
+        let truth = self.peer_views.truths[self.subject.index()];
         if !truth.up {
             text!("crashed")
         } else if truth.paused {
@@ -140,7 +140,7 @@ impl Gossip {
     fn choose_subject(
         &self,
         session: &Session,
-        beliefs: &Beliefs,
+        peer_views: &PeerViews,
         members: &[NodeId],
     ) -> Option<NodeId> {
         let told = session.selection.highlighted.first().filter(|_| session.is_story_leading());
@@ -151,13 +151,13 @@ impl Gossip {
         let sides = session.lab().sides();
         let trouble = |node: &NodeId| {
             let mut opinions =
-                beliefs.rows.iter().flatten().map(|row| Opinion::of(&row[node.index()]));
+                peer_views.rows.iter().flatten().map(|row| Opinion::of(&row[node.index()]));
             let is_cut_off = sides.iter().skip(1).any(|side| side.contains(node));
             let is_doubted =
                 is_cut_off || (sides.is_empty() && opinions.any(|opinion| opinion != Opinion::Up));
             let is_middle = *node == members[members.len() / 2];
             (
-                !beliefs.truths[node.index()].answers(),
+                !peer_views.truths[node.index()].answers(),
                 is_doubted,
                 Some(*node) == self.subject,
                 is_middle,
@@ -214,16 +214,16 @@ impl Feature for Gossip {
             return;
         }
         let lab = session.lab();
-        let beliefs = lab.beliefs();
-        self.subject = self.choose_subject(session, &beliefs, &snapshot.members);
+        let peer_views = lab.peer_views();
+        self.subject = self.choose_subject(session, &peer_views, &snapshot.members);
         let Some(subject) = self.subject else { return };
         let opinion = |node: &NodeId| {
-            Some((*node, Opinion::of(&beliefs.rows[node.index()].as_ref()?[subject.index()])))
+            Some((*node, Opinion::of(&peer_views.rows[node.index()].as_ref()?[subject.index()])))
         };
         let others = snapshot.members.iter().filter(|node| **node != subject);
         let opinions = others.filter_map(opinion).collect();
         let frame = GossipFrame {
-            beliefs,
+            peer_views,
             subject,
             opinions,
             recent: recent_gossip(lab),
@@ -251,9 +251,9 @@ fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
 }
 
 fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
-    let truth = frame.beliefs.truths[frame.subject.index()];
+    let truth = frame.peer_views.truths[frame.subject.index()];
     let is_unanimous = |opinion| frame.holders(opinion).len() == frame.opinions.len();
-    if !frame.beliefs.on {
+    if !frame.peer_views.on {
         Some(Offer::SwitchOn(Mechanism::Gossip))
     } else if !truth.up {
         is_unanimous(Opinion::Down).then_some(Offer::Restart(frame.subject))
@@ -266,7 +266,7 @@ fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
 
 fn caption(frame: &GossipFrame) -> Sentence {
     let subject = frame.subject;
-    if !frame.beliefs.on {
+    if !frame.peer_views.on {
         return Sentence::new(
             text!("Gossip is off, so no node notices a failure."),
             text!("No node suspects any other node."),

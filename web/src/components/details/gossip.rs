@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::gossip::{Beliefs, PhiTrace};
+use ringside_lab::gossip::{PeerViews, PhiTrace};
 use ringside_lab::{Detection, NodeId};
 use ringside_language::{count, number, text};
 use ringside_viewer::features::gossip::{GossipFrame, GossipMessage, Opinion};
@@ -39,18 +39,18 @@ pub(super) fn details(runtime: &Runtime, model: &ViewModel, frame: &GossipFrame)
             if let Some(trace) = &frame.phi_trace {
                 <PhiChart trace={trace.clone()} theme={model.layout.theme} playing={model.playing} />
             }
-            { matrix(&frame.beliefs) }
+            { matrix(&frame.peer_views) }
         </>
     }
 }
 
 /// Renders one row for each observer, and one column for each subject.
-fn matrix(beliefs: &Beliefs) -> Html {
+fn matrix(peer_views: &PeerViews) -> Html {
     let is_wrong = |observer: usize, subject: usize| {
         observer != subject
-            && beliefs.rows[observer].as_ref().is_some_and(|row| row[subject].error.is_some())
+            && peer_views.rows[observer].as_ref().is_some_and(|row| row[subject].error.is_some())
     };
-    let all = 0..beliefs.truths.len();
+    let all = 0..peer_views.truths.len();
     let mut listed: Vec<usize> = all.clone().collect();
     if listed.len() > MOST_NODES {
         let errors = |node: usize| {
@@ -62,8 +62,8 @@ fn matrix(beliefs: &Beliefs) -> Html {
         listed = ranked.into_iter().take(MOST_NODES).map(|(_, node)| node).collect();
     }
     let names: Vec<String> =
-        listed.iter().map(|node| beliefs.truths[*node].node.to_string()).collect();
-    let cell = |observer: usize, subject: usize| match &beliefs.rows[observer] {
+        listed.iter().map(|node| peer_views.truths[*node].node.to_string()).collect();
+    let cell = |observer: usize, subject: usize| match &peer_views.rows[observer] {
         Some(row) if is_wrong(observer, subject) => {
             text!("{belief} (wrong)", belief = Opinion::of(&row[subject]).word())
         }

@@ -7,7 +7,7 @@ use crate::lab::Lab;
 
 /// Every node's view of every other node.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Beliefs {
+pub struct PeerViews {
     /// Whether nodes gossip. If they do not, every node assumes that all other nodes are up.
     pub on: bool,
     /// The rule by which nodes decide that a peer is down.
@@ -15,7 +15,7 @@ pub struct Beliefs {
     /// The true state of each node, by number.
     pub truths: Vec<Truth>,
     /// For each node, its view of each node in the same order, or `None` if the node is stopped.
-    pub rows: Vec<Option<Vec<Belief>>>,
+    pub rows: Vec<Option<Vec<PeerView>>>,
 }
 
 /// The true state of a node.
@@ -35,7 +35,7 @@ pub struct Truth {
 
 /// One node's view of another node, or of itself. The viewing node is the observer, and the other is the subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Belief {
+pub struct PeerView {
     /// The subject's status in the ring, or `None` if the observer does not know the subject.
     pub standing: Option<Status>,
     /// Whether the observer suspects that the subject is down.
@@ -47,12 +47,12 @@ pub struct Belief {
     /// subject.
     pub age: Option<Duration>,
     /// The way in which this view is wrong, or `None` if it is correct.
-    pub error: Option<BeliefError>,
+    pub error: Option<PeerViewError>,
 }
 
 /// A way in which a node's view of a peer can be wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BeliefError {
+pub enum PeerViewError {
     /// The subject answers, but the observer believes that it is down.
     TakenForDown,
     /// The subject is down or paused, but the observer believes that it is up.
@@ -67,28 +67,28 @@ impl Truth {
         self.up && !self.paused
     }
 
-    fn error(&self, standing: Option<Status>, suspected: bool) -> Option<BeliefError> {
+    fn error(&self, standing: Option<Status>, suspected: bool) -> Option<PeerViewError> {
         if standing != self.standing {
-            return Some(BeliefError::OldStanding);
+            return Some(PeerViewError::OldStanding);
         }
         // Liveness is compared only for nodes that are in the cluster.
         match (standing.is_some_and(|it| !it.is_gone()), self.answers(), suspected) {
-            (true, true, true) => Some(BeliefError::TakenForDown),
-            (true, false, false) => Some(BeliefError::TakenForUp),
+            (true, true, true) => Some(PeerViewError::TakenForDown),
+            (true, false, false) => Some(PeerViewError::TakenForUp),
             _ => None,
         }
     }
 }
 
-impl Beliefs {
+impl PeerViews {
     /// Returns the number of views that nodes have of other nodes, and how many of these views are wrong.
     pub fn counted(&self) -> (u32, u32) {
         let mut counted = (0, 0);
         for (observer, row) in self.rows.iter().enumerate() {
-            for (subject, belief) in row.iter().flatten().enumerate() {
+            for (subject, peer_view) in row.iter().flatten().enumerate() {
                 if subject != observer {
                     counted.0 += 1;
-                    counted.1 += u32::from(belief.error.is_some());
+                    counted.1 += u32::from(peer_view.error.is_some());
                 }
             }
         }
@@ -109,7 +109,7 @@ impl Lab {
     }
 
     /// Returns each node's view of each node, with the true states.
-    pub fn beliefs(&self) -> Beliefs {
+    pub fn peer_views(&self) -> PeerViews {
         let now = self.now();
         let gossip = self.run.cluster.settings().gossip;
         let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
@@ -134,20 +134,20 @@ impl Lab {
         };
         let truths: Vec<Truth> = views.iter().map(truth).collect();
         let rows = views.iter().map(|view| view.node.map(|node| row(node, &truths, now)));
-        Beliefs { on: gossip.on, detection: gossip.detection, rows: rows.collect(), truths }
+        PeerViews { on: gossip.on, detection: gossip.detection, rows: rows.collect(), truths }
     }
 }
 
-fn row(node: &Node, truths: &[Truth], now: Instant) -> Vec<Belief> {
+fn row(node: &Node, truths: &[Truth], now: Instant) -> Vec<PeerView> {
     let mut members = node.members().peekable();
-    let belief = |truth: &Truth| {
+    let peer_view = |truth: &Truth| {
         // Both lists are in the order of node numbers.
         while members.next_if(|member| member.node < truth.node).is_some() {}
         let member = members.next_if(|member| member.node == truth.node);
         let standing = member.map(|member| member.status);
         let is_gone = standing.is_none_or(Status::is_gone);
         let suspected = !is_gone && !node.believes_up(truth.node);
-        Belief {
+        PeerView {
             standing,
             suspected,
             life: member.map(|member| (member.incarnation, member.heartbeat)),
@@ -155,5 +155,5 @@ fn row(node: &Node, truths: &[Truth], now: Instant) -> Vec<Belief> {
             error: truth.error(standing, suspected),
         }
     };
-    truths.iter().map(belief).collect()
+    truths.iter().map(peer_view).collect()
 }

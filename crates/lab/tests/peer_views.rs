@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use ringside_lab::gossip::PhiTrace;
-use ringside_lab::gossip::{Belief, BeliefError};
+use ringside_lab::gossip::{PeerView, PeerViewError};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{BuiltIn, Command, Detection, Duration, Instant, Lab, NodeId, Scenario, Status};
 
@@ -25,46 +25,46 @@ fn ms(ms: u64) -> Instant {
 
 /// Compares the peer views with the state of each pair of nodes.
 fn check(lab: &Lab) -> Result<(), TestCaseError> {
-    let beliefs = lab.beliefs();
+    let peer_views = lab.peer_views();
     let views: Vec<_> = lab.cluster().nodes().collect();
-    prop_assert_eq!(beliefs.rows.len(), views.len());
+    prop_assert_eq!(peer_views.rows.len(), views.len());
     let (mut all, mut wrong) = (0, 0);
-    for (view, row) in views.iter().zip(&beliefs.rows) {
+    for (view, row) in views.iter().zip(&peer_views.rows) {
         let (Some(node), Some(row)) = (view.node, row) else {
             prop_assert_eq!(view.node.is_some(), row.is_some());
             continue;
         };
-        for (truth, belief) in beliefs.truths.iter().zip(row) {
+        for (truth, peer_view) in peer_views.truths.iter().zip(row) {
             let known = node.members().find(|member| member.node == truth.node);
-            prop_assert_eq!(belief.standing, known.map(|it| it.status));
-            prop_assert_eq!(belief.life, known.map(|it| (it.incarnation, it.heartbeat)));
+            prop_assert_eq!(peer_view.standing, known.map(|it| it.status));
+            prop_assert_eq!(peer_view.life, known.map(|it| (it.incarnation, it.heartbeat)));
             let there = known.is_some_and(|it| !it.status.is_gone());
-            prop_assert_eq!(belief.suspected, there && !node.believes_up(truth.node));
+            prop_assert_eq!(peer_view.suspected, there && !node.believes_up(truth.node));
             if view.id == truth.node {
-                prop_assert_eq!(belief.age, None);
-                prop_assert_eq!(truth.life, belief.life);
+                prop_assert_eq!(peer_view.age, None);
+                prop_assert_eq!(truth.life, peer_view.life);
                 continue;
             }
-            if let Some(age) = belief.age {
+            if let Some(age) = peer_view.age {
                 let stats = node.heartbeat_stats(truth.node).expect("it is listened to");
                 prop_assert_eq!(stats.last + age, lab.now());
                 prop_assert!((stats.phi(lab.now()) - node.phi(truth.node, lab.now())).abs() < 1e-9);
             }
             // The known incarnation and heartbeat of a node are never ahead of its own.
-            prop_assert!(truth.life.is_none() || belief.life <= truth.life);
+            prop_assert!(truth.life.is_none() || peer_view.life <= truth.life);
             all += 1;
-            wrong += u32::from(belief.error.is_some());
+            wrong += u32::from(peer_view.error.is_some());
             let answers = views[truth.node.index()].up && !views[truth.node.index()].paused;
-            let expected = match belief.error {
-                Some(BeliefError::TakenForDown) => answers && belief.suspected,
-                Some(BeliefError::TakenForUp) => !answers && !belief.suspected,
-                Some(BeliefError::OldStanding) => belief.standing != truth.standing,
-                None => !there || answers != belief.suspected,
+            let expected = match peer_view.error {
+                Some(PeerViewError::TakenForDown) => answers && peer_view.suspected,
+                Some(PeerViewError::TakenForUp) => !answers && !peer_view.suspected,
+                Some(PeerViewError::OldStanding) => peer_view.standing != truth.standing,
+                None => !there || answers != peer_view.suspected,
             };
-            prop_assert!(expected, "{belief:?} {truth:?}");
+            prop_assert!(expected, "{peer_view:?} {truth:?}");
         }
     }
-    prop_assert_eq!(beliefs.counted(), (all, wrong));
+    prop_assert_eq!(peer_views.counted(), (all, wrong));
     Ok(())
 }
 
@@ -81,7 +81,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(8))]
 
     #[test]
-    fn beliefs_agree_with_a_look_at_every_pair(
+    fn peer_views_agree_with_a_naive_check_of_every_pair(
         seed in 0..1_000_u64,
         acts in prop::collection::vec((0..6_u8, 0..5_u16, 0..4_000_u64), 1..8),
     ) {
@@ -131,26 +131,26 @@ proptest! {
     }
 }
 
-fn of(lab: &Lab, observer: u16, subject: u16) -> Belief {
-    let beliefs = lab.beliefs();
-    beliefs.rows[usize::from(observer)].as_ref().expect("it runs")[usize::from(subject)]
+fn of(lab: &Lab, observer: u16, subject: u16) -> PeerView {
+    let peer_views = lab.peer_views();
+    peer_views.rows[usize::from(observer)].as_ref().expect("it runs")[usize::from(subject)]
 }
 
 #[test]
 fn a_crash_is_noticed_and_a_cut_looks_the_same() {
     let mut lab = open(1);
     lab.advance_to(ms(5_000));
-    assert_eq!(lab.beliefs().counted().1, 0);
+    assert_eq!(lab.peer_views().counted().1, 0);
     lab.command(Command::Crash(NodeId(4))).expect("it runs");
-    assert_eq!(of(&lab, 0, 4).error, Some(BeliefError::TakenForUp), "no node knows yet");
+    assert_eq!(of(&lab, 0, 4).error, Some(PeerViewError::TakenForUp), "no node knows yet");
     lab.command(Command::Partition(vec![NodeId(1)])).expect("it can be cut off");
     lab.advance_to(ms(15_000));
     assert_eq!((of(&lab, 0, 4).suspected, of(&lab, 0, 4).error), (true, None));
-    assert_eq!(of(&lab, 0, 1).error, Some(BeliefError::TakenForDown));
-    assert_eq!(of(&lab, 1, 0).error, Some(BeliefError::TakenForDown), "and the other way round");
-    assert_eq!(lab.beliefs().rows[4], None);
+    assert_eq!(of(&lab, 0, 1).error, Some(PeerViewError::TakenForDown));
+    assert_eq!(of(&lab, 1, 0).error, Some(PeerViewError::TakenForDown), "and the other way round");
+    assert_eq!(lab.peer_views().rows[4], None);
     lab.command(Command::Leave(NodeId(2))).expect("it can leave");
-    assert_eq!(of(&lab, 0, 2).error, Some(BeliefError::OldStanding));
+    assert_eq!(of(&lab, 0, 2).error, Some(PeerViewError::OldStanding));
     assert_eq!(of(&lab, 2, 2).standing, Some(Status::Leaving));
 }
 
