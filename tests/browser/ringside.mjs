@@ -263,7 +263,7 @@ export class Ringside {
       const operation = document.querySelector('[aria-labelledby=operation-heading]');
       const seen = [];
       for (let steps = 0; steps < 400; steps += 1) {
-        const counted = operation.querySelectorAll('.lamp.is-lit').length;
+        const counted = operation.querySelectorAll('.counted-vote.is-lit').length;
         if (seen.at(-1) !== counted) seen.push(counted);
         if (operation.querySelector('.outcome:not(.is-open)')) break;
         step.click();

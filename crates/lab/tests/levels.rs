@@ -125,7 +125,7 @@ fn regions_stay_the_data_centres() {
 
 /// Only votes that count towards the level are shown as counted, and the outcome's text names the level.
 #[test]
-fn votes_from_another_data_centre_light_no_lamp() {
+fn votes_from_another_data_centre_are_not_counted() {
     let mut lab = open(&[]);
     // The nodes near A are slow, so that the others answer first.
     for node in [2, 4] {
@@ -142,13 +142,13 @@ fn votes_from_another_data_centre_light_no_lamp() {
     };
     let open = frame(&lab);
     assert_eq!((open.level, open.needed, open.replicas.len()), (Some(Level::LocalQuorum), 2, 6));
-    assert_eq!(open.lamps.iter().map(|lamp| lamp.node).collect::<Vec<_>>(), [NodeId(0)]);
+    assert_eq!(open.counted_votes.iter().map(|vote| vote.node).collect::<Vec<_>>(), [NodeId(0)]);
     let far = open.replicas.iter().filter(|it| it.node.0 % 2 == 1);
     assert!(far.clone().all(|it| matches!(it.vote, Vote::NotNeeded(_))), "{open:#?}");
     assert_eq!(far.count(), 3);
     lab.advance_to(Instant::from_us(2_000_000));
     let ended = frame(&lab);
-    assert!(ended.lamps.len() == 2 && ended.lamps[1].node.0 % 2 == 0, "{ended:#?}");
+    assert!(ended.counted_votes.len() == 2 && ended.counted_votes[1].node.0 % 2 == 0, "{ended:#?}");
     let words = ended.outcome.expect("it has ended").words;
     assert_eq!(words, "ok: enough replicas acknowledged for LOCAL_QUORUM");
 }

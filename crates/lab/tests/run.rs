@@ -35,27 +35,27 @@ fn words(lab: &Lab) -> String {
 }
 
 #[test]
-fn a_put_with_w_2_has_two_lamps() {
+fn a_put_with_w_2_has_two_votes() {
     let mut lab = quiet();
     lab.command(put("blue", None)).expect("possible");
     let mut counts = vec![0];
     while operation(&lab).outcome.is_none() {
         assert!(lab.step());
-        let lamps = operation(&lab).lamps.len();
-        if counts.last() != Some(&lamps) {
-            counts.push(lamps);
+        let votes = operation(&lab).counted_votes.len();
+        if counts.last() != Some(&votes) {
+            counts.push(votes);
         }
     }
     assert_eq!(counts, [0, 1, 2]);
     let put = operation(&lab);
     assert_eq!((put.needed, put.replicas.len()), (2, 3));
-    assert!(put.lamps.iter().all(|lamp| lamp.at <= put.decided.expect("decided")));
+    assert!(put.counted_votes.iter().all(|vote| vote.at <= put.decided.expect("decided")));
     assert_eq!(words(&lab), "ok: 2 of 3 replicas acknowledged, 2 needed");
     wait(&mut lab, 500);
     let votes = operation(&lab).replicas;
     assert_eq!(votes.iter().filter(|r| matches!(r.vote, Vote::Counted(_))).count(), 2);
     assert_eq!(votes.iter().filter(|r| matches!(r.vote, Vote::Late(_))).count(), 1);
-    assert_eq!(operation(&lab).lamps.len(), 2, "a late answer adds no lamp");
+    assert_eq!(operation(&lab).counted_votes.len(), 2, "a late answer adds no lamp");
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn a_put_without_a_quorum_fails_with_the_count() {
     lab.command(put("red", Some(replicas[0]))).expect("possible");
     wait(&mut lab, 1_000);
     let failed = operation(&lab);
-    assert_eq!(failed.lamps.len(), 1);
+    assert_eq!(failed.counted_votes.len(), 1);
     assert!(failed.replicas[1..].iter().all(|r| matches!(r.vote, Vote::Lost { .. })));
     assert!(
         words(&lab).starts_with("failed: only 1 of 3 replicas answered in time, 2 needed"),

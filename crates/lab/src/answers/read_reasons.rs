@@ -37,7 +37,7 @@ impl<'run> Read<'run> {
         found: &'run Siblings,
         earlier: &'run [&'run Record],
     ) -> Self {
-        let voters = record.frame().lamps.iter().map(|lamp| lamp.node).collect();
+        let voters = record.frame().counted_votes.iter().map(|vote| vote.node).collect();
         Self { record, found, earlier, voters, included: found.context() }
     }
 

@@ -64,7 +64,7 @@ fn a_duplicated_message_is_one_vote() {
     tab.send(Command::Drop(dropped.id));
     assert_says(tab.log(), "is duplicated");
     tab.play_for_ms(200);
-    assert_eq!(tab.operation().lamps.len(), 2);
+    assert_eq!(tab.operation().counted_votes.len(), 2);
 }
 
 #[test]

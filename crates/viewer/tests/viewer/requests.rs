@@ -21,13 +21,13 @@ fn a_click_on_write_reaches_the_store_and_the_view_in_one_call() {
 }
 
 #[test]
-fn a_write_with_w_2_lights_two_lamps_before_it_succeeds() {
+fn a_write_with_w_2_counts_two_votes_before_it_succeeds() {
     let mut tab = Tab::quiet();
     tab.click_write();
     let mut lit = vec![0];
     while tab.operation().outcome.is_none() {
         tab.step();
-        lit.push(tab.operation().lamps.len());
+        lit.push(tab.operation().counted_votes.len());
     }
     lit.dedup();
     assert_eq!(lit, [0, 1, 2]);

@@ -3,7 +3,6 @@
 mod counters;
 mod event_log;
 mod in_progress;
-mod lamps;
 mod lists;
 mod log_row;
 mod message_actions;
@@ -12,6 +11,7 @@ mod panel;
 mod replicas;
 mod side_effects;
 mod version_list;
+mod vote_circles;
 mod votes;
 
 pub(crate) use counters::Counters;

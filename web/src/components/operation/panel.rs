@@ -9,9 +9,9 @@ use ringside_viewer::{Message, SelectionMessage, format};
 use yew::prelude::*;
 
 use super::in_progress::InProgress;
-use super::lamps::Lamps;
 use super::side_effects::SideEffects;
 use super::version_list::VersionList;
+use super::vote_circles::VoteCircles;
 use super::votes::Votes;
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Panel, Picture, client_text, icon, value_text};
@@ -92,7 +92,7 @@ fn details(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
                 <span class="asked-who">{ path(operation) }</span>
             </p>
             if operation.coordinator.is_some() {
-                <Lamps {letter} needed={operation.needed} lit={operation.lamps.clone()}
+                <VoteCircles {letter} needed={operation.needed} lit={operation.counted_votes.clone()}
                     invoked={operation.invoked} />
                 { counts(operation) }
                 <Votes operation={operation.clone()} {now} />

@@ -31,7 +31,7 @@ pub(crate) enum Term {
     Popularity,
     Latency,
     Loss,
-    Lamp,
+    Vote,
     Answers,
     DigestRead,
     HintsAndRepairs,
@@ -139,7 +139,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
     ),
     (Term::Loss, label!("Loss"), label!("The share of messages between nodes that never arrive.")),
     (
-        Term::Lamp,
+        Term::Vote,
         label!("Quorum votes"),
         label!(
             "There is one circle for each answer that the operation needs. When the last circle \
@@ -354,7 +354,7 @@ impl Term {
                 text!("Now {rate} operations a second.")
             }
             Self::Load => text!("Now it is off.").to_owned(),
-            Self::Lamp => text!("Now a read needs {r} and a write {w}."),
+            Self::Vote => text!("Now a read needs {r} and a write {w}."),
             Self::DigestRead if !settings.quorum.digests => {
                 text!("Digest reads are off now.").to_owned()
             }
@@ -404,7 +404,7 @@ mod tests {
         assert!(
             now(&lab, Term::W).starts_with("Now 1 of 3. Read and write quorums may not overlap")
         );
-        assert!(now(&lab, Term::Lamp).contains("a read needs 1 and a write 1"));
+        assert!(now(&lab, Term::Vote).contains("a read needs 1 and a write 1"));
     }
 
     #[test]

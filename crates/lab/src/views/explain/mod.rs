@@ -107,7 +107,7 @@ impl Explanation {
         anomalies: &[Anomaly],
     ) {
         let is_stale = anomalies.iter().any(Anomaly::is_stale);
-        let lit: Vec<NodeId> = frame.lamps.iter().map(|lamp| lamp.node).collect();
+        let lit: Vec<NodeId> = frame.counted_votes.iter().map(|vote| vote.node).collect();
         let text = text!(
             "The answer from {nodes} completed the quorum at {at}: {result}.",
             nodes = joined(&lit),
@@ -219,7 +219,7 @@ impl Explanation {
         version: &Version,
     ) {
         self.title = text!("this write was acknowledged");
-        let lit: Vec<NodeId> = frame.lamps.iter().map(|lamp| lamp.node).collect();
+        let lit: Vec<NodeId> = frame.counted_votes.iter().map(|vote| vote.node).collect();
         let text = text!(
             "When the client got its reply at {at}, {nodes} had acknowledged it: {lit} of {asked} replicas.",
             nodes = joined(&lit),

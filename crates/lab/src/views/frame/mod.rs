@@ -203,7 +203,7 @@ pub struct OperationFrame {
     /// The number of distinct replicas that must answer.
     pub needed: u16,
     /// The votes that counted towards the quorum, oldest first. There are at most `needed`.
-    pub lamps: Vec<Lamp>,
+    pub counted_votes: Vec<CountedVote>,
     /// The time at which the coordinator decided the outcome, or `None` if it has not decided yet.
     pub decided: Option<Instant>,
     /// The outcome, or `None` until the client has learned of it.
@@ -280,7 +280,7 @@ pub struct RepairCaused {
 
 /// A replica's vote that counted towards the quorum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Lamp {
+pub struct CountedVote {
     /// The replica.
     pub node: NodeId,
     /// The time at which the coordinator counted the vote.

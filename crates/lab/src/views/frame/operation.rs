@@ -11,8 +11,8 @@ use ringside_store::{
 };
 
 use super::{
-    Ask, HintCaused, HintStage, Lamp, OperationFrame, OutcomeFrame, RepairCaused, ReplicaProgress,
-    VersionFrame, Vote,
+    Ask, CountedVote, HintCaused, HintStage, OperationFrame, OutcomeFrame, RepairCaused,
+    ReplicaProgress, VersionFrame, Vote,
 };
 use crate::words::{hint_refusal_reason, loss_reason};
 
@@ -50,7 +50,7 @@ pub(crate) fn operation_frame<'a>(
         level: None,
         replicas: Vec::new(),
         needed: 0,
-        lamps: Vec::new(),
+        counted_votes: Vec::new(),
         decided: None,
         outcome: None,
         anomalies: Vec::new(),
@@ -213,7 +213,7 @@ impl OperationFrame {
                 self.coordinator = Some(node);
                 (self.needed, self.level) = (*needed, *level);
                 // A write to a register has two rounds, a read and then a write. Each round has its own votes.
-                self.lamps.clear();
+                self.counted_votes.clear();
                 let ask = if dot.is_some() { Ask::Write } else { Ask::Versions };
                 let asked = asked.iter().map(|&replica| progress(node, replica, ask));
                 self.replicas = asked.collect();
@@ -226,7 +226,7 @@ impl OperationFrame {
                 }
             }
             Event::DigestMismatch { asked, .. } => {
-                self.lamps.retain(|lamp| !asked.contains(&lamp.node));
+                self.counted_votes.retain(|vote| !asked.contains(&vote.node));
                 asked.iter().for_each(|&node| self.vote(node, |vote| *vote = Vote::Waiting));
             }
             Event::Speculating { replica, .. } => self.ask(node, *replica, Ask::Versions),
@@ -261,8 +261,8 @@ impl OperationFrame {
     /// Records a replica's answer. The answer can count as a vote until the outcome is decided, and is late after that.
     fn count(&mut self, at: Instant, from: NodeId, counts: bool) {
         let open = self.decided.is_none();
-        if open && counts && self.lamps.len() < usize::from(self.needed) {
-            self.lamps.push(Lamp { node: from, at });
+        if open && counts && self.counted_votes.len() < usize::from(self.needed) {
+            self.counted_votes.push(CountedVote { node: from, at });
         }
         let state = match (open, counts) {
             (true, true) => Vote::Counted(at),
@@ -294,16 +294,16 @@ impl OperationFrame {
 
     /// Counts the fallbacks whose votes counted towards the quorum.
     fn stand_ins(&self) -> usize {
-        let is_one = |lamp: &&Lamp| {
+        let is_one = |vote: &&CountedVote| {
             let mut replicas = self.replicas.iter();
-            replicas.any(|it| it.node == lamp.node && it.ask == Ask::Hint)
+            replicas.any(|it| it.node == vote.node && it.ask == Ask::Hint)
         };
-        self.lamps.iter().filter(is_one).count()
+        self.counted_votes.iter().filter(is_one).count()
     }
 
     fn words(&self, outcome: &Outcome) -> String {
         let asked = self.replicas.len();
-        let lit = self.lamps.len();
+        let lit = self.counted_votes.len();
         let needed = self.needed;
         let is_write = self.operation != Operation::Get;
         if let Some(level) = self.level.filter(|level| level.needs_centres())

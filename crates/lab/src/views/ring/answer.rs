@@ -53,7 +53,7 @@ impl Request<'_> {
         let outcome = operation.outcome.as_ref();
         let person = Person::of(operation.client);
         let votes = Votes {
-            counted: operation.lamps.len(),
+            counted: operation.counted_votes.len(),
             needed: usize::from(operation.needed),
             asked: operation.replicas.len(),
         };

@@ -205,5 +205,5 @@ impl Lab {
 }
 
 fn has_counted(operation: &OperationFrame, node: NodeId) -> bool {
-    operation.lamps.iter().any(|lamp| lamp.node == node)
+    operation.counted_votes.iter().any(|vote| vote.node == node)
 }

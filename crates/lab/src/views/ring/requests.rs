@@ -70,7 +70,7 @@ impl Request<'_> {
     /// Lists the nodes whose votes counted, keeping only those whose kind of request passes the filter.
     fn counted(&self, accepts: impl Fn(Ask) -> bool) -> Vec<NodeId> {
         let operation = self.operation;
-        let counted = operation.lamps.iter().map(|lamp| lamp.node).filter(|node| {
+        let counted = operation.counted_votes.iter().map(|vote| vote.node).filter(|node| {
             operation.replicas.iter().any(|asked| asked.node == *node && accepts(asked.ask))
         });
         counted.collect()
@@ -122,7 +122,7 @@ impl Request<'_> {
         let keepers =
             self.holders.iter().filter(|holder| holder.is_written).map(|holder| holder.node);
         let keepers: Vec<NodeId> = keepers.collect();
-        let detail = match (operation.lamps.len(), usize::from(operation.needed)) {
+        let detail = match (operation.counted_votes.len(), usize::from(operation.needed)) {
             (_, 0) if operation.operation.is_update() => {
                 text!("No replica has applied it.").to_owned()
             }

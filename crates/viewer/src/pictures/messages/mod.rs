@@ -261,7 +261,7 @@ impl Diagram<'_> {
             }
             Some(_) => text!(
                 "written: {votes} of {asked}",
-                votes = operation.lamps.len(),
+                votes = operation.counted_votes.len(),
                 asked = operation.replicas.len()
             ),
         };

@@ -227,7 +227,7 @@ fn names_voters(named: &str, operation: &OperationFrame) -> bool {
 
 fn voters(operation: &OperationFrame) -> Vec<String> {
     let mut voters: Vec<String> =
-        operation.lamps.iter().map(|lamp| lamp.node.to_string()).collect();
+        operation.counted_votes.iter().map(|vote| vote.node.to_string()).collect();
     voters.sort();
     voters
 }
