@@ -45,7 +45,7 @@ fn need(lab: &Lab, of: Dependent) -> Option<Need> {
 }
 
 /// Applies the remedy of a setting that needs another one.
-fn mend(lab: &mut Lab, of: Dependent) -> Need {
+fn apply_remedy(lab: &mut Lab, of: Dependent) -> Need {
     let need = need(lab, of).expect("it needs another setting");
     let command = need.command(lab.cluster().settings(), lab.cluster().quorum());
     lab.command(command).expect("the remedy is possible");
@@ -69,10 +69,10 @@ fn a_setting_that_needs_another_one_changes_no_answer_without_it() {
         let plain = answers(lab(without, quorum));
         assert!(plain.0.len() > 400 && plain.1 == 0);
         assert!(answers(lab(with, quorum)) == plain, "{of:?} has an effect of its own");
-        let mut mended = lab(with, quorum);
-        mend(&mut mended, of);
-        assert_eq!(need(&mended, of), None, "{of:?} is mended");
-        assert!(answers(mended) != plain, "{of:?} has no effect yet");
+        let mut remedied = lab(with, quorum);
+        apply_remedy(&mut remedied, of);
+        assert_eq!(need(&remedied, of), None, "{of:?} is mended");
+        assert!(answers(remedied) != plain, "{of:?} has no effect yet");
     }
 }
 
@@ -97,16 +97,16 @@ fn a_sloppy_quorum_needs_gossip_and_hints_that_count() {
     assert_eq!(need(&whole, Dependent::Sloppy), None);
     let fewest = failed_writes(whole);
     for (hints, remedy) in remedies {
-        let mut mended = lab(&store(hints), (3, 2, 2));
+        let mut remedied = lab(&store(hints), (3, 2, 2));
         if hints.contains("count") || hints.contains("holder") {
-            assert!(failed_writes(mended.clone()) > fewest + 10, "{hints}");
+            assert!(failed_writes(remedied.clone()) > fewest + 10, "{hints}");
         }
-        assert_eq!(mend(&mut mended, Dependent::Sloppy).remedy, remedy);
-        assert_eq!(failed_writes(mended), fewest, "{hints}");
+        assert_eq!(apply_remedy(&mut remedied, Dependent::Sloppy).remedy, remedy);
+        assert_eq!(failed_writes(remedied), fewest, "{hints}");
     }
     // One button sets both.
     let mut strict = lab(r#"{ "quorum": { "sloppy": true } }"#, (3, 2, 2));
-    let need = mend(&mut strict, Dependent::Sloppy);
+    let need = apply_remedy(&mut strict, Dependent::Sloppy);
     assert_eq!(need.remedy, "Switch gossip and hints on");
     let Settings { gossip, hints, .. } = strict.cluster().settings();
     assert!(gossip.on && hints.on);
@@ -116,10 +116,10 @@ fn a_sloppy_quorum_needs_gossip_and_hints_that_count() {
 fn stand_ins_bring_nothing_home_without_hinted_handoff() {
     let store =
         r#"{ "quorum": { "sloppy": true }, "gossip": { "on": true }, "read_repair": "off" }"#;
-    let held = |mended: bool| {
+    let held = |remedied: bool| {
         let mut lab = lab(store, (3, 2, 2));
-        if mended {
-            mend(&mut lab, Dependent::Sloppy);
+        if remedied {
+            apply_remedy(&mut lab, Dependent::Sloppy);
         }
         lab.advance_to(Instant::from_us(8_000_000));
         for node in [2, 4].map(NodeId) {
@@ -146,11 +146,11 @@ fn a_register_needs_an_overlap_and_a_strict_quorum() {
     };
     let mut weak = lab(&store(false), (5, 1, 1));
     assert!(stale(weak.clone()) > 0);
-    mend(&mut weak, Dependent::Register);
+    apply_remedy(&mut weak, Dependent::Register);
     assert_eq!(weak.cluster().quorum(), Quorum::new(5, 3, 3).expect("possible sizes"));
     assert_eq!(stale(weak), 0);
     let mut sloppy = lab(&store(true), (3, 2, 2));
-    assert_eq!(mend(&mut sloppy, Dependent::Register).remedy, "Make the quorum strict");
+    assert_eq!(apply_remedy(&mut sloppy, Dependent::Register).remedy, "Make the quorum strict");
     assert_eq!(need(&sloppy, Dependent::Register), None);
 }
 
@@ -172,7 +172,7 @@ fn consistency_levels_can_make_a_register_where_r_and_w_alone_do_not() {
         "R + W is N, and yet they meet"
     );
     assert_eq!(write_at(&mut lab, Level::LocalQuorum), (false, true));
-    mend(&mut lab, Dependent::Register);
+    apply_remedy(&mut lab, Dependent::Register);
     assert_eq!(lab.cluster().quorum(), Quorum::new(6, 4, 4).expect("possible sizes"));
     assert_eq!(need(&lab, Dependent::Register), None);
 }
@@ -183,8 +183,8 @@ fn truncation_and_membership_need_vectors_and_gossip() {
     let mut lab = lab(store, (3, 2, 2));
     let join = Command::Join(NodeId(5));
     assert!(lab.command(join.clone()).is_err());
-    mend(&mut lab, Dependent::Membership);
+    apply_remedy(&mut lab, Dependent::Membership);
     lab.command(join).expect("gossip is on");
-    mend(&mut lab, Dependent::Truncation);
+    apply_remedy(&mut lab, Dependent::Truncation);
     assert!(all_needs(&lab).is_empty());
 }

@@ -221,7 +221,7 @@ impl Network {
     }
 
     /// Heals a link in one direction. Returns `false` if it was not cut.
-    pub(crate) fn mend(&mut self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) fn heal_link(&mut self, from: NodeId, to: NodeId) -> bool {
         self.cuts.remove(&(from, to))
     }
 
@@ -465,7 +465,9 @@ mod tests {
         assert!(network.cut(NodeId(0), NodeId(1)));
         assert!(!network.cut(NodeId(0), NodeId(1)), "already cut");
         assert!(network.is_cut(node(0), node(1)) && !network.is_cut(node(1), node(0)));
-        assert!(network.mend(NodeId(0), NodeId(1)) && !network.mend(NodeId(0), NodeId(1)));
+        assert!(
+            network.heal_link(NodeId(0), NodeId(1)) && !network.heal_link(NodeId(0), NodeId(1))
+        );
         assert!(!network.is_cut(node(0), node(1)));
         network.cut(NodeId(0), NodeId(1));
         network.heal();

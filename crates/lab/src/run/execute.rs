@@ -69,7 +69,7 @@ impl Run {
             Command::Isolate(node) => cluster.isolate(*node)?,
             Command::Heal => cluster.heal(),
             Command::Cut(links) => cluster.cut(&pairs(links))?,
-            Command::Mend(links) => cluster.mend(&pairs(links))?,
+            Command::HealLinks(links) => cluster.heal_links(&pairs(links))?,
             Command::Clog(link) => cluster.clog(link.from, link.to)?,
             Command::Unclog(link) => cluster.unclog(link.from, link.to)?,
             Command::SlowLink { from, to, by } => cluster.slow_link(*from, *to, *by)?,

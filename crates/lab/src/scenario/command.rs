@@ -105,7 +105,9 @@ pub enum Command {
     /// Cut a node off from all others, in both directions.
     Isolate(NodeId),
     /// Heal single links, each in one direction.
-    Mend(Vec<DirectedLink>),
+    #[serde(rename = "mend")]
+    #[strum(serialize = "mend")]
+    HealLinks(Vec<DirectedLink>),
     /// Make messages wait on a link, in one direction, until it is unclogged.
     Clog(DirectedLink),
     /// Free a clogged link.
@@ -320,7 +322,7 @@ impl Command {
                 known("", *node, nodes)?;
                 check_partition(&[*node], nodes)
             }
-            Self::Cut(links) | Self::Mend(links) => check_links(links, nodes),
+            Self::Cut(links) | Self::HealLinks(links) => check_links(links, nodes),
             Self::Clog(link) | Self::Unclog(link) => check_link(*link, nodes),
             Self::SlowLink { from, to, by } => {
                 check_link(DirectedLink { from: *from, to: *to }, nodes)?;
@@ -441,7 +443,7 @@ impl Command {
             Self::Isolate(node) => text!("isolate {node}"),
             Self::Heal => text!("heal the network").to_owned(),
             Self::Cut(links) => text!("cut {links}", links = few_links(&pairs(links))),
-            Self::Mend(links) => text!("heal {links}", links = few_links(&pairs(links))),
+            Self::HealLinks(links) => text!("heal {links}", links = few_links(&pairs(links))),
             Self::Clog(DirectedLink { from, to }) => text!("clog {from} to {to}"),
             Self::Unclog(DirectedLink { from, to }) => text!("unclog {from} to {to}"),
             Self::SlowLink { from, to, by } => text!("slow {from} to {to} by {by}"),

@@ -324,8 +324,9 @@ mod tests {
         let number = text.replace("\"a \\\"b\\\"\"", "\"7\"");
         assert_eq!(set("title", "7"), Some(number), "a title stays text");
         assert_eq!(set("cluster.s", "3"), None);
-        let mended = set("cluster.r", "many").and_then(|it| replace(&it, "cluster.r", "2", false));
-        assert_eq!(mended.as_deref(), Some(text), "a mistyped value can be corrected");
+        let corrected =
+            set("cluster.r", "many").and_then(|it| replace(&it, "cluster.r", "2", false));
+        assert_eq!(corrected.as_deref(), Some(text), "a mistyped value can be corrected");
     }
 
     proptest! {

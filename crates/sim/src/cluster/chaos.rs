@@ -16,7 +16,7 @@ use crate::journal::Intervention;
 enum Undo {
     Restart(NodeId),
     Resume(NodeId),
-    Mend(Vec<Link>),
+    Heal(Vec<Link>),
     Slow { node: NodeId, was: Duration, by: Duration },
     Unclog(NodeId, NodeId),
     Loss { was: f64, burst: f64 },
@@ -123,14 +123,14 @@ impl Cluster {
                 self.pause(node)?;
                 Undo::Resume(node)
             }
-            Fault::Cut(from, to) => Undo::Mend(self.cut_all(&[(from, to)])),
+            Fault::Cut(from, to) => Undo::Heal(self.cut_all(&[(from, to)])),
             Fault::Isolate(node) => {
                 let links = self.links_across(&[node])?;
-                Undo::Mend(self.cut_all(&links))
+                Undo::Heal(self.cut_all(&links))
             }
             Fault::Partition(side) => {
                 let links = self.links_across(&side)?;
-                Undo::Mend(self.cut_all(&links))
+                Undo::Heal(self.cut_all(&links))
             }
             // Allow one such fault at a time. Otherwise ending the second fault would restore the first fault's
             // value.
@@ -175,10 +175,10 @@ impl Cluster {
         let _ = match undo {
             Undo::Restart(node) => self.restart(node),
             Undo::Resume(node) => self.resume(node),
-            Undo::Mend(mut links) => {
+            Undo::Heal(mut links) => {
                 links.retain(|link| self.cuts().contains(link));
                 if !links.is_empty() {
-                    self.mend_all(&links);
+                    self.heal_known_links(&links);
                 }
                 Ok(())
             }

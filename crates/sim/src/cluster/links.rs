@@ -51,10 +51,20 @@ impl Cluster {
     /// # Errors
     ///
     /// Refuses unknown nodes, and a link of a node to itself; nothing has changed then.
-    pub fn mend(&mut self, links: &[(NodeId, NodeId)]) -> Result<(), ClusterError> {
+    pub fn heal_links(&mut self, links: &[(NodeId, NodeId)]) -> Result<(), ClusterError> {
         links.iter().try_for_each(|&link| self.check_link(link))?;
-        self.mend_all(links);
+        self.heal_known_links(links);
         Ok(())
+    }
+
+    /// The former name of [`Self::heal_links`].
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::heal_links`].
+    #[deprecated(note = "renamed to `heal_links`")]
+    pub fn mend(&mut self, links: &[(NodeId, NodeId)]) -> Result<(), ClusterError> {
+        self.heal_links(links)
     }
 
     /// Restores every link: heals all cuts, unclogs all clogged links, and resets slowed and lossy links.
@@ -221,10 +231,10 @@ impl Cluster {
     }
 
     /// Heals links between known nodes.
-    pub(super) fn mend_all(&mut self, links: &[Link]) {
-        let mut mended = links.to_vec();
-        mended.retain(|&(from, to)| self.network.mend(from, to));
-        self.record(Intervention::Mend(mended));
+    pub(super) fn heal_known_links(&mut self, links: &[Link]) {
+        let mut healed = links.to_vec();
+        healed.retain(|&(from, to)| self.network.heal_link(from, to));
+        self.record(Intervention::Mend(healed));
     }
 
     fn slow_down(&mut self, (from, to): Link, by: Duration) {

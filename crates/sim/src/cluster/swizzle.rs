@@ -81,7 +81,7 @@ impl Cluster {
             };
             if let Some(Step::Heal(node)) = step {
                 let links = swizzle.heal(node);
-                self.mend_all(&links);
+                self.heal_known_links(&links);
             }
             return;
         }
@@ -96,7 +96,7 @@ impl Cluster {
             }
             Some(Step::Heal(node)) => {
                 let links = swizzle.heal(node);
-                self.mend_all(&links);
+                self.heal_known_links(&links);
             }
             None => {}
         }
@@ -107,7 +107,7 @@ impl Cluster {
     pub(super) fn end_swizzle(&mut self, id: u64) {
         let Some(swizzle) = self.swizzles.running.remove(&id) else { return };
         let links: Vec<Link> = swizzle.cut.into_iter().collect();
-        self.mend_all(&links);
+        self.heal_known_links(&links);
     }
 }
 

@@ -119,11 +119,11 @@ fn a_one_way_cut_loses_messages_of_one_direction() {
     assert!(arrived(&cluster, 0, 1).is_empty());
     assert!(arrived(&cluster, 1, 0).len() > 10);
     assert!(losses(&cluster, Loss::Cut) > 10);
-    cluster.mend(&[link(0, 1), link(2, 3)]).expect("links, one of them not cut");
-    let Some((_, Intervention::Mend(mended))) = interventions(&cluster).pop() else {
+    cluster.heal_links(&[link(0, 1), link(2, 3)]).expect("links, one of them not cut");
+    let Some((_, Intervention::Mend(healed))) = interventions(&cluster).pop() else {
         panic!("no mend")
     };
-    assert_eq!(mended, [link(0, 1)], "only the cut link");
+    assert_eq!(healed, [link(0, 1)], "only the cut link");
     run_for(&mut cluster, 1_000);
     assert!(arrived(&cluster, 0, 1).len() > 10);
 }
@@ -134,7 +134,7 @@ fn an_isolated_node_is_cut_from_all_others_both_ways() {
     cluster.isolate(NodeId(2)).expect("there are others");
     assert_eq!(cluster.cuts().len(), 8);
     assert!(cluster.cuts().iter().all(|&(from, to)| from == NodeId(2) || to == NodeId(2)));
-    cluster.mend(&[link(2, 4)]).expect("a link");
+    cluster.heal_links(&[link(2, 4)]).expect("a link");
     assert_eq!(cluster.cuts().len(), 7);
 }
 
@@ -143,7 +143,7 @@ fn impossible_links_are_refused_and_nothing_changes() {
     let mut cluster = start(config());
     let before = cluster.journal().digest();
     assert_eq!(cluster.cut(&[link(0, 1), link(2, 2)]), Err(ClusterError::SelfLink(NodeId(2))));
-    assert_eq!(cluster.mend(&[link(0, 9)]), Err(ClusterError::UnknownNode(NodeId(9))));
+    assert_eq!(cluster.heal_links(&[link(0, 9)]), Err(ClusterError::UnknownNode(NodeId(9))));
     assert_eq!(cluster.isolate(NodeId(5)), Err(ClusterError::UnknownNode(NodeId(5))));
     assert_eq!(cluster.clog(NodeId(3), NodeId(3)), Err(ClusterError::SelfLink(NodeId(3))));
     assert_eq!(

@@ -47,7 +47,7 @@ fn nodes_are_isolated_one_by_one_and_healed_in_another_order() {
 }
 
 #[test]
-fn a_swizzle_mends_only_the_links_that_it_cut() {
+fn a_swizzle_heals_only_the_links_that_it_cut() {
     let mut cluster = start(config());
     let own = (NodeId(0), NodeId(1));
     cluster.cut(&[own]).expect("a link");

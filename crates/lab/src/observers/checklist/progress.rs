@@ -18,7 +18,7 @@ pub(crate) struct Progress {
     /// The requests of the user's commands, with their commands.
     own: SortedMap<RequestId, Command>,
     /// Whether the user has healed a fault.
-    mended: bool,
+    healed: bool,
     done: SortedSet<Task>,
 }
 
@@ -35,7 +35,7 @@ impl Observer for Progress {
                 }
                 self.of_outcome(*request, outcome)
             }
-            EntryKind::Node { event, .. } if self.mended && self.is_repair(event) => {
+            EntryKind::Node { event, .. } if self.healed && self.is_repair(event) => {
                 Some(Task::Repair)
             }
             _ => None,
@@ -58,9 +58,9 @@ impl Progress {
             }
             self.own.insert(request, command.clone());
         }
-        self.mended |= matches!(
+        self.healed |= matches!(
             command,
-            Command::Heal | Command::Mend(_) | Command::Restart(_) | Command::Resume(_)
+            Command::Heal | Command::HealLinks(_) | Command::Restart(_) | Command::Resume(_)
         );
     }
 

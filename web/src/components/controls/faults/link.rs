@@ -62,7 +62,7 @@ pub(super) fn LinkFaults(props: &FaultScope) -> Html {
                 <CommandButton label={text!("Cut")} {delay} commands={only(!cut, Command::Cut(vec![way]))}
                     effect={text!("Messages in this direction are lost")}
                     requires={text!("the link is already cut, or both ends are the same node")} />
-                <CommandButton label={text!("Heal link")} {delay} commands={only(cut, Command::Mend(vec![way]))}
+                <CommandButton label={text!("Heal link")} {delay} commands={only(cut, Command::HealLinks(vec![way]))}
                     effect={text!("Messages in this direction arrive again")}
                     requires={text!("the link is not cut")} />
                 <CommandButton label={text!("Clog")} {delay} commands={only(!clogged, Command::Clog(way))}
