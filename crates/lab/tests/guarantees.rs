@@ -202,13 +202,15 @@ fn broken_in(name: &str, change: impl Fn(&mut Scenario)) -> Vec<Exception> {
 #[test]
 fn stale_reads_despite_an_overlap_have_a_reason() {
     // Without the write on the other side of the cut, a read there is stale.
-    let stand_ins = broken_in("lost-overlap", |scenario| {
+    let fallbacks = broken_in("lost-overlap", |scenario| {
         scenario.events.retain(|event| {
             let text = serde_json::to_string(&event.command).unwrap_or_default();
             !text.contains("milk, right")
         });
     });
-    assert!(stand_ins.iter().any(|it| matches!(it, Exception::StandIns(down) if !down.is_empty())));
+    assert!(
+        fallbacks.iter().any(|it| matches!(it, Exception::Fallbacks(down) if !down.is_empty()))
+    );
     let rings = broken_in("two-views", |_| ());
     assert!(rings.contains(&Exception::TwoRings), "{rings:?}");
     let deletes = broken_in("resurrection", |_| ());
@@ -267,7 +269,7 @@ fn a_sloppy_quorum_guarantees_nothing_as_soon_as_nodes_can_be_suspected() {
     };
     let lab = |gossip| Lab::open(scenario(1, &store(gossip))).expect("a run");
     assert_eq!(lab(false).guarantee().strength(), Strength::Kept);
-    assert_eq!(lab(true).guarantee().exceptions, [Exception::StandIns(Vec::new())]);
+    assert_eq!(lab(true).guarantee().exceptions, [Exception::Fallbacks(Vec::new())]);
     let mut lab = lab(true);
     lab.advance_to(Instant::from_us(3_000_000));
     lab.command(Command::Crash(NodeId(2))).expect("a crash");

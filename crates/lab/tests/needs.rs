@@ -113,7 +113,7 @@ fn a_sloppy_quorum_needs_gossip_and_hints_that_count() {
 }
 
 #[test]
-fn stand_ins_bring_nothing_home_without_hinted_handoff() {
+fn fallbacks_deliver_nothing_without_hinted_handoff() {
     let store =
         r#"{ "quorum": { "sloppy": true }, "gossip": { "on": true }, "read_repair": "off" }"#;
     let held = |remedied: bool| {

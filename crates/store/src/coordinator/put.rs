@@ -20,14 +20,14 @@ struct Targets {
     /// The nodes that are sent the write.
     asked: PreferenceList,
     /// The fallbacks for the replicas that are believed to be down.
-    hints: SmallVec<[StandIn; 2]>,
+    hints: SmallVec<[Fallback; 2]>,
     /// The acknowledgements that the write needs.
     needed: Needed,
 }
 
 /// A fallback: the node `holder` keeps a write as a hint for the replica `target`.
 #[derive(Clone, Copy, Debug)]
-struct StandIn {
+struct Fallback {
     target: NodeId,
     holder: NodeId,
 }
@@ -101,7 +101,7 @@ impl Node {
         operation.tally.ask(&asked);
         // A fallback in another data centre does not count, because reads do not ask it.
         let counts =
-            |hint: &StandIn| hints_count && self.config.share_centre(hint.target, hint.holder);
+            |hint: &Fallback| hints_count && self.config.share_centre(hint.target, hint.holder);
         for hint in hints.iter().filter(|hint| counts(hint)) {
             operation.tally.ask(&[hint.holder]);
         }
@@ -221,7 +221,7 @@ impl Node {
             let holder = self.hint_holder(key, primary, &taken);
             if let Some(holder) = holder {
                 taken.push(holder);
-                targets.hints.push(StandIn { target: primary, holder });
+                targets.hints.push(Fallback { target: primary, holder });
             }
         }
         targets.asked.extend_from_slice(&others);
@@ -260,12 +260,12 @@ impl Node {
         &mut self,
         now: Instant,
         write: &Write,
-        to: StandIn,
+        to: Fallback,
         why: HintCause,
         ack: bool,
     ) -> bool {
         let Write { request, key, siblings, .. } = write;
-        let (request, StandIn { target, holder }) = (*request, to);
+        let (request, Fallback { target, holder }) = (*request, to);
         self.replica.emit(Event::Hinting { request, key: key.clone(), target, holder, why });
         if holder == self.replica.id {
             return self.keep_hint(now, request, key, target, siblings);
@@ -295,7 +295,7 @@ impl Node {
             }
             if let Some(holder) = self.hint_holder(key, target, &taken) {
                 taken.push(holder);
-                self.hint(now, &write, StandIn { target, holder }, HintCause::Silent, false);
+                self.hint(now, &write, Fallback { target, holder }, HintCause::Silent, false);
             }
         }
     }

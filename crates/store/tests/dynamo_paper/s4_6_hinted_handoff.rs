@@ -27,28 +27,28 @@ fn hints(cluster: &TestCluster, holder: u16) -> Vec<(NodeId, u32)> {
 }
 
 #[test]
-fn the_next_node_stands_in_and_hands_over() {
-    let (mut cluster, down, coordinator, stand_in) = with_one_down();
+fn the_next_node_is_the_fallback_and_hands_over() {
+    let (mut cluster, down, coordinator, fallback) = with_one_down();
     assert!(cluster.complete(coordinator, put("k", "v")).is_ok(), "W = 3 with one of three down");
-    assert_eq!(hints(&cluster, stand_in), [(NodeId(down), 1)]);
+    assert_eq!(hints(&cluster, fallback), [(NodeId(down), 1)]);
     assert!(
-        cluster.held(stand_in, "k").is_empty(),
+        cluster.held(fallback, "k").is_empty(),
         "a hint is kept apart from the node's own keys"
     );
     assert_eq!(cluster.read(coordinator, "k"), ["v"]);
     cluster.restart(down);
     cluster.run(Duration::from_secs(10));
     assert_eq!(cluster.held(down, "k"), ["v"]);
-    assert!(hints(&cluster, stand_in).is_empty(), "a delivered hint is dropped");
+    assert!(hints(&cluster, fallback).is_empty(), "a delivered hint is dropped");
 }
 
 #[test]
 fn a_hint_survives_a_crash_of_its_holder() {
-    let (mut cluster, down, coordinator, stand_in) = with_one_down();
+    let (mut cluster, down, coordinator, fallback) = with_one_down();
     cluster.complete(coordinator, put("k", "v"));
-    cluster.crash(stand_in);
-    cluster.restart(stand_in);
-    assert_eq!(hints(&cluster, stand_in), [(NodeId(down), 1)]);
+    cluster.crash(fallback);
+    cluster.restart(fallback);
+    assert_eq!(hints(&cluster, fallback), [(NodeId(down), 1)]);
     cluster.restart(down);
     cluster.run(Duration::from_secs(20));
     assert_eq!(cluster.held(down, "k"), ["v"]);
@@ -56,9 +56,9 @@ fn a_hint_survives_a_crash_of_its_holder() {
 
 #[test]
 fn a_hint_is_lost_with_its_holders_disk() {
-    let (mut cluster, down, coordinator, stand_in) = with_one_down();
+    let (mut cluster, down, coordinator, fallback) = with_one_down();
     cluster.complete(coordinator, put("k", "v"));
-    cluster.wipe(stand_in);
+    cluster.wipe(fallback);
     cluster.restart(down);
     cluster.run(Duration::from_secs(60));
     assert!(
@@ -69,7 +69,7 @@ fn a_hint_is_lost_with_its_holders_disk() {
 
 /// With N = 1 only the fallback holds the write, and the read asks it.
 #[test]
-fn a_read_finds_what_a_stand_in_keeps() {
+fn a_read_finds_what_a_fallback_keeps() {
     let (mut cluster, down, ..) = with_one_down();
     cluster.reconfigure(|config| config.quorum = quorum(1, 1, 1));
     let others: Vec<u16> = (0..5).filter(|node| *node != down).collect();
@@ -80,7 +80,7 @@ fn a_read_finds_what_a_stand_in_keeps() {
 }
 
 #[test]
-fn a_strict_quorum_has_no_stand_ins() {
+fn a_strict_quorum_has_no_fallbacks() {
     let mut cluster = TestCluster::new(5, quorum(3, 2, 3));
     let list = cluster.preference_list("k");
     cluster.crash(list[0]);

@@ -182,7 +182,7 @@ fn hints_are_delivered_no_faster_than_the_limit() {
 
 /// With three nodes and N = 3 there is no fallback.
 #[test]
-fn a_sloppy_quorum_without_stand_ins_uses_the_nodes_that_are_up() {
+fn a_sloppy_quorum_without_fallbacks_uses_the_nodes_that_are_up() {
     for (w, works) in [(2, true), (3, false)] {
         let mut cluster = TestCluster::with(3, quorum(3, 1, w), |settings| {
             settings.quorum.sloppy = true;

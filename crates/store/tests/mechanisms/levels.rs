@@ -190,7 +190,7 @@ fn with_one_down(levels: Levels, set: impl FnOnce(&mut Settings)) -> (TestCluste
 
 /// All three replicas in a data centre must acknowledge, so the write needs a fallback from that data centre.
 #[test]
-fn a_stand_in_is_of_the_same_data_centre() {
+fn a_fallback_is_of_the_same_data_centre() {
     let (mut cluster, down) = with_one_down(levels(Level::LocalOne, Level::All), |_| {});
     let list = cluster.preference_list("k");
     let other = *list.iter().find(|node| **node % 2 == 1).expect("three replicas");

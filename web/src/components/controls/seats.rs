@@ -26,7 +26,7 @@ pub(super) fn seats(frame: &RingFrame) -> Html {
     let row = |letter: &'static str, class: &'static str, has: fn(&HolderFrame) -> bool| {
         let seat = |it: &HolderFrame| {
             html! {
-                <i class={classes!(has(it).then_some(class), it.stands_in_for.map(|_| "is-stand-in"))} />
+                <i class={classes!(has(it).then_some(class), it.fallback_for.map(|_| "is-fallback"))} />
             }
         };
         html! { <div><b>{ letter }</b>{ for holders.iter().map(seat) }</div> }

@@ -107,7 +107,7 @@ fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
         look.is_silent.then_some("is-silent"),
         look.is_marked.then_some("is-marked"),
         is_asked.then_some("is-asked"),
-        holder.and_then(|it| it.stands_in_for).map(|_| "is-stand-in"),
+        holder.and_then(|it| it.fallback_for).map(|_| "is-fallback"),
     );
     html! {
         <g key={look.id.0} {class} transform={format!("translate({})", pair(spot.centre))}>

@@ -293,7 +293,7 @@ impl OperationFrame {
     }
 
     /// Counts the fallbacks whose votes counted towards the quorum.
-    fn stand_ins(&self) -> usize {
+    fn counted_fallbacks(&self) -> usize {
         let is_one = |vote: &&CountedVote| {
             let mut replicas = self.replicas.iter();
             replicas.any(|it| it.node == vote.node && it.ask == Ask::Hint)
@@ -312,12 +312,12 @@ impl OperationFrame {
             return response_at_level(level, response, is_write);
         }
         match outcome {
-            Outcome::Answered(Response::Stored { .. }) => match self.stand_ins() {
+            Outcome::Answered(Response::Stored { .. }) => match self.counted_fallbacks() {
                 0 => text!("ok: {lit} of {asked} replicas acknowledged, {needed} needed"),
-                stand_ins => text!(
+                fallbacks => text!(
                     "ok: {replicas} and {stand_ins} acknowledged, {needed} needed",
-                    replicas = count!((lit - stand_ins) as u64, "# replica", "# replicas"),
-                    stand_ins = count!(stand_ins as u64, "# fallback", "# fallbacks")
+                    replicas = count!((lit - fallbacks) as u64, "# replica", "# replicas"),
+                    stand_ins = count!(fallbacks as u64, "# fallback", "# fallbacks")
                 ),
             },
             Outcome::Answered(Response::Found { siblings, .. }) => {

@@ -16,7 +16,7 @@ impl Lab {
         let settings = self.run.cluster.settings();
         let mut found = Vec::new();
         if settings.quorum.sloppy && settings.gossip.on {
-            found.push(Exception::StandIns(self.suspected()));
+            found.push(Exception::Fallbacks(self.suspected()));
         }
         let least = quorum.r().min(self.run.least_own_r) + quorum.w().min(self.run.least_own_w);
         if least < quorum.r() + quorum.w() && least <= quorum.n() {

@@ -59,7 +59,7 @@ pub enum Strength {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Exception {
     /// The quorum is sloppy, so fallbacks answer for suspected nodes. Holds the nodes that are suspected now.
-    StandIns(Vec<NodeId>),
+    Fallbacks(Vec<NodeId>),
     /// This many keys have an acknowledged write on so few replicas that a read can miss it. The write was made under
     /// other settings, is only kept as a hint, or was lost with a disk.
     UnderReplicated(u64),
@@ -79,14 +79,14 @@ impl Exception {
     /// Describes the reason in a sentence.
     pub fn words(&self) -> String {
         match self {
-            Self::StandIns(down) if down.is_empty() => {
+            Self::Fallbacks(down) if down.is_empty() => {
                 text!("Sloppy quorum: fallbacks vote in place of suspected nodes.").to_owned()
             }
-            Self::StandIns(down) if down.len() > NAMED => text!(
+            Self::Fallbacks(down) if down.len() > NAMED => text!(
                 "Sloppy quorum: fallbacks vote in place of {number} nodes.",
                 number = down.len()
             ),
-            Self::StandIns(down) => {
+            Self::Fallbacks(down) => {
                 text!("Sloppy quorum: fallbacks vote in place of {nodes}.", nodes = list(down))
             }
             Self::UnderReplicated(keys) => count!(

@@ -40,7 +40,7 @@ pub struct Need {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Change {
     /// Switch on gossip and hints, and let fallbacks keep hints that count towards W.
-    StandIns,
+    Fallbacks,
     Gossip,
     AskAll,
     AskQuorum,
@@ -55,7 +55,7 @@ impl Need {
     pub fn command(&self, settings: &Settings, quorum: Quorum) -> Command {
         let mut changed = settings.clone();
         match self.change {
-            Change::StandIns => {
+            Change::Fallbacks => {
                 (changed.gossip.on, changed.hints.on) = (true, true);
                 (changed.hints.count, changed.hints.holder) = (true, Holder::StandIn);
             }
@@ -90,15 +90,15 @@ pub fn needs(settings: &Settings, quorum: Quorum, centres: Option<CentresGuarant
 
 /// Returns the most important setting that a sloppy quorum is missing.
 fn sloppy(settings: &Settings) -> Option<Need> {
-    let nothing_stands_in = text!(
+    let gossip_off_reason = text!(
         "It has no effect while gossip is off: no node is suspected, so no fallback takes its \
          place."
     );
     let Settings { quorum, gossip, hints, .. } = settings;
     let (words, remedy) = match () {
         () if !quorum.sloppy => return None,
-        () if !gossip.on && !hints.on => (nothing_stands_in, text!("Switch gossip and hints on")),
-        () if !gossip.on => (nothing_stands_in, text!("Switch gossip on")),
+        () if !gossip.on && !hints.on => (gossip_off_reason, text!("Switch gossip and hints on")),
+        () if !gossip.on => (gossip_off_reason, text!("Switch gossip on")),
         () if !hints.on => (
             text!(
                 "Fallback nodes keep writes, but never deliver them while hinted handoff is off."
@@ -118,7 +118,7 @@ fn sloppy(settings: &Settings) -> Option<Need> {
         ),
         () => return None,
     };
-    Some(Need { of: Dependent::Sloppy, words, remedy, change: Change::StandIns })
+    Some(Need { of: Dependent::Sloppy, words, remedy, change: Change::Fallbacks })
 }
 
 fn digests(settings: &Settings, quorum: Quorum) -> Option<Need> {

@@ -55,7 +55,7 @@ pub struct HolderFrame {
     /// The versions that the node holds now.
     pub versions: Vec<VersionFrame>,
     /// The replica for which this node keeps a hint, or `None` if this node is itself a replica.
-    pub stands_in_for: Option<NodeId>,
+    pub fallback_for: Option<NodeId>,
     /// Whether the node has the selected write. For a read, whether the node had the latest write at that time.
     pub is_written: bool,
     /// Whether the node's answer counted towards the read's quorum.
@@ -65,7 +65,7 @@ pub struct HolderFrame {
 impl HolderFrame {
     /// Whether the node is a replica that both has the write and answered the read.
     pub const fn is_shared(&self) -> bool {
-        self.is_written && self.is_read && self.stands_in_for.is_none()
+        self.is_written && self.is_read && self.fallback_for.is_none()
     }
 }
 
@@ -110,22 +110,22 @@ impl Lab {
     /// Lists the replicas of a key, followed by the other nodes that keep a hint for it.
     fn holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
         let name = self.key(&key.key);
-        let (mut replicas, mut stand_ins) = (Vec::new(), Vec::new());
+        let (mut replicas, mut fallbacks) = (Vec::new(), Vec::new());
         for view in self.run.cluster.nodes() {
-            let new_holder = |versions, stands_in_for| HolderFrame {
+            let new_holder = |versions, fallback_for| HolderFrame {
                 node: view.id,
                 versions,
-                stands_in_for,
+                fallback_for,
                 is_written: false,
                 is_read: false,
             };
             if let Some(replica) = key.replicas.iter().find(|it| it.node == view.id) {
                 replicas.push(new_holder(replica.versions.clone(), None));
             } else if let Some((target, siblings, _)) = view.disk.hints().of_key(&name).next() {
-                stand_ins.push(new_holder(versions(siblings), Some(target)));
+                fallbacks.push(new_holder(versions(siblings), Some(target)));
             }
         }
-        replicas.append(&mut stand_ins);
+        replicas.append(&mut fallbacks);
         replicas
     }
 

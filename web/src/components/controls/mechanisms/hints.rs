@@ -37,8 +37,8 @@ const HOLDERS: &[DescribedChoice<Holder>] = &[
 fn summary(in_force: &InForce) -> String {
     let hints = &in_force.settings.hints;
     if !hints.on {
-        let stands_in = in_force.settings.quorum.sloppy && in_force.settings.gossip.on;
-        let kept = if stands_in {
+        let uses_fallbacks = in_force.settings.quorum.sloppy && in_force.settings.gossip.on;
+        let kept = if uses_fallbacks {
             text!("fallback nodes keep writes, but never deliver them")
         } else {
             text!("no write is kept for a replica that is down")

@@ -50,9 +50,9 @@ const DEFAULT_QUANTILE: f64 = 0.95;
 
 fn summary(in_force: &InForce) -> String {
     let rules = &in_force.settings.quorum;
-    let stands_in = in_force.settings.gossip.on;
+    let can_use_fallbacks = in_force.settings.gossip.on;
     let counting = match rules.sloppy {
-        true if stands_in => text!("sloppy"),
+        true if can_use_fallbacks => text!("sloppy"),
         true => text!("sloppy, but gossip is off"),
         false => text!("strict"),
     };
