@@ -8,7 +8,7 @@ use std::time;
 use hdrhistogram::Histogram;
 use hdrhistogram::serialization::V2DeflateSerializer;
 use hdrhistogram::serialization::interval_log::IntervalLogWriterBuilder;
-use ringside_lab::scenario::{Distribution, LatencyModel, Load};
+use ringside_lab::scenario::{Distribution, LatencyModel, Workload};
 use ringside_lab::{BuiltIn, Duration, Scenario};
 use ringside_random::{Latency, Seed};
 use ringside_sim::{Cluster, EntryKind};
@@ -25,14 +25,14 @@ pub fn scenario(rate: f64) -> Scenario {
     let mut scenario: Scenario =
         scenario.expect("it is built in").expect("a test reads every built-in scenario");
     scenario.network.latency = LatencyModel::Exponential { mean: Duration::from_ms(10) };
-    scenario.load = Load {
+    scenario.workload = Workload {
         on: true,
         rate,
         read_share: 0.5,
         keys: 1_000,
         distribution: Distribution::Uniform,
         clients: 8,
-        ..Load::default()
+        ..Workload::default()
     };
     scenario
 }

@@ -6,7 +6,9 @@
 //! `RINGSIDE_BLESS=1 cargo test -p ringside-tests -p ringside-lab` rewrites the native digests, and the commit says why
 //! they had to change.
 
-use ringside_lab::scenario::{Distribution, LatencyModel, Link, Load, Part, PartModel, Service};
+use ringside_lab::scenario::{
+    Distribution, LatencyModel, Link, Part, PartModel, Service, Workload,
+};
 use ringside_lab::settings::{
     AntiEntropy, Ask, Deletes, Gossip, Hints, QuorumRules, ReadRepair, Settings, Truncation,
     Versions,
@@ -62,7 +64,7 @@ fn by_hand() -> ringside_lab::Digest {
             min: Duration::from_us(1),
             max: Duration::from_ms(30),
         }),
-        Command::Load(Load { on: false, ..Load::default() }),
+        Command::Workload(Workload { on: false, ..Workload::default() }),
     ];
     for command in commands {
         lab.advance_to(Instant::from_us(lab.now().as_us() + 333_333));
@@ -77,8 +79,8 @@ fn by_hand() -> ringside_lab::Digest {
 /// that join and leave.
 fn mechanisms() -> ringside_lab::Digest {
     let mut scenario = everything();
-    scenario.load.delete_share = 0.1;
-    scenario.load.shared_keys = true;
+    scenario.workload.delete_share = 0.1;
+    scenario.workload.shared_keys = true;
     let mut lab = Lab::open(scenario).expect("possible");
     let settings = Settings {
         versions: Versions {
@@ -158,14 +160,14 @@ fn everything() -> Scenario {
         latency: Some(LatencyModel::Constant(Duration::from_ms(75))),
         loss: Some(0.5),
     }];
-    scenario.load = Load {
+    scenario.workload = Workload {
         on: true,
         rate: 300.0,
         read_share: 0.6,
         keys: 100,
         distribution: Distribution::Zipf { exponent: 0.99 },
         clients: 5,
-        ..Load::default()
+        ..Workload::default()
     };
     scenario
 }

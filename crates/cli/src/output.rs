@@ -136,7 +136,7 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
 /// other run also gets a section for each active mechanism, and percentiles and SLOs if it has a workload.
 pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
     let answers = recorder.answers(lab);
-    let has_workload = recorder.has_workload() || lab.load().on;
+    let has_workload = recorder.has_workload() || lab.workload().on;
     let listed = match &lab.scenario().example {
         Some(example) => answers::with_lines(&example.text, &answers),
         None => answers::with_times(&answers),

@@ -13,7 +13,7 @@ use crate::input;
 use crate::problem::Problem;
 use crate::terminal::warn;
 use crate::warnings;
-use crate::workload::replace_load;
+use crate::workload::replace_workload;
 
 /// The minimum similarity, from 0 to 1, at which a built-in scenario is suggested for an unknown name.
 const SIMILAR: f64 = 0.8;
@@ -77,7 +77,7 @@ impl Source<'_> {
             warn(&format!("{}: {words}", self.name));
         }
         if let Some(workload) = self.workload {
-            replace_load(&mut scenario, workload)?;
+            replace_workload(&mut scenario, workload)?;
         }
         apply_settings(&mut scenario, &self.settings)?;
         Ok(scenario)

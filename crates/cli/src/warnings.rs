@@ -107,13 +107,13 @@ fn idle_mechanisms(scenario: &Scenario) -> Vec<String> {
 
 /// Returns the reason why a field has no effect in a scenario, or `None` if it may have one.
 fn why_idle(scenario: &Scenario, field: &str) -> Option<&'static str> {
-    let Scenario { cluster, store, load, events, .. } = scenario;
+    let Scenario { cluster, store, workload, events, .. } = scenario;
     let is_detail_of = |part: &str| {
         is_within(field, part) && field != part && !is_within(field, &format!("{part}.on"))
     };
     let is_fixed = !changes_store(scenario);
     let expires = store.deletes.default_ttl.is_some()
-        || load.ttl.is_some()
+        || workload.ttl.is_some()
         || events
             .iter()
             .filter_map(|event| event.command.request())
@@ -133,7 +133,7 @@ fn why_idle(scenario: &Scenario, field: &str) -> Option<&'static str> {
             is_detail_of("store.anti_entropy") && is_fixed && !store.anti_entropy.on,
             "store.anti_entropy.on is false",
         ),
-        (is_detail_of("load") && !load.on, "load.on is false"),
+        (is_detail_of("load") && !workload.on, "load.on is false"),
         (field == "cluster.r" && cluster.read_level.is_some(), "cluster.read_level is set"),
         (field == "cluster.w" && cluster.write_level.is_some(), "cluster.write_level is set"),
         (

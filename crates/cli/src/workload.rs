@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 use ringside_lab::words::brief;
 use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Workload};
@@ -14,14 +14,15 @@ use crate::terminal::note;
 
 /// Replaces the workload in a scenario's JSON by a built-in workload or one from a file. Prints notes on how the
 /// simulated workload differs from the original.
-pub(crate) fn replace_load(scenario: &mut Value, name: &str) -> Result<(), Problem> {
+pub(crate) fn replace_workload(scenario: &mut Value, name: &str) -> Result<(), Problem> {
     let workload = find(name)?;
     // JSON that is not an object is refused later, when the scenario is read.
     let Some(fields) = scenario.as_object_mut() else { return Ok(()) };
     let present = fields.get("load").cloned().map(serde_json::from_value).transpose();
-    let present: Load = present.map_err(|error| format!("load: {error}"))?.unwrap_or_default();
-    let load = serde_json::to_value(workload.over(&present)).map_err(|error| error.to_string())?;
-    fields.insert("load".to_owned(), load);
+    let present: Workload = present.map_err(|error| format!("load: {error}"))?.unwrap_or_default();
+    let workload_json =
+        serde_json::to_value(workload.over(&present)).map_err(|error| error.to_string())?;
+    fields.insert("load".to_owned(), workload_json);
     for words in &workload.notes {
         note(&format!("{}: {}", workload.name, brief(words)));
     }

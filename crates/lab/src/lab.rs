@@ -14,7 +14,7 @@ use crate::run::{ByHand, Refusal, Run};
 use crate::run::{CommandError, LinkError};
 use crate::scenario::Command;
 use crate::scenario::ScenarioError;
-use crate::scenario::{LatencyModel, Legs, Load, Scenario, Service};
+use crate::scenario::{LatencyModel, Legs, Scenario, Service, Workload};
 
 /// The number of journal entries that are written before the observers read them. It is small, so that the entries are
 /// still in the processor's cache.
@@ -146,8 +146,8 @@ impl Lab {
     }
 
     /// Returns the workload's settings, even while the workload is off.
-    pub const fn load(&self) -> &Load {
-        &self.run.load
+    pub const fn workload(&self) -> &Workload {
+        &self.run.workload
     }
 
     /// Returns the service time of nodes and the capacity of their mailboxes.

@@ -41,7 +41,7 @@ fn marks(timeline: &Timeline, kind: MarkKind) -> Vec<Mark> {
 #[test]
 fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
     let mut timeline = open("healthy");
-    let load = timeline.lab().scenario().load.clone();
+    let workload = timeline.lab().scenario().workload.clone();
     let put = |value: &str| Command::Put {
         key: "colour".to_owned(),
         value: value.to_owned(),
@@ -53,7 +53,10 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
         timeline.advance_to(timeline.now() + Duration::from_ms(200));
         request
     };
-    run(&mut timeline, Command::Load(ringside_lab::scenario::Load { on: false, ..load }));
+    run(
+        &mut timeline,
+        Command::Workload(ringside_lab::scenario::Workload { on: false, ..workload }),
+    );
     run(&mut timeline, Command::Quorum { n: 3, r: 1, w: 1 });
     let standings = |timeline: &Timeline| {
         let slo_targets = timeline.lab().slo_status(Timescale::Compressed).objectives;
@@ -202,7 +205,7 @@ fn the_slo_status_and_the_alert_marks_change_at_the_same_time() {
 #[test]
 fn an_alert_has_its_mark_in_time_where_no_client_does_anything() {
     let mut timeline = open("healthy");
-    let load = timeline.lab().scenario().load.clone();
+    let workload = timeline.lab().scenario().workload.clone();
     let focus = Focus { key: Some("colour".to_owned()), operation: None };
     let replicas = timeline.frame(&focus).key.expect("it is selected").replicas;
     let put = Command::Put {
@@ -211,8 +214,8 @@ fn an_alert_has_its_mark_in_time_where_no_client_does_anything() {
         through: Some(replicas[0].node),
         ttl: None,
     };
-    let load = ringside_lab::scenario::Load { on: false, ..load };
-    for command in [Command::Load(load), Command::Isolate(replicas[2].node), put] {
+    let workload = ringside_lab::scenario::Workload { on: false, ..workload };
+    for command in [Command::Workload(workload), Command::Isolate(replicas[2].node), put] {
         timeline.command(command).expect("it is possible");
     }
     timeline.advance_to(ms(1_000));

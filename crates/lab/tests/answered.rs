@@ -11,7 +11,7 @@ fn scenario() -> Scenario {
     let mut scenario = BuiltIn::find("healthy").expect("built in").scenario().expect("a scenario");
     let json = r#"{ "exponential": { "mean": "40ms" } }"#;
     scenario.network.latency = serde_json::from_str(json).expect("a latency");
-    scenario.load.rate = 60.0;
+    scenario.workload.rate = 60.0;
     scenario
 }
 
@@ -65,8 +65,8 @@ fn the_measurements_are_those_of_the_runs_once_all_is_answered() {
     let mut shown = Timeline::new(Lab::open(scenario()).expect("a run"));
     let mut twin = Companion::twin(&shown, TwinSetting::R(1)).expect("a twin");
     shown.advance_to(Instant::from_us(20_000_000));
-    let quiet = ringside_lab::scenario::Load { on: false, ..scenario().load };
-    shown.command(Command::Load(quiet)).expect("the load goes off");
+    let quiet = ringside_lab::scenario::Workload { on: false, ..scenario().workload };
+    shown.command(Command::Workload(quiet)).expect("the load goes off");
     shown.advance_to(Instant::from_us(25_000_000));
     while !twin.follow(&shown) {}
     assert_eq!(twin.unpaired(), [Unpaired::default(); 2]);

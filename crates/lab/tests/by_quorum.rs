@@ -1,6 +1,6 @@
 //! The measurements for each (N, R, W) restart when another setting that they depend on changes.
 
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 use ringside_lab::{BuiltIn, Command, Duration, Focus, Lab};
 
 fn lab() -> Lab {
@@ -30,15 +30,15 @@ fn rows_are_kept_while_only_n_r_and_w_change() {
 }
 
 #[test]
-fn another_latency_mechanism_or_load_begins_all_rows_again() {
-    let load = lab().scenario().load.clone();
+fn a_new_latency_mechanism_or_workload_resets_all_rows() {
+    let workload = lab().scenario().workload.clone();
     let mut settings = lab().cluster().settings().clone();
     settings.anti_entropy.on = !settings.anti_entropy.on;
     let latency = r#"{ "latency": { "constant": "20ms" } }"#;
     let changes = [
         serde_json::from_str(latency).expect("a command"),
         Command::Settings(Box::new(settings)),
-        Command::Load(Load { rate: load.rate * 2.0, ..load }),
+        Command::Workload(Workload { rate: workload.rate * 2.0, ..workload }),
     ];
     for change in changes {
         let mut lab = lab();
@@ -54,11 +54,12 @@ fn another_latency_mechanism_or_load_begins_all_rows_again() {
 }
 
 #[test]
-fn a_load_that_pauses_keeps_its_measurements() {
+fn a_paused_workload_keeps_its_measurements() {
     let mut lab = lab();
-    let (load, measured) = (lab.scenario().load.clone(), reads(&lab));
-    lab.command(Command::Load(Load { on: false, ..load.clone() })).expect("the load goes off");
+    let (workload, measured) = (lab.scenario().workload.clone(), reads(&lab));
+    lab.command(Command::Workload(Workload { on: false, ..workload.clone() }))
+        .expect("the load goes off");
     assert_eq!(reads(&lab), measured);
-    lab.command(Command::Load(load)).expect("the load goes on");
+    lab.command(Command::Workload(workload)).expect("the load goes on");
     assert_eq!(reads(&lab), measured);
 }

@@ -66,7 +66,7 @@ fn the_tasks_can_be_done_one_after_the_other_in_any_order() {
 }
 
 #[test]
-fn what_the_load_and_the_schedule_do_is_not_ticked() {
+fn the_workload_and_the_schedule_complete_no_tasks() {
     for name in ["partition", "failed-write", "merged-cart", "latency-alone"] {
         let mut lab = lab(name);
         pass(&mut lab, 20_000);

@@ -69,7 +69,7 @@ fn read(command: &Value) -> Command {
 
 fn quiet() -> Lab {
     let mut scenario = BUILT_IN[0].scenario().expect("built in");
-    scenario.load.on = false;
+    scenario.workload.on = false;
     Lab::open(scenario).expect("possible")
 }
 

@@ -44,8 +44,8 @@ fn moves() -> impl Strategy<Value = Vec<Move>> {
 fn scenario(seed: u64) -> Scenario {
     let mut scenario = BuiltIn::find("partition").expect("built in").scenario().expect("readable");
     scenario.seed = seed;
-    scenario.load.on = true;
-    scenario.load.rate = 80.0;
+    scenario.workload.on = true;
+    scenario.workload.rate = 80.0;
     scenario
 }
 

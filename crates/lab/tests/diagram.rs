@@ -35,7 +35,7 @@ fn quiet() -> Lab {
     (scenario.cluster.n, scenario.cluster.r, scenario.cluster.w) = (3, 1, 3);
     scenario.network.latency = LatencyModel::Constant(Duration::from_ms(10));
     scenario.network.client_latency = LatencyModel::Constant(Duration::from_ms(1));
-    scenario.load.on = false;
+    scenario.workload.on = false;
     Lab::open(scenario).expect("it can be opened")
 }
 

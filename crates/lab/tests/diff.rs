@@ -8,7 +8,7 @@ use ringside_lab::{BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId};
 fn open() -> Timeline {
     let built_in = BuiltIn::find("healthy").expect("it is built in");
     let mut scenario = built_in.scenario().expect("it can be read");
-    scenario.load.on = false;
+    scenario.workload.on = false;
     Timeline::new(Lab::open(scenario).expect("it can be opened"))
 }
 

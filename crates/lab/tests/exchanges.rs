@@ -309,7 +309,7 @@ fn a_message_lost_to_a_cut_is_reported_as_lost() {
 #[test]
 fn an_exchange_that_found_a_key_is_kept_longer_than_those_that_found_none() {
     let mut quiet = scenario(14, 4);
-    quiet.load.on = false;
+    quiet.workload.on = false;
     quiet.events.clear();
     let mut lab = Lab::open(quiet).expect("it can be opened");
     let all = (0..5).map(NodeId);

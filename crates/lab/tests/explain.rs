@@ -12,7 +12,7 @@ fn open() -> Lab {
     (scenario.cluster.n, scenario.cluster.r, scenario.cluster.w) = (3, 1, 1);
     scenario.network.latency = LatencyModel::Constant(Duration::from_ms(10));
     scenario.network.client_latency = LatencyModel::Constant(Duration::from_ms(1));
-    scenario.load.on = false;
+    scenario.workload.on = false;
     scenario.store.read_repair = ringside_lab::settings::ReadRepair::Off;
     Lab::open(scenario).expect("it can be opened")
 }

@@ -304,7 +304,7 @@ fn answers(lab: &mut Lab, steps: &[(&str, u16)]) -> Vec<String> {
 #[test]
 fn the_last_write_wins_only_by_clocks_that_are_right() {
     let mut scenario = scenario(1, r#"{ "versions": { "order": "last_write_wins" } }"#);
-    scenario.load.on = false;
+    scenario.workload.on = false;
     let mut lab = Lab::open(scenario).expect("a run");
     assert_eq!(lab.guarantee().strength(), Strength::Kept);
     let clock = |skew: &str| {
@@ -333,7 +333,7 @@ fn values_that_expire_need_clocks_that_are_right() {
 #[test]
 fn a_read_of_all_replicas_misses_neither_side_of_a_partition() {
     let mut lab = Lab::open(BuiltIn::find("healthy").unwrap().scenario().unwrap()).unwrap();
-    let load = ringside_lab::scenario::Load { on: false, ..lab.load().clone() };
+    let workload = ringside_lab::scenario::Workload { on: false, ..lab.workload().clone() };
     let replicas = lab.cluster().preference_list(&ringside_store::Key::new("cart"));
     let put = |node| Command::Put {
         key: "cart".into(),
@@ -342,7 +342,7 @@ fn a_read_of_all_replicas_misses_neither_side_of_a_partition() {
         ttl: None,
     };
     for command in [
-        Command::Load(load),
+        Command::Workload(workload),
         Command::Quorum { n: 3, r: 1, w: 1 },
         Command::Partition(vec![replicas[0]]),
         put(replicas[0]),

@@ -7,7 +7,7 @@ const KEY: &str = "colour";
 
 fn healthy() -> Lab {
     let mut scenario = BuiltIn::find("healthy").expect("built in").scenario().expect("valid");
-    scenario.load.on = false;
+    scenario.workload.on = false;
     Lab::open(scenario).expect("possible")
 }
 

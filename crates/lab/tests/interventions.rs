@@ -10,7 +10,7 @@ use serde_json::json;
 
 fn quiet() -> Lab {
     let mut scenario = BUILT_IN[0].scenario().expect("built in");
-    scenario.load.on = false;
+    scenario.workload.on = false;
     Lab::open(scenario).expect("possible")
 }
 

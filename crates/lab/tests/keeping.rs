@@ -6,7 +6,7 @@ use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, LinkError, NodeId};
 fn open() -> Timeline {
     let built_in = BuiltIn::find("healthy").expect("it is built in");
     let mut scenario = built_in.scenario().expect("it can be read");
-    (scenario.load.on, scenario.load.rate) = (true, 200.0);
+    (scenario.workload.on, scenario.workload.rate) = (true, 200.0);
     Timeline::new(Lab::open(scenario).expect("it can be opened"))
 }
 

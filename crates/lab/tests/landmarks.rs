@@ -9,7 +9,7 @@ fn open(seed: u64) -> Lab {
     let built_in = BuiltIn::find("healthy").expect("it is built in");
     let mut scenario = built_in.scenario().expect("it can be read");
     scenario.seed = seed;
-    (scenario.load.on, scenario.load.rate) = (true, 300.0);
+    (scenario.workload.on, scenario.workload.rate) = (true, 300.0);
     Lab::open(scenario).expect("it can be opened")
 }
 
@@ -162,7 +162,7 @@ fn a_stale_read_has_the_same_explanation_in_the_present_and_after_a_seek_back() 
     let built_in = BuiltIn::find("partition").expect("it is built in");
     let mut scenario = built_in.scenario().expect("it can be read");
     (scenario.cluster.n, scenario.cluster.r, scenario.cluster.w) = (3, 1, 1);
-    (scenario.load.on, scenario.load.rate) = (true, 200.0);
+    (scenario.workload.on, scenario.workload.rate) = (true, 200.0);
     let mut timeline = Timeline::new(Lab::open(scenario).expect("it can be opened"));
     timeline.advance_to(ms(7_000));
     let stale = timeline

@@ -40,7 +40,7 @@ impl ByHand {
     fn new(change: impl FnOnce(&mut Scenario)) -> Self {
         let mut scenario =
             BuiltIn::find("healthy").expect("it is built in").scenario().expect("it can be read");
-        (scenario.load.on, scenario.events) = (false, Vec::new());
+        (scenario.workload.on, scenario.events) = (false, Vec::new());
         change(&mut scenario);
         let lab = Lab::open(scenario).expect("it can be opened");
         let owners = lab.cluster().preference_list(&Key::new("cart"));

@@ -30,7 +30,7 @@ fn a_sequence_foresees_each_message_with_its_contents() {
     for name in ["healthy", "latency-alone", "partition", "hints", "lecture-cart"] {
         let mut timeline = open(name);
         for round in 0..5 {
-            if timeline.lab().load().on {
+            if timeline.lab().workload().on {
                 timeline.advance_to(timeline.now().max(Instant::from_us(round * 3_000_000)));
             }
             let request = next_operation(&mut timeline);

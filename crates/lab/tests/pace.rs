@@ -56,7 +56,7 @@ fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
 }
 
 #[test]
-fn a_run_that_is_driven_by_load_neither_crawls_nor_rushes_past_what_matters() {
+fn a_run_with_a_workload_neither_crawls_nor_skips_important_events() {
     for name in ["healthy", "partition", "crash", "hints"] {
         let scenario = scenario(name);
         let (end, plain) = (scenario.duration, scenario.clone());
@@ -105,7 +105,7 @@ fn the_operation_that_the_user_has_selected_comes_first() {
 #[test]
 fn nothing_is_looked_for_again_and_again_in_a_run_at_rest() {
     let mut quiet = scenario("healthy");
-    quiet.load.on = false;
+    quiet.workload.on = false;
     let viewing = follow(quiet, Duration::from_ms(30_000), Selection::Following);
     assert_eq!(viewing.selected, []);
     assert!((viewing.length_ms - 30_000.0).abs() < 100.0, "{} ms", viewing.length_ms);

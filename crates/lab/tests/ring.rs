@@ -2,7 +2,7 @@
 
 use ringside_lab::pace::Stride;
 use ringside_lab::ring::{HolderFrame, Narration, RingFrame};
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{Anomaly, BuiltIn, Command, EntryKind, Focus, Instant, Lab, Operation};
@@ -53,8 +53,8 @@ fn a_read_that_the_journal_has_forgotten_marks_no_replicas() {
     let (mut lab, mut opening) = (opened(), Opening::default());
     play(&mut lab, &mut opening, 1);
     assert!(!ring_frame(&lab).is_forecast);
-    let load = Load { on: true, rate: 1_000.0, ..lab.load().clone() };
-    lab.command(Command::Load(load)).expect("it is possible");
+    let workload = Workload { on: true, rate: 1_000.0, ..lab.workload().clone() };
+    lab.command(Command::Workload(workload)).expect("it is possible");
     lab.advance_to(Instant::from_us(10_000_000));
     assert!(ring_frame(&lab).is_forecast);
 }

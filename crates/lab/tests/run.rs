@@ -9,7 +9,7 @@ use ringside_lab::{
 /// Opens the healthy cluster without load, so that the user is its only client.
 fn quiet() -> Lab {
     let mut scenario = BUILT_IN[0].scenario().expect("built in");
-    scenario.load.on = false;
+    scenario.workload.on = false;
     Lab::open(scenario).expect("possible")
 }
 

@@ -296,7 +296,7 @@ fn a_field_that_a_file_omits_has_its_default() {
     assert_eq!((scenario.network.duplication, scenario.network.reordering), (0.0, 0.0));
     assert_eq!(scenario.cluster.coordinator, CoordinatorChoice::Replica);
     assert_eq!((scenario.cluster.service.time.as_ref(), scenario.cluster.partitions), (None, None));
-    assert!(scenario.cluster.clocks.is_empty() && !scenario.load.shared_keys);
+    assert!(scenario.cluster.clocks.is_empty() && !scenario.workload.shared_keys);
     assert_eq!((scenario.network.legs.as_ref(), scenario.network.regions), (None, None));
 }
 
@@ -585,8 +585,9 @@ fn a_custom_slo_is_read_from_a_file_and_its_invalid_field_is_named() {
 
 #[test]
 fn a_workload_needs_only_the_fields_that_differ() {
-    let load = |text: &str| Scenario::parse(text).expect("every field has a default").load;
-    let given = load(r#"{"load": {"rate": 100}, "slo": {}}"#);
-    assert!(given.on && !load("{}").on);
-    assert_eq!((given.rate, given.keys), (100.0, load("{}").keys));
+    let parse_workload =
+        |text: &str| Scenario::parse(text).expect("every field has a default").workload;
+    let given = parse_workload(r#"{"load": {"rate": 100}, "slo": {}}"#);
+    assert!(given.on && !parse_workload("{}").on);
+    assert_eq!((given.rate, given.keys), (100.0, parse_workload("{}").keys));
 }

@@ -214,9 +214,9 @@ fn scenario(seed: u64, (r, w): (u16, u16), on: bool, shared: bool) -> Scenario {
     scenario.seed = seed;
     (scenario.cluster.n, scenario.cluster.r, scenario.cluster.w) = (3, r, w);
     scenario.network.loss = 0.03;
-    scenario.load.on = true;
-    (scenario.load.rate, scenario.load.read_share) = (150.0, 0.6);
-    (scenario.load.keys, scenario.load.shared_keys) = (6, shared);
+    scenario.workload.on = true;
+    (scenario.workload.rate, scenario.workload.read_share) = (150.0, 0.6);
+    (scenario.workload.keys, scenario.workload.shared_keys) = (6, shared);
     scenario.store.hints.on = on;
     scenario.store.anti_entropy.on = on;
     scenario.store.gossip.on = true;

@@ -125,7 +125,7 @@ fn a_scenario_with_its_story_is_written_and_read_again() {
 #[test]
 fn the_pace_slows_down_for_an_operation_and_passes_over_idle_times() {
     let mut quiet = scenario("healthy");
-    quiet.load.on = false;
+    quiet.workload.on = false;
     let mut lab = Lab::open(quiet).unwrap();
     let put = Command::Put { key: "k".into(), value: "v".into(), through: None, ttl: None };
     let request = lab.command(put).unwrap().unwrap();

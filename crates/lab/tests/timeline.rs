@@ -35,8 +35,8 @@ fn scenario(seed: u64) -> Scenario {
     let built_in = BuiltIn::find("partition").or(BuiltIn::find("healthy"));
     let mut scenario = built_in.expect("it is built in").scenario().expect("it can be read");
     scenario.seed = seed;
-    scenario.load.on = true;
-    scenario.load.rate = 60.0;
+    scenario.workload.on = true;
+    scenario.workload.rate = 60.0;
     scenario
 }
 

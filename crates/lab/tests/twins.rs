@@ -6,8 +6,8 @@ use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab};
 fn lab() -> Lab {
     let mut scenario =
         BuiltIn::find("healthy").expect("it is built in").scenario().expect("it can be read");
-    scenario.load.on = true;
-    scenario.load.rate = 200.0;
+    scenario.workload.on = true;
+    scenario.workload.rate = 200.0;
     Lab::open(scenario).expect("it can be opened")
 }
 

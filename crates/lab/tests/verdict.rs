@@ -221,10 +221,10 @@ fn scenario(seed: u64, (r, w): (u16, u16), kind: Kind, shared: bool) -> Scenario
         BuiltIn::find("healthy").expect("it is built in").scenario().expect("it can be read");
     scenario.seed = seed;
     (scenario.cluster.n, scenario.cluster.r, scenario.cluster.w) = (3, r, w);
-    scenario.load.on = true;
-    (scenario.load.rate, scenario.load.read_share) = (120.0, 0.6);
-    (scenario.load.keys, scenario.load.shared_keys) = (4, shared);
-    scenario.load.delete_share = 0.1;
+    scenario.workload.on = true;
+    (scenario.workload.rate, scenario.workload.read_share) = (120.0, 0.6);
+    (scenario.workload.keys, scenario.workload.shared_keys) = (4, shared);
+    scenario.workload.delete_share = 0.1;
     scenario.store.quorum.register = kind == Kind::Register;
     if kind == Kind::LastWriteWins {
         scenario.store.versions.order = Order::LastWriteWins;
@@ -349,8 +349,8 @@ fn keys_with_stale_reads_by_the_oracle_are_not_linearizable() {
     let (mut stale_keys, mut fresh_keys, mut back, mut own) = (0, 0, 0, 0);
     for seed in 0..24 {
         let mut scenario = scenario(seed, (1, 1), Kind::Dotted, false);
-        (scenario.load.rate, scenario.load.keys) = (40.0, 8);
-        scenario.load.delete_share = 0.0;
+        (scenario.workload.rate, scenario.workload.keys) = (40.0, 8);
+        scenario.workload.delete_share = 0.0;
         scenario.store.read_repair = ReadRepair::Off;
         if seed % 2 == 0 {
             // Each read asks another replica, and writes are slow: reads go back.
@@ -393,7 +393,7 @@ fn a_failed_write_is_never_read() {
         let mut scenario = scenario(seed, (2, 3), kinds[seed as usize % 3], seed % 2 == 0);
         scenario.store.quorum.most_in_progress = Some(2);
         // Two deletes can't be distinguished by what a read finds.
-        scenario.load.delete_share = 0.0;
+        scenario.workload.delete_share = 0.0;
         scenario.cluster.nodes = 4;
         let mut run = Run::open(scenario);
         let commands = [
@@ -446,7 +446,7 @@ fn a_failed_write_is_never_read() {
 #[test]
 fn a_write_that_completes_after_its_client_gave_up_is_linearizable() {
     let mut scenario = scenario(1, (2, 2), Kind::Dotted, false);
-    scenario.load.on = false;
+    scenario.workload.on = false;
     let mut run = Run::open(scenario);
     let commands = [
         Command::Pause(NodeId(0)),
@@ -472,7 +472,8 @@ fn dropped_tombstones_break_no_session() {
     let (mut collected, mut nothing_after_something) = (0, 0);
     for seed in 0..6 {
         let mut scenario = scenario(seed, (2, 2), Kind::Dotted, false);
-        (scenario.load.delete_share, scenario.load.keys, scenario.load.rate) = (0.5, 40, 40.0);
+        (scenario.workload.delete_share, scenario.workload.keys, scenario.workload.rate) =
+            (0.5, 40, 40.0);
         scenario.store.deletes.grace = Some(Duration::from_ms(500));
         let mut run = Run::open(scenario);
         run.advance(Instant::ZERO + Duration::from_secs(20));
@@ -503,7 +504,8 @@ fn a_read_of_nothing_without_deletes_breaks_read_your_writes() {
     let mut found = 0;
     for seed in 0..20 {
         let mut scenario = scenario(seed, (1, 1), Kind::Dotted, false);
-        (scenario.load.delete_share, scenario.load.keys, scenario.load.rate) = (0.0, 60, 200.0);
+        (scenario.workload.delete_share, scenario.workload.keys, scenario.workload.rate) =
+            (0.0, 60, 200.0);
         scenario.store.deletes.grace = Some(Duration::from_ms(1_000));
         scenario.store.quorum.ask = Ask::Quorum;
         scenario.cluster.coordinator = CoordinatorChoice::Any;

@@ -20,7 +20,7 @@ fn open(set: impl FnOnce(&mut Settings)) -> Lab {
     (scenario.cluster.n, scenario.cluster.r, scenario.cluster.w) = (3, 2, 2);
     scenario.network.latency = LatencyModel::Constant(Duration::from_ms(10));
     scenario.network.client_latency = LatencyModel::Constant(Duration::from_ms(1));
-    scenario.load.on = false;
+    scenario.workload.on = false;
     set(&mut scenario.store);
     Lab::open(scenario).expect("it can be opened")
 }
@@ -156,11 +156,11 @@ fn an_operation_of_the_user_has_the_users_operations_as_neighbours() {
 }
 
 #[test]
-fn an_operation_of_the_load_has_those_of_all_clients_as_neighbours() {
+fn the_neighbours_of_a_workload_operation_come_from_all_clients() {
     let mut scenario =
         BuiltIn::find("healthy").expect("it is built in").scenario().expect("it can be read");
-    scenario.load.on = true;
-    scenario.load.rate = 50.0;
+    scenario.workload.on = true;
+    scenario.workload.rate = 50.0;
     let mut lab = Lab::open(scenario).expect("it can be opened");
     lab.advance_to(Instant::ZERO + Duration::from_ms(2_000));
     let mut begun: Vec<RequestId> = lab.log(400).into_iter().filter_map(|it| it.request).collect();

@@ -279,7 +279,7 @@ fn a_client_that_always_asks_one_replica_has_monotonic_reads_where_a_row_says_so
         scenario.cluster.coordinator = CoordinatorChoice::Fixed;
         scenario.cluster.nodes = 4;
         // Enough that not all of them ask the same node.
-        scenario.load.clients = 12;
+        scenario.workload.clients = 12;
         let end = Instant::ZERO + scenario.duration;
         let mut lab = Lab::open(scenario).expect("a run");
         lab.advance_to(end);

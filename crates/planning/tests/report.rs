@@ -163,7 +163,7 @@ fn a_page_refers_to_no_other_host() {
 #[test]
 fn a_run_without_requests_can_be_reported() {
     let mut quiet = scenario("healthy");
-    quiet.load.on = false;
+    quiet.workload.on = false;
     let run = Lab::open(quiet).expect("possible");
     let text = report(&Subject { run: &run, other: None, base: None }, ReportFormat::Markdown);
     assert!(text.contains("| reads | 0, and 0 failed |"), "{text}");

@@ -56,7 +56,7 @@ fn a_row_combines_the_counts_of_its_runs() {
                 BuiltIn::find("healthy").and_then(|it| it.scenario().ok()).expect("built in");
             scenario.seed = seed;
             scenario.cluster.r = r;
-            scenario.load.rate = f64::from(rate);
+            scenario.workload.rate = f64::from(rate);
             let mut lab = Lab::open(scenario).expect("possible");
             lab.advance_to(Instant::from_us(600_000));
             let tallies = lab.tallies();

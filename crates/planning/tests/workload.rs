@@ -2,7 +2,7 @@
 
 use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
-use ringside_lab::scenario::{Distribution, Load};
+use ringside_lab::scenario::{Distribution, Workload};
 use ringside_lab::{BuiltIn, Instant, Lab, Scenario, Settings};
 use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Workload};
@@ -11,7 +11,7 @@ const ZIPF: Distribution = Distribution::Zipf { exponent: 0.99 };
 
 /// The figures of a workload: the shares of reads, read-modify-writes and inserts, and the distribution.
 fn figures(workload: &Workload) -> (f64, f64, f64, Distribution) {
-    let Load { read_share, modify_share, insert_share, distribution, .. } = workload.load;
+    let Workload { read_share, modify_share, insert_share, distribution, .. } = workload.settings;
     (read_share, modify_share, insert_share, distribution)
 }
 
@@ -29,9 +29,9 @@ fn the_presets_have_ycsbs_figures_and_are_what_its_files_are_read_as() {
         ("YCSB D", (0.95, 0.0, 1.0, latest), [0.95, 0.0, 0.0, 0.05, 0.0], "latest"),
         ("YCSB F", (0.5, 1.0, 0.0, ZIPF), [0.5, 0.0, 0.0, 0.0, 0.5], "zipfian"),
     ];
-    for (preset, (name, loads, shares, distribution)) in PRESETS.iter().zip(expected) {
+    for (preset, (name, expected_figures, shares, distribution)) in PRESETS.iter().zip(expected) {
         let built_in = workload::preset(name).expect(name).expect(name);
-        assert_eq!((built_in.name.as_str(), figures(&built_in)), (name, loads));
+        assert_eq!((built_in.name.as_str(), figures(&built_in)), (name, expected_figures));
         assert_eq!(preset.workload(), Ok(built_in.clone()));
         let [reads, updates, scans, inserts, modifies] = shares;
         let file = format!(
@@ -54,22 +54,25 @@ fn the_presets_have_ycsbs_figures_and_are_what_its_files_are_read_as() {
 
 #[test]
 fn a_workload_leaves_the_rate_and_the_clients_of_the_scenario_unless_it_has_its_own() {
-    let present = Load { rate: 70.0, clients: 9, keys: 3, ..Load::default() };
+    let present = Workload { rate: 70.0, clients: 9, keys: 3, ..Workload::default() };
     let over = |text: &str| workload::read("a file", text).expect(text).over(&present);
-    let load =
+    let settings =
         over("requestdistribution=hotspot\nhotspotdatafraction: 0.1\nhotspotopnfraction 0.9");
-    assert_eq!((load.rate, load.clients, load.keys), (70.0, 9, 3));
-    assert_eq!(load.distribution, Distribution::Hotspot { keys: 0.1, operations: 0.9 });
+    assert_eq!((settings.rate, settings.clients, settings.keys), (70.0, 9, 3));
+    assert_eq!(settings.distribution, Distribution::Hotspot { keys: 0.1, operations: 0.9 });
     // YCSB divides by the sum of the proportions.
-    assert_eq!((load.read_share, load.shared_keys), (0.95, true));
-    let load =
+    assert_eq!((settings.read_share, settings.shared_keys), (0.95, true));
+    let settings =
         over("target=250\nthreadcount = 64\nrecordcount=40\nreadproportion=3\nupdateproportion=1");
-    assert_eq!((load.rate, load.clients, load.keys, load.read_share), (250.0, 64, 40, 0.75));
+    assert_eq!(
+        (settings.rate, settings.clients, settings.keys, settings.read_share),
+        (250.0, 64, 40, 0.75)
+    );
     let rounded = "readproportion=0.68\nupdateproportion=0\ninsertproportion=0.29\nreadmodifywriteproportion=0.03";
-    let load = over(rounded);
-    assert!(load.modify_share + load.insert_share <= 1.0, "{load:?}");
+    let settings = over(rounded);
+    assert!(settings.modify_share + settings.insert_share <= 1.0, "{settings:?}");
     let large = workload::read("a file", "recordcount=2000000000").expect("limited");
-    assert_eq!(large.load.keys, 1_000_000);
+    assert_eq!(large.settings.keys, 1_000_000);
     assert_eq!(large.notes[0], "recordcount is 2000000000, but the maximum here is 1000000.");
 }
 
@@ -130,9 +133,9 @@ queries:
 #[test]
 fn the_mix_of_a_cassandra_stress_profile_is_that_of_its_last_command() {
     let workload = workload::read("likes.yaml", PROFILE).expect("a profile");
-    let load = workload.over(&Load::default());
-    assert_eq!((load.read_share, load.delete_share), (0.7, 2.0 / 3.0));
-    assert_eq!((load.rate, load.clients, load.keys), (300.0, 20, 10_000));
+    let settings = workload.over(&Workload::default());
+    assert_eq!((settings.read_share, settings.delete_share), (0.7, 2.0 / 3.0));
+    assert_eq!((settings.rate, settings.clients, settings.keys), (300.0, 20, 10_000));
     assert_eq!(
         workload.notes,
         [
@@ -142,8 +145,8 @@ fn the_mix_of_a_cassandra_stress_profile_is_that_of_its_last_command() {
         ]
     );
     let mixed = "cassandra-stress mixed ratio(write=1,read=3) -rate threads=4";
-    let load = workload::read("a command", mixed).expect(mixed).over(&Load::default());
-    assert_eq!((load.read_share, load.clients), (0.75, 4));
+    let settings = workload::read("a command", mixed).expect(mixed).over(&Workload::default());
+    assert_eq!((settings.read_share, settings.clients), (0.75, 4));
 }
 
 #[test]
@@ -182,12 +185,16 @@ fn a_command_of_cassandra_stress_needs_a_profile_only_for_its_own_queries() {
         [("write", 0.0), ("read", 1.0), ("mixed", 0.5), ("mixed ratio\\(write=1,read=3\\)", 0.75)]
     {
         let read = workload::read("x", &format!("$ cassandra-stress {verb} n=100 -rate threads=4"));
-        assert_eq!(read.map(|it| (it.load.read_share, it.load.clients)), Ok((share, 4)), "{verb}");
+        assert_eq!(
+            read.map(|it| (it.settings.read_share, it.settings.clients)),
+            Ok((share, 4)),
+            "{verb}"
+        );
     }
     let command = "cassandra-stress user profile=a.yaml 'ops(insert=1,latest=3)'";
     assert_eq!(workload::profile_of(command).as_deref(), Some("a.yaml"));
     let read = workload::read_with("x", command, Some("queries:\n  latest:\n    cql: SELECT 1"));
-    assert_eq!(read.map(|it| it.load.read_share), Ok(0.75));
+    assert_eq!(read.map(|it| it.settings.read_share), Ok(0.75));
 }
 
 #[test]
@@ -244,7 +251,7 @@ fn the_checker_finds_the_lost_updates_that_the_metrics_count() {
     // YCSB F as it is, with R = W = 1.
     let mut scenario = lost_update();
     let preset = workload::preset("ycsb-f").expect("known").expect("read");
-    scenario.load = Load { rate: 400.0, clients: 20, ..preset.over(&scenario.load) };
+    scenario.workload = Workload { rate: 400.0, clients: 20, ..preset.over(&scenario.workload) };
     let [counted, found] = count_updates(scenario);
     assert_eq!(counted, found);
     assert!(found.1 > 10, "{found:?}");
@@ -252,20 +259,20 @@ fn the_checker_finds_the_lost_updates_that_the_metrics_count() {
 
 #[test]
 fn workloads_of_forks_and_scripts_keep_their_meaning() {
-    let load = |text: &str| workload::read("x", text).expect(text).load;
+    let settings = |text: &str| workload::read("x", text).expect(text).settings;
     for text in [
         "workload=core\nreadproportion=0.75\nupdateproportion=0.25",
         "readproportion=0.75\nupdateproportion=0.25\ndeleteproportion=0",
         "# After cassandra-stress write\nreadproportion=0.75\nupdateproportion=0.25",
         "cassandra-stress mixed ratio(read=3,write=1)\n# cassandra-stress mixed ratio(read=1,write=1)",
     ] {
-        assert!((load(text).read_share - 0.75).abs() < 1e-9, "{text}");
+        assert!((settings(text).read_share - 0.75).abs() < 1e-9, "{text}");
     }
     for (population, keys) in
         [("seq=70001..70020", 20), ("dist=gaussian(11..20,5)", 10), ("dist=FIXED(7)", 1)]
     {
         assert_eq!(
-            load(&format!("cassandra-stress read -pop {population}")).keys,
+            settings(&format!("cassandra-stress read -pop {population}")).keys,
             keys,
             "{population}"
         );

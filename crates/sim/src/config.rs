@@ -8,7 +8,7 @@ use ringside_random::Latency;
 use ringside_store::{Duration, Key, Levels, NodeId, Partitioning, Placement, Quorum, Settings};
 use serde::{Deserialize, Serialize};
 
-use crate::{Channels, Load};
+use crate::{Channels, Workload};
 
 /// The most nodes that a cluster can have.
 pub const MAX_NODES: u16 = 100;
@@ -48,7 +48,7 @@ pub struct Config {
     /// The timeout of a client's operations.
     pub client_timeout: Duration,
     /// The generated load, or `None` for no load.
-    pub load: Option<Load>,
+    pub load: Option<Workload>,
 }
 
 /// The service time of nodes and the capacity of their mailboxes.

@@ -54,12 +54,12 @@ mod cluster;
 mod config;
 mod error;
 mod journal;
-mod load;
 mod message;
 mod network;
 mod queue;
 mod shuffle;
 mod swizzle;
+mod workload;
 
 pub use cluster::{
     Cluster, DifferingKey, ExchangeBegun, ExchangeSent, Handling, NodeView, Observation,
@@ -70,7 +70,9 @@ pub use error::ClusterError;
 pub use journal::{
     Digest, Entry, EntryKind, Envelope, Intervention, Journal, Loss, MessageCounts, Outcome,
 };
-pub use load::{Load, PopularKeys};
 pub use message::{ClientId, Contents, Endpoint, InFlight, MessageId};
 pub use network::{Channels, Legs, LinkImpairment, LinkModel, Regions};
 pub use ringside_store::MessageKind;
+#[expect(deprecated, reason = "the former name stays available")]
+pub use workload::Load;
+pub use workload::{PopularKeys, Workload};

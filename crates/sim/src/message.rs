@@ -286,7 +286,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn client_ids_distinguish_the_user_the_load_and_background_work() {
+    fn client_ids_distinguish_the_user_the_workload_and_background_work() {
         let node = NodeId(99);
         let of = |client: ClientId| (client.is_user(), client.is_background());
         assert_eq!(of(ClientId::USER), (true, false));

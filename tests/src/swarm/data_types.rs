@@ -58,8 +58,8 @@ struct Model {
 pub fn check(seed: u64) -> Result<(), String> {
     let mut plan = Plan::draw(seed);
     let scenario = &mut plan.scenario;
-    scenario.load.keys = scenario.load.keys.min(KEYS);
-    scenario.load.shared_keys = true;
+    scenario.workload.keys = scenario.workload.keys.min(KEYS);
+    scenario.workload.shared_keys = true;
     let types = [DataType::Counter, DataType::Set].into_iter().cycle().skip(seed as usize % 2);
     scenario.keys = (0..KEYS)
         .zip(types)

@@ -1,7 +1,7 @@
 //! The plan of a seed: a cluster, its settings, its workload, and the faults.
 
 use ringside_lab::scenario::{
-    Clock, Cluster, Distribution, FORMAT, LatencyModel, Load, Network, Service, Skew, Tokens,
+    Clock, Cluster, Distribution, FORMAT, LatencyModel, Network, Service, Skew, Tokens, Workload,
 };
 use ringside_lab::settings::{
     AntiEntropy, Ask, Deletes, Gossip, Hints, Holder, Order, QuorumRules, ReadRepair, Settings,
@@ -20,7 +20,7 @@ mod purpose {
     pub(super) const PLAN: u64 = 0x5741_524D;
     pub(super) const CLUSTER: u64 = 1;
     pub(super) const SETTINGS: u64 = 2;
-    pub(super) const LOAD: u64 = 3;
+    pub(super) const WORKLOAD: u64 = 3;
     pub(super) const STEPS: u64 = 4;
     pub(super) const RUN: u64 = 5;
     pub(super) const PLACEMENT: u64 = 6;
@@ -56,7 +56,7 @@ impl Plan {
             cluster,
             store: settings,
             network,
-            load: load(&mut seed.child(purpose::LOAD).draws()),
+            workload: draw_workload(&mut seed.child(purpose::WORKLOAD).draws()),
             slo: Slo::default(),
             events: Vec::new(),
             ..Scenario::default()
@@ -115,7 +115,7 @@ impl Plan {
             Command::Heal,
             Command::Loss(0.0),
             Command::Duplication(0.0),
-            Command::Load(Load { on: false, ..self.scenario.load.clone() }),
+            Command::Workload(Workload { on: false, ..self.scenario.workload.clone() }),
             Command::Service(Service::default()),
         ];
         for node in (0..nodes).map(NodeId) {
@@ -293,8 +293,8 @@ fn settings(draws: &mut Draws) -> Settings {
     }
 }
 
-fn load(draws: &mut Draws) -> Load {
-    Load {
+fn draw_workload(draws: &mut Draws) -> Workload {
+    Workload {
         on: true,
         rate: 10.0 + draws.unit() * 110.0,
         read_share: 0.2 + draws.unit() * 0.6,
@@ -308,7 +308,7 @@ fn load(draws: &mut Draws) -> Load {
         blind: one_of(draws, &[0.0, 0.0, 0.3]),
         shared_keys: draws.happens(0.5),
         modify_share: one_of(draws, &[0.0, 0.0, 0.3, 1.0]),
-        ..Load::default()
+        ..Workload::default()
     }
 }
 

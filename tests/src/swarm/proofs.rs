@@ -97,7 +97,7 @@ fn any_node(draws: &mut Draws, scenario: &Scenario) -> NodeId {
 fn scenario(draws: &mut Draws) -> Scenario {
     let healthy = BuiltIn::find("healthy").expect("it is built in");
     let mut scenario = healthy.scenario().expect("it is valid");
-    scenario.load.on = false;
+    scenario.workload.on = false;
     scenario.events.clear();
     scenario.store = store(draws);
     let cluster = &mut scenario.cluster;

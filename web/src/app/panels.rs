@@ -8,7 +8,9 @@ use ringside_viewer::state::layout::{Presentation, SidePanel};
 use yew::prelude::*;
 
 use crate::components::checklist::ChecklistPanel;
-use crate::components::controls::{FaultsPanel, KeyForm, LoadPanel, MechanismsPanel, NetworkPanel};
+use crate::components::controls::{
+    FaultsPanel, KeyForm, MechanismsPanel, NetworkPanel, WorkloadPanel,
+};
 use crate::components::invariants::InvariantsPanel;
 use crate::components::lessons::lesson_panel;
 use crate::components::operation::{Counters, Lists, OperationPanel, ReplicasPanel};
@@ -77,7 +79,7 @@ pub(super) fn faults(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn workload(_: &Runtime, model: &ViewModel) -> Html {
-    html! { <LoadPanel load={model.snapshot.frame.load.clone()} /> }
+    html! { <WorkloadPanel workload={model.snapshot.frame.workload.clone()} /> }
 }
 
 pub(super) fn network(_: &Runtime, model: &ViewModel) -> Html {

@@ -66,7 +66,7 @@ fn load_panel(panel: SidePanel) -> Loading<Code> {
         SidePanel::Details => lazy!(details: Code = components(details_panel)),
         SidePanel::Log => lazy!(panels: Code = components(panels::log)),
         SidePanel::Faults => lazy!(panels: Code = components(panels::faults)),
-        SidePanel::Load => lazy!(panels: Code = components(panels::workload)),
+        SidePanel::Workload => lazy!(panels: Code = components(panels::workload)),
         SidePanel::Network => lazy!(panels: Code = components(panels::network)),
         SidePanel::Mechanisms => lazy!(panels: Code = components(panels::mechanisms)),
         SidePanel::Time => lazy!(panels: Code = components(panels::time)),

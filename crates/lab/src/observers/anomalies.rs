@@ -134,7 +134,7 @@ pub(crate) struct Anomalies {
     /// The first anomaly of each kind.
     firsts: Vec<FirstAnomaly>,
     /// The workload operations that have anomalies, in the order in which the anomalies were found.
-    load: VecDeque<RequestId>,
+    workload_requests: VecDeque<RequestId>,
 }
 
 impl Anomalies {
@@ -144,7 +144,7 @@ impl Anomalies {
         let is_first = anomalies.is_empty();
         anomalies.push(anomaly);
         if is_first && !ClientId::of(request).is_user() {
-            self.load.push_back(request);
+            self.workload_requests.push_back(request);
             self.shorten(MOST);
         }
     }
@@ -173,8 +173,8 @@ impl Anomalies {
     }
 
     fn shorten(&mut self, most: usize) {
-        let surplus = self.load.len().saturating_sub(most);
-        for request in self.load.drain(..surplus) {
+        let surplus = self.workload_requests.len().saturating_sub(most);
+        for request in self.workload_requests.drain(..surplus) {
             self.found.remove(&request);
         }
     }
@@ -209,19 +209,22 @@ mod tests {
     }
 
     #[test]
-    fn all_operations_of_the_user_are_kept_and_the_latest_of_the_load() {
+    fn all_user_operations_and_the_latest_workload_operations_are_kept() {
         let mut anomalies = Anomalies::default();
         let own = ClientId::USER.request(0);
         anomalies.add(own, Anomaly::WentBack);
-        let load = |ordinal: usize| ClientId(1).request(ordinal as u64);
+        let workload_request = |ordinal: usize| ClientId(1).request(ordinal as u64);
         for ordinal in 0..=MOST {
-            anomalies.add(load(ordinal), Anomaly::WentBack);
-            anomalies.add(load(ordinal), Anomaly::MissedOwnWrite);
+            anomalies.add(workload_request(ordinal), Anomaly::WentBack);
+            anomalies.add(workload_request(ordinal), Anomaly::MissedOwnWrite);
         }
-        assert_eq!([anomalies.of(load(0)).len(), anomalies.of(load(1)).len()], [0, 2]);
+        assert_eq!(
+            [anomalies.of(workload_request(0)).len(), anomalies.of(workload_request(1)).len()],
+            [0, 2]
+        );
         anomalies.thin();
         assert_eq!(anomalies.of(own), [Anomaly::WentBack]);
         assert_eq!(anomalies.found.len(), 1 + MOST_AT_CHECKPOINTS);
-        assert_eq!(anomalies.of(load(MOST)).len(), 2);
+        assert_eq!(anomalies.of(workload_request(MOST)).len(), 2);
     }
 }

@@ -25,10 +25,10 @@ impl RunChecker {
     pub(crate) fn begin(cluster: &Cluster, slo: Slo) -> Self {
         let (ring, quorum) = (Arc::clone(cluster.ring()), cluster.quorum());
         let replicas = Replicas { ring, n: quorum.n() };
-        let (load, settings) = (cluster.load().cloned(), cluster.settings());
+        let (workload, settings) = (cluster.workload().cloned(), cluster.settings());
         Self {
             summary: Summary::default(),
-            metrics: Box::new(MetricsObserver::new(slo, replicas, quorum, load, settings)),
+            metrics: Box::new(MetricsObserver::new(slo, replicas, quorum, workload, settings)),
             anomalies: Anomalies::default(),
             marks: MarkLog::default(),
         }

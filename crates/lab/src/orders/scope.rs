@@ -54,7 +54,7 @@ impl Scope {
     pub(super) fn leave_out(&mut self, scenario: &Scenario, tried: usize) {
         let commands = || scenario.events.iter().map(|event| &event.command);
         let mut parts = Vec::new();
-        if scenario.load.on {
+        if scenario.workload.on {
             parts.push(text!("the scenario\u{2019}s workload").to_owned());
         }
         let others = commands().filter_map(Command::request).count() - tried;

@@ -15,7 +15,7 @@ use super::setting::{PATIENCE, TIMEOUT};
 use super::{Script, Setting};
 use crate::lab::Lab;
 use crate::scenario::{
-    Clock, Cluster, Command, FORMAT, LatencyModel, Load, Network, Scenario, Skew,
+    Clock, Cluster, Command, FORMAT, LatencyModel, Network, Scenario, Skew, Workload,
 };
 use crate::words::joined;
 
@@ -292,7 +292,7 @@ impl Start {
             cluster,
             store: self.store.clone(),
             network,
-            load: Load::default(),
+            workload: Workload::default(),
             slo: Slo::default(),
             events: Vec::new(),
             ..Scenario::default()

@@ -7,7 +7,7 @@ use super::Run;
 use crate::run::CommandError;
 use crate::scenario::ScenarioError;
 use crate::scenario::{
-    Command, LatencyModel, Legs, Load, MOST_EVENTS, Planned, Service, UserRequest, check, legs,
+    Command, LatencyModel, Legs, MOST_EVENTS, Planned, Service, UserRequest, Workload, check, legs,
     pairs,
 };
 use crate::words::{Person, Reason};
@@ -44,7 +44,7 @@ impl Run {
             Command::Levels { read, write } => {
                 cluster.set_levels(Levels { read: *read, write: *write })?;
             }
-            Command::Load(load) => self.set_load(load)?,
+            Command::Workload(workload) => self.set_workload(workload)?,
             Command::Service(service) => self.set_service(service)?,
             Command::Coordinator(choice) => cluster.set_coordinator(*choice),
             Command::Settings(settings) => cluster.set_settings((**settings).clone()),
@@ -124,10 +124,10 @@ impl Run {
         Ok(request)
     }
 
-    fn set_load(&mut self, load: &Load) -> Result<(), CommandError> {
-        let changed = self.cluster.set_load(load.to_sim());
+    fn set_workload(&mut self, workload: &Workload) -> Result<(), CommandError> {
+        let changed = self.cluster.set_workload(workload.to_sim());
         changed.map_err(|error| ScenarioError::new("load", error.reason()))?;
-        self.load = load.clone();
+        self.workload = workload.clone();
         Ok(())
     }
 

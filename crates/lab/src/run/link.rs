@@ -227,7 +227,7 @@ mod tests {
     use serde::de::DeserializeOwned;
 
     use super::clean_link;
-    use crate::scenario::{Distribution, Load, PlacedTokens, Tokens};
+    use crate::scenario::{Distribution, PlacedTokens, Tokens, Workload};
 
     /// A run of two lines, and a view whose key has a space, an encoded percent sign and a dot.
     const RUN: &str = "AwT1-x_9ZZ0";
@@ -279,15 +279,16 @@ mod tests {
         let numbers = [number(200), number(20)].concat();
         assert_eq!(packed(&on), numbers);
         assert_eq!(packed(&Streaming { on: false, ..on }), [number(0), numbers].concat());
-        let load = Load { distribution: Distribution::Zipf { exponent: 0.5 }, ..Load::default() };
+        let workload =
+            Workload { distribution: Distribution::Zipf { exponent: 0.5 }, ..Workload::default() };
         let (rate, share, zipf, none) = (20.0, 0.8, (1_u32, 0.5), None::<u8>);
         let before = (false, rate, share, 50_u32, zipf, 3_u16, 0.0, 0.0, false, none);
-        assert_eq!(packed(&load), postcard::to_allocvec(&before).expect("numbers"));
-        packed(&Load { modify_share: 0.5, ..load.clone() });
-        packed(&Load {
+        assert_eq!(packed(&workload), postcard::to_allocvec(&before).expect("numbers"));
+        packed(&Workload { modify_share: 0.5, ..workload.clone() });
+        packed(&Workload {
             distribution: Distribution::Latest { exponent: 0.9 },
             insert_share: 1.0,
-            ..load
+            ..workload
         });
     }
 

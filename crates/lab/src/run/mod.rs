@@ -22,7 +22,7 @@ use ringside_sorted::SortedMap;
 use ringside_store::{Instant, RequestId};
 
 use crate::scenario::ScenarioError;
-use crate::scenario::{Command, Event, LatencyModel, Legs, Load, Scenario, Service};
+use crate::scenario::{Command, Event, LatencyModel, Legs, Scenario, Service, Workload};
 use crate::words::{Person, Reason};
 use journal_words::JournalWords;
 use link::Packed;
@@ -34,7 +34,7 @@ pub(crate) struct Run {
     pub(crate) scenario: Scenario,
     pub(crate) cluster: Cluster,
     /// The workload's settings, which are kept while the workload is off.
-    pub(crate) load: Load,
+    pub(crate) workload: Workload,
     pub(crate) latency: LatencyModel,
     pub(crate) legs: Option<Legs>,
     /// The regions that were set explicitly. If this is `None`, the regions of the legs' preset apply.
@@ -75,7 +75,7 @@ impl Run {
         let events = scenario.events.iter().map(|event| (event.at, event.command.clone()));
         let schedule = Schedule::new(events);
         Ok(Self {
-            load: scenario.load.clone(),
+            workload: scenario.workload.clone(),
             latency: scenario.network.latency.clone(),
             legs: scenario.network.legs.clone(),
             regions: scenario.network.regions,

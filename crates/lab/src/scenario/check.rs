@@ -60,7 +60,7 @@ impl Scenario {
         self.network.check(self.cluster.nodes).map_err(|error| error.within("network"))?;
         let regions = legs::regions_in_force(self.network.legs.as_ref(), self.network.regions);
         self.cluster.check_placement(regions).map_err(|error| error.within("cluster"))?;
-        self.load.check().map_err(|error| error.within("load"))?;
+        self.workload.check().map_err(|error| error.within("load"))?;
         let slo = self.slo.check();
         slo.map_err(|error| ScenarioError::new(error.path, error.reason.reason()).within("slo"))?;
         if self.events.len() > MOST_EVENTS {
@@ -122,7 +122,7 @@ impl Scenario {
             coordinator,
             channels: self.network.to_channels().map_err(|error| error.within("network"))?,
             client_timeout: self.network.client_timeout,
-            load: self.load.to_sim(),
+            load: self.workload.to_sim(),
         })
     }
 }

@@ -11,7 +11,7 @@ use super::check::{self, LONGEST_KEY, LONGEST_VALUE};
 use super::links::{check_link, check_links, check_partition, check_swizzle};
 use super::planned::Planned;
 use super::request::{DetailedRequest, UserRequest};
-use super::{Clock, LatencyModel, Legs, Load, Service, legs};
+use super::{Clock, LatencyModel, Legs, Service, Workload, legs};
 use crate::scenario::ScenarioError;
 use crate::words::{
     Person, client_name, client_text, coordinator_words, few_links, joined, levels_words,
@@ -66,7 +66,9 @@ pub enum Command {
         w: u16,
     },
     /// Change the clients' workload.
-    Load(Load),
+    #[serde(rename = "load")]
+    #[strum(serialize = "load")]
+    Workload(Workload),
     /// Change the latency model between nodes.
     Latency(LatencyModel),
     /// Change the share of messages between nodes that are lost, from 0 to 1.
@@ -291,7 +293,7 @@ impl Command {
                 check::quorum(*n, *r, *w)?;
                 check_replicas(*n, nodes)
             }
-            Self::Load(load) => load.check(),
+            Self::Workload(workload) => workload.check(),
             Self::Service(service) => service.to_sim().map(|_| ()),
             Self::Settings(settings) => check::settings(settings),
             Self::Latency(model) => model.to_latency().map(|_| ()),
@@ -397,13 +399,13 @@ impl Command {
                 "change the consistency levels: {levels}",
                 levels = levels_words(Levels { read: *read, write: *write })
             ),
-            Self::Load(load) if load.on => {
+            Self::Workload(workload) if workload.on => {
                 text!(
                     "start a workload of {rate} operations a second",
-                    rate = number(&load.rate.to_string())
+                    rate = number(&workload.rate.to_string())
                 )
             }
-            Self::Load(_) => text!("stop the workload").to_owned(),
+            Self::Workload(_) => text!("stop the workload").to_owned(),
             Self::Service(_) => text!("change the nodes\u{2019} service time").to_owned(),
             Self::Coordinator(choice) => {
                 text!("send requests to {node}", node = coordinator_words(*choice))

@@ -5,7 +5,7 @@ use ringside_staleness::slo::Slo;
 use ringside_store::{Duration, Names, Settings};
 use serde_json::{Map, Value};
 
-use super::{Cluster, FORMAT, LatencyModel, Load, Network, Scenario, Service, Tokens};
+use super::{Cluster, FORMAT, LatencyModel, Network, Scenario, Service, Tokens, Workload};
 
 /// The number of nodes, and of replicas.
 const NODES: u16 = 3;
@@ -28,7 +28,7 @@ impl Default for Scenario {
             cluster: Cluster::default(),
             store: Settings::default(),
             network: Network::default(),
-            load: Load::default(),
+            workload: Workload::default(),
             slo: Slo::default(),
             events: Vec::new(),
             example: None,

@@ -12,7 +12,6 @@ mod keys;
 mod latency;
 pub(crate) mod legs;
 mod links;
-mod load;
 mod locate;
 mod migrate;
 mod names;
@@ -24,6 +23,7 @@ mod read;
 mod request;
 mod same_run;
 mod tokens;
+mod workload;
 
 pub use bounds::LONGEST;
 pub use built_in::{BUILT_IN, BuiltIn};
@@ -36,7 +36,6 @@ pub use json::{is_json_object, read_json, repeated_fields};
 pub use keys::DeclaredKey;
 pub use latency::{LatencyModel, Part, PartModel};
 pub use legs::{LegModels, Legs};
-pub use load::{Distribution, Load, MOST_CLIENTS, MOST_RATE};
 pub use locate::{field, replace};
 pub(crate) use migrate::OLDEST_FORMAT;
 pub use names::{LONGEST_NODE_NAME, LONGEST_PERSON_NAME, check_name};
@@ -44,6 +43,7 @@ pub use planned::Planned;
 pub use read::{deserialize, set};
 pub use request::{DetailedRequest, UserRequest};
 pub use tokens::{PlacedTokens, Tokens};
+pub use workload::{Distribution, MOST_CLIENTS, MOST_RATE, Workload};
 
 use std::sync::Arc;
 
@@ -86,7 +86,8 @@ pub struct Scenario {
     /// The latency, loss and regions of the network.
     pub network: Network,
     /// The workload: operations that the clients send automatically.
-    pub load: Load,
+    #[serde(rename = "load")]
+    pub workload: Workload,
     /// The staleness SLOs, and the rules for their alerts.
     pub slo: Slo,
     /// The schedule: commands, each with its time.

@@ -26,7 +26,7 @@ impl Serialize for Scenario {
             return Self::serialize(self, serializer);
         }
         let Self { format, title, description, seed, duration, cluster, .. } = self;
-        let Self { store, network, load, slo, events, names, keys, example, .. } = self;
+        let Self { store, network, workload, slo, events, names, keys, example, .. } = self;
         let first = (
             format,
             title,
@@ -36,7 +36,7 @@ impl Serialize for Scenario {
             cluster,
             store,
             network,
-            load,
+            workload,
             slo,
             events,
         );
@@ -93,7 +93,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
             cluster: next(binary)?,
             store: next(binary)?,
             network: next(binary)?,
-            load: next(binary)?,
+            workload: next(binary)?,
             slo: next(binary)?,
             events: next(binary)?,
             names,

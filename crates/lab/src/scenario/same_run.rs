@@ -23,12 +23,12 @@ impl Scenario {
             cluster,
             store,
             network,
-            load,
+            workload,
             events,
         } = self;
         (seed, cluster, store) == (&other.seed, &other.cluster, &other.store)
             && (names.people.len(), keys) == (other.names.people.len(), &other.keys)
-            && (network, load, events) == (&other.network, &other.load, &other.events)
+            && (network, workload, events) == (&other.network, &other.workload, &other.events)
     }
 }
 

@@ -143,7 +143,8 @@ pub enum Change {
     /// The settings of the store changed.
     Settings,
     /// The workload changed.
-    Load,
+    #[serde(rename = "load")]
+    Workload,
     /// The latency or its legs changed.
     Latency,
     /// A node's wall clock was set.
@@ -313,7 +314,7 @@ const fn change_of(intervention: &Intervention) -> Option<Change> {
         Intervention::Heal | Intervention::Mend(_) => Change::Heal,
         Intervention::Quorum(_) | Intervention::Levels { .. } => Change::Quorum,
         Intervention::Settings(_) => Change::Settings,
-        Intervention::Load(_) => Change::Load,
+        Intervention::Load(_) => Change::Workload,
         Intervention::Latency(_) | Intervention::Legs(_) | Intervention::Regions(_) => {
             Change::Latency
         }

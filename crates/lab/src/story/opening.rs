@@ -9,7 +9,9 @@ use ringside_store::{Duration, Instant, NodeId};
 
 use super::pace::{Attention, Stretch};
 use crate::lab::Lab;
-use crate::scenario::{Cluster, Command, Event, LatencyModel, Load, Network, Planned, Scenario};
+use crate::scenario::{
+    Cluster, Command, Event, LatencyModel, Network, Planned, Scenario, Workload,
+};
 
 /// The key of the run.
 pub const KEY: &str = "colour";
@@ -47,7 +49,7 @@ pub fn scenario() -> Scenario {
         seed: SEED,
         cluster: Cluster { nodes: 5, r: 1, ..Cluster::default() },
         network: Network { latency: between(2, 80), ..Network::default() },
-        load: Load { keys: 3, ..Load::default() },
+        workload: Workload { keys: 3, ..Workload::default() },
         events: vec![Event { at: Duration::ZERO, command: put(0) }],
         ..Scenario::default()
     }

@@ -146,7 +146,7 @@ fn changed(change: Change) -> &'static str {
         Change::Heal => text!("links are healed"),
         Change::Quorum => text!("N, R or W changes"),
         Change::Settings => text!("the store\u{2019}s settings change"),
-        Change::Load => text!("the workload changes"),
+        Change::Workload => text!("the workload changes"),
         Change::Latency => text!("the latency changes"),
         Change::Clock => text!("a wall clock is set"),
         Change::Join => text!("a node is asked to join"),

@@ -114,7 +114,7 @@ mod tests {
     #[test]
     fn checkpoints_are_bounded_and_evenly_spaced() {
         let mut scenario = BuiltIn::find("healthy").unwrap().scenario().unwrap();
-        scenario.load.rate = 5_000.0;
+        scenario.workload.rate = 5_000.0;
         let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
         let mut most = 0;
         while timeline.lab().written() < 9 * FIRST_DISTANCE * MOST as u64 / 8 {

@@ -113,10 +113,12 @@ impl FrameDiff {
             || text!("the consistency levels are now: {levels}", levels = levels_words(to.levels)),
             || text!("the consistency levels were: {levels}", levels = levels_words(to.levels)),
         );
-        let seen = |load: &crate::scenario::Load| (load.on, load.on.then_some(load.rate));
-        let differs = seen(&from.load) != seen(&to.load);
-        if to.load.on {
-            let rate = number(&to.load.rate.to_string());
+        let seen = |workload: &crate::scenario::Workload| {
+            (workload.on, workload.on.then_some(workload.rate))
+        };
+        let differs = seen(&from.workload) != seen(&to.workload);
+        if to.workload.on {
+            let rate = number(&to.workload.rate.to_string());
             self.add(
                 differs,
                 || text!("the workload is now {rate} operations a second"),

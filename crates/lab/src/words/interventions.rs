@@ -111,10 +111,10 @@ pub fn intervention_words(intervention: &Intervention) -> String {
             text!("the consistency levels are now: {levels}", levels = levels_words(*levels))
         }
         Intervention::Load(None) => text!("the workload is off").to_owned(),
-        Intervention::Load(Some(load)) => text!(
+        Intervention::Load(Some(workload)) => text!(
             "the workload is on: {rate} operations a second, {reads:.0}% of them reads",
-            rate = number(&load.rate.to_string()),
-            reads = load.read_share * 100.0
+            rate = number(&workload.rate.to_string()),
+            reads = workload.read_share * 100.0
         ),
         Intervention::Service(Service { time: Some(time), mailbox, .. }) => text!(
             "a node takes {ms:.1} ms per message on average, and can queue {mailbox}",

@@ -18,15 +18,15 @@ fn overlapping_quorums_are_not_linearizable_but_a_register_is() {
 }
 
 #[test]
-fn no_register_read_under_load_is_older_than_an_earlier_one() {
-    let load = r#"{"on": true, "rate": 60, "read_share": 0.7, "keys": 3, "clients": 4,
+fn no_register_read_under_a_workload_is_older_than_an_earlier_read() {
+    let workload = r#"{"on": true, "rate": 60, "read_share": 0.7, "keys": 3, "clients": 4,
         "distribution": "uniform", "shared_keys": true}"#;
     let latency = r#"{"exponential": {"mean": "40ms"}}"#;
     let busy = |register| {
         run_with(
             "not-linearizable",
             &[
-                ("load", load),
+                ("load", workload),
                 ("network.latency", latency),
                 ("store.quorum.register", register),
                 ("events", "[]"),

@@ -182,7 +182,7 @@ fn equal_partitions_are_balanced_better_than_random_tokens() {
 }
 
 #[test]
-fn mailboxes_drain_once_the_load_is_light_again() {
+fn mailboxes_drain_once_the_workload_is_light_again() {
     let run = run("mailbox");
     let frame = run.lab.frame(&ringside_lab::Focus::default());
     assert!(frame.nodes.iter().all(|node| node.waiting < 4), "{:?}", frame.nodes);

@@ -134,10 +134,10 @@ impl Deployment {
         let between_s = self.write_every.as_ms() / 1e3;
         let keys = (WRITES * between_s).round().clamp(1.0, MOST_KEYS);
         let writes = keys / between_s;
-        let load = &mut scenario.load;
-        load.keys = keys as u32;
-        load.rate = OPERATIONS.max(2.0 * writes);
-        load.read_share = 1.0 - writes / load.rate;
+        let workload = &mut scenario.workload;
+        workload.keys = keys as u32;
+        workload.rate = OPERATIONS.max(2.0 * writes);
+        workload.read_share = 1.0 - writes / workload.rate;
         scenario.check()?;
         Ok(scenario)
     }

@@ -54,7 +54,7 @@ fn in_force(sides: &[Side<'_>]) -> Table {
         ("Delay between nodes", |lab| mean(lab.latency().mean_ms())),
         ("Delays of reads and writes", |lab| lab.delays().map_or_else(nothing, legs)),
         ("Regions", regions),
-        ("Load", load),
+        ("Load", describe_workload),
     ];
     let of_lab = |(name, value): Row| {
         (name, sides.iter().map(|side| value(side.lab)).collect::<Vec<String>>())
@@ -111,17 +111,17 @@ fn regions(lab: &Lab) -> String {
     regions.map_or_else(nothing, |it| format!("{}, {} apart", it.count, span(it.apart)))
 }
 
-fn load(lab: &Lab) -> String {
-    let load = lab.load();
-    if !load.on {
+fn describe_workload(lab: &Lab) -> String {
+    let workload = lab.workload();
+    if !workload.on {
         return "none".to_owned();
     }
     format!(
         "{} operations a second, {} of them reads; {}, {}",
-        rounded(load.rate, 1),
-        percent(load.read_share),
-        count(load.keys, "key"),
-        count(load.clients, "client")
+        rounded(workload.rate, 1),
+        percent(workload.read_share),
+        count(workload.keys, "key"),
+        count(workload.clients, "client")
     )
 }
 

@@ -20,7 +20,7 @@ mod ycsb;
 use ringside_language::{Label, label, text};
 use thiserror::Error;
 
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 pub use stress::profile_of;
 
 /// A benchmark's workload, converted into the workload settings of a scenario.
@@ -29,7 +29,7 @@ pub struct Workload {
     /// The name of the preset or the file.
     pub name: String,
     /// The settings. Anything that the benchmark does not specify has its default value; see [`Workload::over`].
-    pub load: Load,
+    pub settings: Workload,
     /// Sentences about properties that are ignored here, or that have a different meaning.
     pub notes: Vec<String>,
     /// The optional settings that the benchmark specifies.
@@ -145,7 +145,7 @@ pub fn read_with(name: &str, text: &str, profile: Option<&str>) -> Result<Worklo
         ycsb::read(name, text)
     }?;
     workload
-        .load
+        .settings
         .check()
         .map_err(|error| WorkloadError { line: None, reason: error.to_string() })?;
     Ok(workload)
@@ -154,13 +154,13 @@ pub fn read_with(name: &str, text: &str, profile: Option<&str>) -> Result<Worklo
 impl Workload {
     /// Returns the settings to use for a run whose current workload is `present`. The run keeps its rate, its number of
     /// clients and its number of keys, unless the benchmark specifies them.
-    pub fn over(&self, present: &Load) -> Load {
+    pub fn over(&self, present: &Workload) -> Workload {
         let Given { rate, clients, keys } = self.given;
-        let mut load = self.load.clone();
-        load.rate = if rate { load.rate } else { present.rate };
-        load.clients = if clients { load.clients } else { present.clients };
-        load.keys = if keys { load.keys } else { present.keys };
-        load
+        let mut settings = self.settings.clone();
+        settings.rate = if rate { settings.rate } else { present.rate };
+        settings.clients = if clients { settings.clients } else { present.clients };
+        settings.keys = if keys { settings.keys } else { present.keys };
+        settings
     }
 }
 

@@ -9,7 +9,7 @@ use ringside_random::Popularity;
 use ringside_sorted::SortedMap;
 
 use super::{Given, Workload, WorkloadError, limited};
-use ringside_lab::scenario::{Distribution, Load, MOST_CLIENTS, MOST_RATE};
+use ringside_lab::scenario::{Distribution, MOST_CLIENTS, MOST_RATE, Workload};
 
 /// The beginning of a command.
 const COMMAND: &str = "cassandra-stress";
@@ -89,16 +89,16 @@ pub(super) fn read(
         return Err(error(text!("no operation has a share above 0").to_owned()));
     }
     let mut notes = vec![text!("The mix comes from line {line}: {ops}.")];
-    let mut load = Load {
+    let mut workload = Workload {
         on: true,
         read_share: reads / all,
         delete_share: if reads < all { deletes / (writes + deletes) } else { 0.0 },
         distribution: Distribution::Uniform,
         shared_keys: true,
-        ..Load::default()
+        ..Workload::default()
     };
-    let given = options(&rest, &mut load, &mut notes).map_err(error)?;
-    Ok(Workload { name: name.to_owned(), load, notes, given })
+    let given = options(&rest, &mut workload, &mut notes).map_err(error)?;
+    Ok(Workload { name: name.to_owned(), settings: workload, notes, given })
 }
 
 /// Returns the kind of statement for an operation that is named in the ratios.
@@ -233,8 +233,12 @@ fn ratios(command: &str) -> Option<(&str, String)> {
     Some((ratios, format!("{before} {rest}")))
 }
 
-/// Applies a command's options to `load`, and adds a note that lists the ignored options.
-fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Given, String> {
+/// Applies a command's options to `workload`, and adds a note that lists the ignored options.
+fn options(
+    command: &str,
+    workload: &mut Workload,
+    notes: &mut Vec<String>,
+) -> Result<Given, String> {
     let mut given = Given::default();
     let mut without_effect = Vec::new();
     let words = command.split_once(COMMAND).map_or("", |(_, options)| options).split_whitespace();
@@ -244,13 +248,13 @@ fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Gi
         match name {
             "threads" => {
                 let clients = number(value)?.max(1.0);
-                load.clients = limited(name, clients, MOST_CLIENTS.into(), notes) as u16;
+                workload.clients = limited(name, clients, MOST_CLIENTS.into(), notes) as u16;
                 given.clients = true;
             }
             "throttle" | "fixed" => {
                 let rate = number(value.trim_end_matches("/s"))?;
                 if rate > 0.0 {
-                    load.rate = limited(name, rate, MOST_RATE, notes);
+                    workload.rate = limited(name, rate, MOST_RATE, notes);
                     given.rate = true;
                 }
             }
@@ -261,7 +265,7 @@ fn options(command: &str, load: &mut Load, notes: &mut Vec<String>) -> Result<Gi
                 let only = if name == "seq" { "1" } else { range };
                 let (first, last) = range.split_once("..").unwrap_or((only, range));
                 let keys = (number(last)? - number(first)? + 1.0).max(1.0);
-                load.keys = limited(name, keys, Popularity::MOST_KEYS.into(), notes) as u32;
+                workload.keys = limited(name, keys, Popularity::MOST_KEYS.into(), notes) as u32;
                 given.keys = true;
                 if name == "dist" && keys > 1.0 && !value.to_lowercase().starts_with("uniform") {
                     notes.push(text!("All keys are equally popular here, instead of {value}."));

@@ -6,7 +6,7 @@ use ringside_language::text;
 use ringside_random::Popularity;
 
 use super::{Given, Workload, WorkloadError, limited};
-use ringside_lab::scenario::{Distribution, Load, MOST_CLIENTS, MOST_RATE};
+use ringside_lab::scenario::{Distribution, MOST_CLIENTS, MOST_RATE, Workload};
 use ringside_lab::words::percent;
 
 /// The exponent of YCSB's Zipf distributions.
@@ -180,7 +180,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
     ];
     let mut notes = Vec::new();
     let given = Given { rate: rate > 0.0, clients: clients >= 1.0, keys: keys >= 1.0 };
-    let mut load = Load {
+    let mut workload = Workload {
         on: true,
         read_share: reads / (reads + puts),
         modify_share: of_puts(modifies),
@@ -189,36 +189,37 @@ pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
         distribution: properties.distribution()?,
         // In YCSB, all clients share all keys.
         shared_keys: true,
-        ..Load::default()
+        ..Workload::default()
     };
     if given.keys {
-        load.keys = limited("recordcount", keys, Popularity::MOST_KEYS.into(), &mut notes) as u32;
+        workload.keys =
+            limited("recordcount", keys, Popularity::MOST_KEYS.into(), &mut notes) as u32;
     }
     if given.rate {
-        load.rate = limited("target", rate, MOST_RATE, &mut notes);
+        workload.rate = limited("target", rate, MOST_RATE, &mut notes);
     }
     if given.clients {
-        load.clients = limited("threadcount", clients, MOST_CLIENTS.into(), &mut notes) as u16;
+        workload.clients = limited("threadcount", clients, MOST_CLIENTS.into(), &mut notes) as u16;
     }
-    notes.extend(differences(&load, given));
+    notes.extend(differences(&workload, given));
     if !without_effect.is_empty() {
         notes.push(text!("Ignored here: {names}.", names = without_effect.join(", ")));
     }
-    Ok(Workload { name: name.to_owned(), load, notes, given })
+    Ok(Workload { name: name.to_owned(), settings: workload, notes, given })
 }
 
 /// Describes how the workload behaves differently here than in YCSB.
-fn differences(load: &Load, given: Given) -> Vec<String> {
-    let empty = if load.read_share < 1.0 {
+fn differences(workload: &Workload, given: Given) -> Vec<String> {
+    let empty = if workload.read_share < 1.0 {
         text!("All keys are empty at first: a read finds nothing until its key is written.")
     } else {
         text!("The workload has no writes, so all keys stay empty and every read finds nothing.")
     };
     let mut notes = vec![empty.to_owned()];
-    if let (true, Distribution::Zipf { exponent }) = (given.keys, load.distribution)
-        && let Ok(popularity) = Popularity::zipf(load.keys, exponent)
+    if let (true, Distribution::Zipf { exponent }) = (given.keys, workload.distribution)
+        && let Ok(popularity) = Popularity::zipf(workload.keys, exponent)
     {
-        let theirs = FIRST_OF_TEN_BILLION + (1.0 - FIRST_OF_TEN_BILLION) / f64::from(load.keys);
+        let theirs = FIRST_OF_TEN_BILLION + (1.0 - FIRST_OF_TEN_BILLION) / f64::from(workload.keys);
         notes.push(text!(
             "The most popular key gets {here} of the operations here, but {there} in YCSB, which \
              draws from ten billion items and scatters them over the keys.",

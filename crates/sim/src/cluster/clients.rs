@@ -10,9 +10,9 @@ use ringside_store::{
 use super::{Cluster, Due, Handling, ObservationKind, purpose};
 use crate::clients::{Modification, add_shown};
 use crate::journal::{EntryKind, Outcome};
-use crate::load::{Arrival, ArrivalKind, Arrivals};
 use crate::message::Payload;
-use crate::{ClientId, ClusterError, CoordinatorChoice, Endpoint, Intervention, Load};
+use crate::workload::{Arrival, ArrivalKind, Arrivals};
+use crate::{ClientId, ClusterError, CoordinatorChoice, Endpoint, Intervention, Workload};
 
 /// An operation to be started by a client.
 struct ClientOperation {
@@ -246,39 +246,52 @@ impl Cluster {
     /// # Errors
     ///
     /// Refuses invalid key counts and exponents; the workload is unchanged then.
-    pub fn set_load(&mut self, load: Option<Load>) -> Result<(), PopularityError> {
-        self.start_load(load.clone())?;
-        self.record(Intervention::Load(load));
+    pub fn set_workload(&mut self, workload: Option<Workload>) -> Result<(), PopularityError> {
+        self.start_workload(workload.clone())?;
+        self.record(Intervention::Load(workload));
         Ok(())
     }
 
-    pub(super) fn start_load(&mut self, load: Option<Load>) -> Result<(), PopularityError> {
-        let seed = self.seed.child(purpose::LOAD);
-        self.load = load.map(|load| Arrivals::new(load, seed)).transpose()?;
-        self.load_epoch += 1;
+    /// The former name of [`Self::set_workload`].
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::set_workload`].
+    #[deprecated(note = "renamed to `set_workload`")]
+    pub fn set_load(&mut self, workload: Option<Workload>) -> Result<(), PopularityError> {
+        self.set_workload(workload)
+    }
+
+    pub(super) fn start_workload(
+        &mut self,
+        workload: Option<Workload>,
+    ) -> Result<(), PopularityError> {
+        let seed = self.seed.child(purpose::WORKLOAD);
+        self.workload = workload.map(|workload| Arrivals::new(workload, seed)).transpose()?;
+        self.workload_epoch += 1;
         self.schedule_arrival();
         Ok(())
     }
 
     fn schedule_arrival(&mut self) {
-        if let Some(load) = &self.load {
-            let at = self.now + load.gap(self.arrived);
-            self.queue.push(at, Due::Arrival { epoch: self.load_epoch });
+        if let Some(workload) = &self.workload {
+            let at = self.now + workload.gap(self.arrived);
+            self.queue.push(at, Due::Arrival { epoch: self.workload_epoch });
         }
     }
 
     /// Starts the workload's next operation.
     pub(super) fn start_next_operation(&mut self) {
         let ordinal = self.arrived;
-        let Some(load) = &mut self.load else {
+        let Some(workload) = &mut self.workload else {
             debug_assert!(
                 false,
                 "no operation may arrive while the workload is off, but number {ordinal} does"
             );
             return;
         };
-        let Arrival { client, kind, key, blind } = load.arrival(ordinal, &self.inserted);
-        let (key, ttl) = (load.key(key), load.load().ttl);
+        let Arrival { client, kind, key, blind } = workload.arrival(ordinal, &self.inserted);
+        let (key, ttl) = (workload.key(key), workload.workload().ttl);
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
         let id = client.request(ordinal);
         if kind == ArrivalKind::Insert {
@@ -288,7 +301,7 @@ impl Cluster {
         self.schedule_arrival();
         let operation = kind.operation();
         if let Some(data_type) = key.data_type().filter(|_| kind != ArrivalKind::Get) {
-            let (operation, value) = Load::update(data_type, kind, ordinal);
+            let (operation, value) = Workload::update(data_type, kind, ordinal);
             return self.start_operation(ClientOperation {
                 id,
                 operation,
@@ -306,7 +319,7 @@ impl Cluster {
             operation,
             key,
             // Values are unique, so that a checker can tell which write a read returned.
-            value: puts.then(|| Load::value(ordinal)),
+            value: puts.then(|| Workload::value(ordinal)),
             ttl: ttl.filter(|_| puts),
             basis: blind.then(Siblings::new),
             modification: (kind == ArrivalKind::Modify).then_some(Modification { ttl }),
@@ -482,7 +495,7 @@ fn modified(
         id: ClientId::modification_of(read),
         operation: Operation::Put,
         key: key.clone(),
-        value: Some(Load::modified(ClientId::ordinal(read), siblings)),
+        value: Some(Workload::modified(ClientId::ordinal(read), siblings)),
         ttl,
         basis: Some(siblings.clone()),
         modification: None,

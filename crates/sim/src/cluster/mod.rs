@@ -28,12 +28,12 @@ use ringside_store::{
 
 use crate::clients::Clients;
 use crate::journal::{EntryKind, Journal};
-use crate::load::{Arrivals, InsertedKeys};
 use crate::network::Network;
 use crate::queue::Queue;
+use crate::workload::{Arrivals, InsertedKeys};
 use crate::{
     Channels, ClientId, ClockSkew, Config, Contents, CoordinatorChoice, Endpoint, InFlight,
-    Intervention, Load, MessageId, Service,
+    Intervention, MessageId, Service, Workload,
 };
 use chaos::Chaos;
 use host::{Host, Hosts, State};
@@ -49,7 +49,7 @@ pub use observations::{Observation, ObservationKind};
 /// Labels for the independent streams of random numbers. Each label derives its own seed from the run's seed.
 mod purpose {
     pub(super) const CHANNELS: u64 = 1;
-    pub(super) const LOAD: u64 = 2;
+    pub(super) const WORKLOAD: u64 = 2;
     pub(super) const COORDINATOR: u64 = 3;
     pub(super) const FIXED_COORDINATOR: u64 = 4;
     pub(super) const SERVICE: u64 = 5;
@@ -119,9 +119,9 @@ pub struct Cluster {
     client_timeout: Duration,
     /// The time of the queued check of client deadlines, if one is queued.
     client_wake: Option<Instant>,
-    load: Option<Arrivals>,
+    workload: Option<Arrivals>,
     /// The number of times that the workload was set. An arrival from an earlier epoch is skipped.
-    load_epoch: u64,
+    workload_epoch: u64,
     /// The number of workload operations started so far.
     arrived: u64,
     /// The keys that workloads have inserted. They stay when the workload changes.
@@ -184,8 +184,8 @@ impl Cluster {
             coordinator: config.coordinator,
             client_timeout: config.client_timeout,
             client_wake: None,
-            load: None,
-            load_epoch: 0,
+            workload: None,
+            workload_epoch: 0,
             arrived: 0,
             inserted: InsertedKeys::default(),
             handled: 0,
@@ -196,7 +196,7 @@ impl Cluster {
         for id in cluster.hosts.ids() {
             cluster.drain(id);
         }
-        cluster.start_load(config.load)?;
+        cluster.start_workload(config.load)?;
         Ok(cluster)
     }
 
@@ -291,8 +291,14 @@ impl Cluster {
     }
 
     /// The workload, or `None` if it is off.
-    pub fn load(&self) -> Option<&Load> {
-        self.load.as_ref().map(Arrivals::load)
+    pub fn workload(&self) -> Option<&Workload> {
+        self.workload.as_ref().map(Arrivals::workload)
+    }
+
+    /// The former name of [`Self::workload`].
+    #[deprecated(note = "renamed to `workload`")]
+    pub fn load(&self) -> Option<&Workload> {
+        self.workload()
     }
 
     /// Returns the time of the next event, or `None` if nothing will happen by itself.
@@ -356,7 +362,7 @@ impl Cluster {
                     self.drive(node, Node::handle_timeout);
                 }
             }
-            Due::Arrival { epoch } if epoch == self.load_epoch => self.start_next_operation(),
+            Due::Arrival { epoch } if epoch == self.workload_epoch => self.start_next_operation(),
             Due::Arrival { .. } => {}
             Due::ClientDeadline => self.end_overdue_operations(),
             Due::Served { node, turn } => self.finish_service(node, turn),

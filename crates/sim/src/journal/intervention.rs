@@ -4,7 +4,7 @@ use ringside_random::Latency;
 use ringside_store::{Duration, Instant, Levels, NodeId, Quorum, Settings};
 use serde::Serialize;
 
-use crate::{ClockSkew, CoordinatorChoice, Legs, Load, MessageId, Regions, Service};
+use crate::{ClockSkew, CoordinatorChoice, Legs, MessageId, Regions, Service, Workload};
 
 /// A change of the cluster from outside.
 #[derive(Clone, Debug, Serialize)]
@@ -27,7 +27,7 @@ pub enum Intervention {
     /// The share of messages lost between nodes changed.
     Loss(f64),
     /// The load changed; `None` turns it off.
-    Load(Option<Load>),
+    Load(Option<Workload>),
     /// A message was held where it is.
     Hold(MessageId),
     /// A held message was released, and is due at this instant.

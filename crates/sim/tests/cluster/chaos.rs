@@ -6,7 +6,7 @@ use ringside_random::Latency;
 use ringside_sim::{Cluster, Config, EntryKind, Service};
 use ringside_store::{Duration, Quorum};
 
-use crate::fixture::{config, interventions, load, run_for, start};
+use crate::fixture::{config, interventions, run_for, start, workload};
 
 fn names(cluster: &Cluster) -> BTreeMap<String, u32> {
     let mut names = BTreeMap::new();
@@ -110,8 +110,8 @@ fn chaos_does_not_depend_on_the_steps_of_advance() {
             Service { time: Some(Latency::Exponential { mean_us: 1_500.0 }), mailbox: 20 };
         let mut channels = config().channels;
         (channels.duplication, channels.reordering) = (0.05, 0.1);
-        let load = Some(load(100.0));
-        let mut cluster = start(Config { service, channels, load, ..config() });
+        let workload = Some(workload(100.0));
+        let mut cluster = start(Config { service, channels, load: workload, ..config() });
         cluster.set_chaos(1.0);
         for second in 1..=20 {
             let until = ringside_store::Instant::from_us(second * 1_000_000);

@@ -7,7 +7,7 @@ use ringside_sim::{
 };
 use ringside_store::{Key, NodeId, Quorum, RequestId, Response};
 
-use crate::fixture::{config, get, is_ok, load, outcome, put, run_for, start};
+use crate::fixture::{config, get, is_ok, outcome, put, run_for, start, workload};
 
 /// Returns the nodes to which each request was sent, in order, with its key.
 fn asked(cluster: &Cluster) -> BTreeMap<RequestId, (Key, Vec<NodeId>)> {
@@ -31,7 +31,7 @@ fn asked(cluster: &Cluster) -> BTreeMap<RequestId, (Key, Vec<NodeId>)> {
 }
 
 fn run(coordinator: CoordinatorChoice) -> Cluster {
-    let mut cluster = start(Config { coordinator, load: Some(load(200.0)), ..config() });
+    let mut cluster = start(Config { coordinator, load: Some(workload(200.0)), ..config() });
     run_for(&mut cluster, 2_000);
     cluster
 }
@@ -84,7 +84,7 @@ fn fixed_asks_one_node_per_client_and_the_next_if_it_refuses() {
     let all: BTreeSet<&NodeId> = first.values().flatten().collect();
     assert!(all.len() > 1, "not all clients have the same");
 
-    cluster.set_load(None).expect("possible");
+    cluster.set_workload(None).expect("possible");
     let first_read = get(&mut cluster, "colour", None);
     let own = asked(&cluster)[&first_read].1[0];
     run_for(&mut cluster, 200);

@@ -3,7 +3,7 @@
 use ringside_random::Latency;
 use ringside_sim::{
     Channels, Cluster, Config, CoordinatorChoice, Endpoint, Entry, EntryKind, Intervention, Legs,
-    Load, Loss, Outcome, PopularKeys, Service,
+    Loss, Outcome, PopularKeys, Service, Workload,
 };
 use ringside_store::{
     Duration, Instant, Key, Levels, NodeId, Operation, Partitioning, Quorum, RequestId, Response,
@@ -41,8 +41,8 @@ pub(crate) fn config() -> Config {
     }
 }
 
-pub(crate) fn load(rate: f64) -> Load {
-    Load {
+pub(crate) fn workload(rate: f64) -> Workload {
+    Workload {
         rate,
         read_share: 0.5,
         clients: 3,

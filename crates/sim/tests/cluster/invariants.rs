@@ -10,12 +10,12 @@ use ringside_sim::{
 use ringside_store::settings::ReadRepair;
 use ringside_store::{Duration, Key, NodeId, Operation, Quorum, Settings, Value};
 
-use crate::fixture::{config, load, run_for, start};
+use crate::fixture::{config, run_for, start, workload};
 
 #[test]
 fn equal_runs_have_equal_digests_and_other_seeds_others() {
     let digest = |seed| {
-        let mut cluster = start(Config { seed, load: Some(load(200.0)), ..config() });
+        let mut cluster = start(Config { seed, load: Some(workload(200.0)), ..config() });
         run_for(&mut cluster, 2_000);
         cluster.journal().digest()
     };
@@ -29,7 +29,7 @@ fn equal_runs_have_equal_digests_and_other_seeds_others() {
 fn runs_that_differ_in_one_setting_share_their_draws() {
     let delays = |w| {
         let quorum = Quorum::new(3, 2, w).expect("possible");
-        let mut cluster = start(Config { quorum, load: Some(load(50.0)), ..config() });
+        let mut cluster = start(Config { quorum, load: Some(workload(50.0)), ..config() });
         run_for(&mut cluster, 1_000);
         let sent = cluster.journal().since(0).filter_map(|entry| match &entry.kind {
             EntryKind::Sent { message, arrives } if message.kind == MessageKind::Write => {
@@ -210,9 +210,9 @@ proptest! {
         let run = |in_small_calls: bool| {
             let mut channels = config().channels;
             channels.loss = loss;
-            let load = Some(load(100.0));
+            let workload = Some(workload(100.0));
             let settings = mechanisms(on);
-            let mut cluster = start(Config { seed, load, channels, settings, ..config() });
+            let mut cluster = start(Config { seed, load: workload, channels, settings, ..config() });
             for (ms, step) in &steps {
                 let until = cluster.now() + Duration::from_ms(*ms);
                 if in_small_calls {
@@ -222,7 +222,7 @@ proptest! {
                 }
                 apply(&mut cluster, step);
             }
-            cluster.set_load(None).expect("no load is possible");
+            cluster.set_workload(None).expect("no load is possible");
             run_for(&mut cluster, 1_000);
             cluster
         };

@@ -11,7 +11,8 @@ use ringside_store::version::Siblings;
 use ringside_store::{Duration, Instant, Key, NodeId, Quorum, Response};
 
 use crate::fixture::{
-    config, get, interventions, is_ok, load, losses, nodes, outcome, put, run_for, start, values,
+    config, get, interventions, is_ok, losses, nodes, outcome, put, run_for, start, values,
+    workload,
 };
 
 #[test]
@@ -107,7 +108,7 @@ fn arrived(cluster: &Cluster, from: u16, to: u16) -> Vec<MessageId> {
 /// nodes exchanges many messages.
 fn busy() -> Cluster {
     let quorum = Quorum::new(5, 3, 3).expect("possible");
-    start(Config { quorum, load: Some(load(200.0)), ..config() })
+    start(Config { quorum, load: Some(workload(200.0)), ..config() })
 }
 
 #[test]
@@ -313,8 +314,8 @@ fn reordering_lets_later_messages_overtake_at_a_constant_latency() {
         channels.latency = Latency::Constant { us: 10_000 };
         channels.reordering = reordering;
         let quorum = Quorum::new(5, 3, 3).expect("possible");
-        let load = Some(load(500.0));
-        let mut cluster = start(Config { quorum, channels, load, ..config() });
+        let workload = Some(workload(500.0));
+        let mut cluster = start(Config { quorum, channels, load: workload, ..config() });
         run_for(&mut cluster, 1_000);
         let order = arrived(&cluster, 0, 1);
         assert!(order.len() > 50);

@@ -13,4 +13,4 @@ mod requests;
 mod service;
 mod settings;
 mod swizzle;
-mod workload;
+mod workloads;

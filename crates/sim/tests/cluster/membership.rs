@@ -3,7 +3,7 @@
 use ringside_sim::{Cluster, ClusterError, Config, Intervention};
 use ringside_store::{Duration, NodeId, Settings};
 
-use crate::fixture::{config, get, interventions, is_ok, load, put, run_for, start};
+use crate::fixture::{config, get, interventions, is_ok, put, run_for, start, workload};
 
 fn gossiping() -> Config {
     let mut settings = Settings::default();
@@ -39,7 +39,7 @@ fn joins_leaves_and_removals_need_gossip() {
 
 #[test]
 fn a_new_node_takes_the_next_number_and_its_ranges() {
-    let mut cluster = start(Config { load: Some(load(50.0)), ..gossiping() });
+    let mut cluster = start(Config { load: Some(workload(50.0)), ..gossiping() });
     run_for(&mut cluster, 1_000);
     let (f, g) = (NodeId(5), NodeId(6));
     assert_eq!(cluster.join(g), Err(ClusterError::NotNext { node: g, next: f }));

@@ -8,12 +8,12 @@ use ringside_sim::{
 };
 use ringside_store::{Duration, Instant, NodeId, Quorum};
 
-use crate::fixture::{config, interventions, is_ok, load, losses, put, run_for, start};
+use crate::fixture::{config, interventions, is_ok, losses, put, run_for, start, workload};
 
 /// Starts a cluster under load in which every pair of nodes exchanges many messages.
 fn busy(seed: u64) -> Cluster {
     let quorum = Quorum::new(5, 3, 3).expect("possible");
-    start(Config { seed, quorum, load: Some(load(100.0)), ..config() })
+    start(Config { seed, quorum, load: Some(workload(100.0)), ..config() })
 }
 
 /// Returns the messages in flight, by number.

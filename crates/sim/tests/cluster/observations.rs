@@ -7,7 +7,7 @@ use ringside_sim::{Cluster, Config, ObservationKind};
 use ringside_store::version::Siblings;
 use ringside_store::{Duration, HeartbeatStats, Instant, Key, NodeId};
 
-use crate::fixture::{config, load, run_for, start};
+use crate::fixture::{config, run_for, start, workload};
 use crate::invariants::{apply, mechanisms, steps};
 
 /// The watched failure detector: observer and peer.
@@ -108,7 +108,7 @@ proptest! {
         seed: u64, on: bool, steps in steps(),
     ) {
         let settings = mechanisms(on);
-        let config = Config { seed, load: Some(load(100.0)), settings, ..config() };
+        let config = Config { seed, load: Some(workload(100.0)), settings, ..config() };
         let (mut watched, mut unwatched) = (start(config.clone()), start(config));
         watched.watch();
         watched.watch_detector(Some(PAIR));

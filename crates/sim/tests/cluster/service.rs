@@ -7,8 +7,8 @@ use ringside_sim::{
 use ringside_store::{Duration, Event, Key, NodeId, Response, Settings, UnavailableReason};
 
 use crate::fixture::{
-    config, get, handled_by, interventions, is_ok, load, losses, nodes, outcome, put, run_for,
-    start,
+    config, get, handled_by, interventions, is_ok, losses, nodes, outcome, put, run_for, start,
+    workload,
 };
 
 fn constant(ms: u64, mailbox: u32) -> Service {
@@ -31,7 +31,7 @@ fn queued(cluster: &Cluster) -> Vec<(u64, u32)> {
 #[test]
 fn a_node_with_a_service_time_handles_one_message_at_a_time() {
     let mut cluster =
-        start(Config { service: constant(2, 1_000), load: Some(load(150.0)), ..config() });
+        start(Config { service: constant(2, 1_000), load: Some(workload(150.0)), ..config() });
     run_for(&mut cluster, 2_000);
     for node in nodes(0..5) {
         let handled = handled_by(&cluster, node);
@@ -72,12 +72,12 @@ fn a_client_refused_by_a_full_node_asks_the_next() {
 
 #[test]
 fn service_times_depend_on_the_message_alone() {
-    let times = |other_load: bool| {
+    let times = |other_workload: bool| {
         let service = Service { time: Some(Latency::Exponential { mean_us: 500.0 }), mailbox: 64 };
         let mut cluster = start(Config { service, ..config() });
         let mut ids = Vec::new();
         for _ in 0..20 {
-            if other_load {
+            if other_workload {
                 put(&mut cluster, "taste", "sweet", Some(3));
                 run_for(&mut cluster, 70);
             }
@@ -111,7 +111,7 @@ fn service_times_depend_on_the_message_alone() {
 fn without_a_service_time_a_mailbox_changes_nothing() {
     let digest = |mailbox| {
         let service = Service { time: None, mailbox };
-        let mut cluster = start(Config { service, load: Some(load(200.0)), ..config() });
+        let mut cluster = start(Config { service, load: Some(workload(200.0)), ..config() });
         run_for(&mut cluster, 1_000);
         assert!(queued(&cluster).is_empty());
         cluster.journal().digest()
@@ -245,7 +245,7 @@ fn impossible_pauses_and_resumes_are_refused() {
 
 #[test]
 fn a_slow_node_takes_longer_for_each_message() {
-    let mut cluster = start(Config { load: Some(load(20.0)), ..config() });
+    let mut cluster = start(Config { load: Some(workload(20.0)), ..config() });
     cluster.slow(NodeId(1), Duration::from_ms(15)).expect("a known node");
     run_for(&mut cluster, 2_000);
     let shortest_gap = |node| {

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ringside_sim::{ClockSkew, ClusterError, Config, EntryKind, Intervention, Load};
+use ringside_sim::{ClockSkew, ClusterError, Config, EntryKind, Intervention, Workload};
 use ringside_store::settings::{Order, ReadRepair};
 use ringside_store::{
     Duration, Event, Instant, Key, Level, Levels, NodeId, Operation, Partitioning, Placement,
     Quorum, Settings, Value,
 };
 
-use crate::fixture::{config, get, interventions, load, outcome, put, run_for, start, values};
+use crate::fixture::{config, get, interventions, outcome, put, run_for, start, values, workload};
 
 /// Reads a key that one replica missed. Returns `true` if the read repaired it.
 fn repairs(cluster: &mut ringside_sim::Cluster, key: &str) -> bool {
@@ -174,8 +174,8 @@ fn n_is_bounded_by_the_nodes() {
 }
 
 /// Counts the operations of a load by name, and those of them with a time to live.
-fn operations(load: Load) -> BTreeMap<String, (u32, u32)> {
-    let mut cluster = start(Config { load: Some(load), ..config() });
+fn operations(workload: Workload) -> BTreeMap<String, (u32, u32)> {
+    let mut cluster = start(Config { load: Some(workload), ..config() });
     run_for(&mut cluster, 3_000);
     let mut counts: BTreeMap<String, (u32, u32)> = BTreeMap::new();
     for entry in cluster.journal().since(0) {
@@ -188,11 +188,11 @@ fn operations(load: Load) -> BTreeMap<String, (u32, u32)> {
 }
 
 #[test]
-fn a_load_has_deletes_and_puts_with_a_time_to_live() {
-    let plain = operations(load(200.0));
+fn a_workload_has_deletes_and_puts_with_a_time_to_live() {
+    let plain = operations(workload(200.0));
     assert!(!plain.contains_key("delete") && plain.values().all(|count| count.1 == 0));
     let ttl = Some(Duration::from_secs(2));
-    let odd = operations(Load { delete_share: 0.3, ttl, ..load(200.0) });
+    let odd = operations(Workload { delete_share: 0.3, ttl, ..workload(200.0) });
     assert_eq!(odd["get"], plain["get"]);
     assert_eq!(odd["put"].0 + odd["delete"].0, plain["put"].0);
     assert!(odd["delete"].0 > 50 && odd["put"].1 == odd["put"].0 && odd["delete"].1 == 0);
@@ -200,14 +200,14 @@ fn a_load_has_deletes_and_puts_with_a_time_to_live() {
 
 #[test]
 fn blind_puts_create_siblings() {
-    let most_siblings = |load: Load| {
-        let mut cluster = start(Config { load: Some(load), ..config() });
+    let most_siblings = |workload: Workload| {
+        let mut cluster = start(Config { load: Some(workload), ..config() });
         run_for(&mut cluster, 2_000);
         cluster.nodes().flat_map(|n| n.disk.iter().map(|(_, s)| s.len()).collect::<Vec<_>>()).max()
     };
-    let sparse = Load { read_share: 0.1, ..load(20.0) };
+    let sparse = Workload { read_share: 0.1, ..workload(20.0) };
     assert!(most_siblings(sparse.clone()) <= Some(2));
-    assert!(most_siblings(Load { blind: 1.0, ..sparse }) > Some(3));
+    assert!(most_siblings(Workload { blind: 1.0, ..sparse }) > Some(3));
 }
 
 #[test]

@@ -94,8 +94,8 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
         Err(error) => return session.refuse_file(name, &error.to_string()),
     };
     session.complete_seek();
-    let load = workload.over(session.lab().load());
-    if session.act(Command::Load(load)).is_ok() {
+    let run_workload = workload.over(session.lab().workload());
+    if session.act(Command::Workload(run_workload)).is_ok() {
         let notes = workload.notes.join(" ");
         session.notify(Notice::done(text!("{name} is now the workload. {notes}")));
     }

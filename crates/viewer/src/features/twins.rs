@@ -328,7 +328,7 @@ impl Feature for Twins {
         }
         snapshot.view_frame = ViewFrame::Twins(self.frame.clone());
         snapshot.view_sentence = Some(caption(&self.frame));
-        if !session.lab().load().on {
+        if !session.lab().workload().on {
             session.offer(snapshot, vec![Offer::StartTraffic]);
         }
     }

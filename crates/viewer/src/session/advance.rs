@@ -1,7 +1,7 @@
 //! The work of one frame: how far the run advances in each state of the playback.
 
 use ringside_lab::pace::{Course, ExchangeWatcher, Follower, Preview, Selection, Stretch, Watcher};
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, Instant, RequestId};
 
 use super::automatic_pace::AutomaticPace;
@@ -313,18 +313,18 @@ impl Session {
         self.run.opening = None;
         self.tour = None;
         self.dismiss_operation();
-        let load = self.lab().load().clone();
-        let mut load_before = None;
-        if self.challenge.is_none() && !has_reads(&load) {
-            let own = Load { on: true, ..load.clone() };
+        let workload = self.lab().workload().clone();
+        let mut previous_workload = None;
+        if self.challenge.is_none() && !has_reads(&workload) {
+            let own = Workload { on: true, ..workload.clone() };
             let with_reads =
-                if has_reads(&own) { own } else { Load { on: true, ..Load::default() } };
-            if self.execute(Command::Load(with_reads)).is_ok() {
-                load_before = Some(load);
+                if has_reads(&own) { own } else { Workload { on: true, ..Workload::default() } };
+            if self.execute(Command::Workload(with_reads)).is_ok() {
+                previous_workload = Some(workload);
             }
         }
         let reads = self.lab().reads_ended() + MEASURED_READS;
-        self.set_playback(Playback::Measuring(Box::new(Measurement { reads, load_before })));
+        self.set_playback(Playback::Measuring(Box::new(Measurement { reads, previous_workload })));
     }
 
     fn continue_measuring(&mut self, deadline: &Deadline) {
@@ -339,7 +339,7 @@ impl Session {
         let timeline = &mut self.run.timeline;
         let is_over = deadline.repeat(&mut || {
             let left = reads.saturating_sub(timeline.lab().reads_ended());
-            if left == 0 || !has_reads(timeline.lab().load()) {
+            if left == 0 || !has_reads(timeline.lab().workload()) {
                 return true;
             }
             // Each read adds at least one journal entry, so this never runs past the last read.
@@ -400,8 +400,8 @@ fn is_too_fast(was_too_fast: bool, mean_ms: Option<f64>) -> bool {
     mean_ms.map_or(was_too_fast, |mean_ms| mean_ms < limit_ms)
 }
 
-pub(super) fn has_reads(load: &Load) -> bool {
-    load.on && load.rate > 0.0 && load.read_share > 0.0
+pub(super) fn has_reads(workload: &Workload) -> bool {
+    workload.on && workload.rate > 0.0 && workload.read_share > 0.0
 }
 
 #[cfg(test)]

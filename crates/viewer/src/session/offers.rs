@@ -76,7 +76,7 @@ impl Session {
     }
 
     fn offer_in_staleness(&self) -> Option<Offer> {
-        if !has_reads(self.lab().load()) {
+        if !has_reads(self.lab().workload()) {
             Some(Offer::StartTraffic)
         } else if self.layout.staleness_chart == StalenessChart::AfterWrite {
             None

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 use ringside_lab::story::{Search, Story};
 use ringside_lab::{Command, Instant};
 
@@ -30,7 +30,7 @@ pub(crate) struct Measurement {
     /// The number of ended reads at which the measurement is over.
     pub(super) reads: u64,
     /// The workload to return to, if the measurement has changed it.
-    pub(super) load_before: Option<Load>,
+    pub(super) previous_workload: Option<Workload>,
 }
 
 /// The way to the moment of a link.
@@ -77,8 +77,8 @@ impl Session {
     pub(crate) fn set_playback(&mut self, playback: Playback) {
         match std::mem::replace(&mut self.playback, playback) {
             Playback::Measuring(measurement) => {
-                if let Some(load) = measurement.load_before {
-                    let restored = self.execute(Command::Load(load));
+                if let Some(workload) = measurement.previous_workload {
+                    let restored = self.execute(Command::Workload(workload));
                     assert!(restored.is_ok(), "the workload was in force before");
                 }
             }

@@ -174,7 +174,8 @@ impl Session {
             let is_of_earlier_step =
                 earlier.iter().any(|step| step.request == Some(selected.request));
             // Under a workload, the value in an answer from seconds ago has long been overwritten.
-            let is_outdated = self.lab().load().on && step.at.since(selected.invoked) > ANSWER_KEPT;
+            let is_outdated =
+                self.lab().workload().on && step.at.since(selected.invoked) > ANSWER_KEPT;
             if (is_of_earlier_step || ClientId::of(selected.request).is_user()) && !is_outdated {
                 return None;
             }

@@ -1,6 +1,6 @@
 //! The switches of the mechanisms, "Add a node" and "Start traffic". Each turns on whatever it needs, by ordinary commands.
 
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, EntryKind, NodeId};
 
 use super::Session;
@@ -29,15 +29,15 @@ impl Session {
 
     /// Switches on a workload that is dense enough for a share of stale reads in each second.
     pub(super) fn start_traffic(&mut self) {
-        let traffic = Load {
+        let traffic = Workload {
             on: true,
             rate: 200.0,
             read_share: 0.75,
             keys: 20,
             clients: 20,
-            ..Load::default()
+            ..Workload::default()
         };
-        if self.act(Command::Load(traffic)).is_ok() {
+        if self.act(Command::Workload(traffic)).is_ok() {
             self.set_playing(true);
         }
     }
@@ -71,15 +71,15 @@ impl Session {
 
     /// Lets the clients of a workload write this many new keys, and runs until they have.
     pub(crate) fn add_keys(&mut self, count: u64) {
-        let before = self.lab().load().clone();
-        let inserts = Load {
+        let before = self.lab().workload().clone();
+        let inserts = Workload {
             on: true,
             rate: WRITES_PER_SECOND,
             read_share: 0.0,
             insert_share: 1.0,
-            ..Load::default()
+            ..Workload::default()
         };
-        let started = self.execute(Command::Load(inserts));
+        let started = self.execute(Command::Workload(inserts));
         assert!(started.is_ok(), "the workload is valid");
         let mut begun = 0;
         while begun < count {
@@ -89,7 +89,7 @@ impl Session {
             begun += entries.filter(|entry| matches!(entry.kind, EntryKind::Invoked { .. })).count()
                 as u64;
         }
-        let restored = self.execute(Command::Load(before));
+        let restored = self.execute(Command::Workload(before));
         assert!(restored.is_ok(), "the workload was in force before");
         self.run.timeline.advance_to(self.run.timeline.now() + SETTLING);
     }

@@ -159,7 +159,7 @@ pub enum SidePanel {
     /// The faults of nodes and links.
     Faults,
     /// The workload.
-    Load,
+    Workload,
     /// The latency and the loss of the network.
     Network,
     /// The settings of all mechanisms.
@@ -184,7 +184,7 @@ impl SidePanel {
             Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Faults => text!("Nodes and links"),
-            Self::Load => text!("Workload"),
+            Self::Workload => text!("Workload"),
             Self::Network => text!("Network"),
             Self::Mechanisms => text!("Mechanisms"),
             Self::Time => text!("Speed and steps"),

@@ -36,6 +36,6 @@ fn a_workload_of_ycsb_becomes_the_workload() {
     tab.drop_file("workloadb", "readproportion=0.95\nupdateproportion=0.05\noperationcount=1000\n");
     assert_says(tab.notice(), "workloadb is now the workload");
     assert_says(tab.notice(), "Ignored here: operationcount");
-    let load = tab.cluster().load;
-    assert!(load.on && (load.read_share - 0.95).abs() < 1e-9);
+    let workload = tab.cluster().workload;
+    assert!(workload.on && (workload.read_share - 0.95).abs() < 1e-9);
 }

@@ -71,11 +71,11 @@ fn the_timeline_leads_back_to_each_operation() {
 fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     let mut tab = at_first_answer();
     tab.send(TimeMessage::Measure);
-    assert!(tab.cluster().load.on);
+    assert!(tab.cluster().workload.on);
     tab.wait_until(|model| !model.playing);
     let (stale, reads) = tab.model().snapshot.reads;
     assert!((1_000..=1_001).contains(&reads) && stale < reads, "{stale} of {reads}");
-    assert!(!tab.cluster().load.on);
+    assert!(!tab.cluster().workload.on);
 }
 
 #[test]

@@ -12,11 +12,11 @@ use ringside_viewer::{BrowserMessage, Effect, Part, ViewFrame};
 use crate::harness::{Browser, C, Tab, assert_says};
 
 fn loaded(tab: &Tab) -> Vec<Part> {
-    let loads = tab.effects.iter().filter_map(|effect| match effect {
+    let loaded_parts = tab.effects.iter().filter_map(|effect| match effect {
         Effect::Load(part) => Some(*part),
         _ => None,
     });
-    loads.collect()
+    loaded_parts.collect()
 }
 
 #[test]
@@ -30,8 +30,8 @@ fn the_first_minute_loads_no_panel_no_view_and_one_worker() {
     assert_eq!(loaded(&tab), [Part::Address, Part::Readings, Part::Overlays, Part::Proofs]);
     let is_for_other_worker = |effect: &Effect| matches!(effect, Effect::SendToWorker(kind, _) if *kind != WorkerKind::Prover);
     assert!(!tab.effects.iter().any(is_for_other_worker));
-    tab.open_panel(SidePanel::Load);
-    assert_eq!(loaded(&tab)[4..], [Part::Panel(SidePanel::Load)]);
+    tab.open_panel(SidePanel::Workload);
+    assert_eq!(loaded(&tab)[4..], [Part::Panel(SidePanel::Workload)]);
 }
 
 #[test]

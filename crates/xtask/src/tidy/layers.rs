@@ -286,7 +286,7 @@ mod tests {
         assert!(found("web/src/main.rs", "use crate::app::App;").is_empty());
         assert!(found("web/src/app.rs", "use super::shortcuts;").is_empty());
         assert!(found("crates/lab/src/lab.rs", "use crate::run::Run;").is_empty());
-        assert!(found("crates/sim/src/load.rs", "use crate::cluster::Cluster;").is_empty());
+        assert!(found("crates/sim/src/workload.rs", "use crate::cluster::Cluster;").is_empty());
     }
 
     #[test]

@@ -32,7 +32,8 @@ fn entry(menu: &'static str, words: &'static str, onclick: Callback<MouseEvent>)
 /// Renders the further views, and the panels that change the cluster.
 pub(super) fn more(runtime: &Runtime) -> Html {
     use SidePanel::{
-        Checklist, Faults, Guarantees, Load, Log, Mechanisms, Network, Operation, Run, Slos, Time,
+        Checklist, Faults, Guarantees, Log, Mechanisms, Network, Operation, Run, Slos, Time,
+        Workload,
     };
     let view_entry = |view: &ViewKind| {
         entry(MORE_MENU, view.title(), runtime.sends(LayoutMessage::ShowView(*view)))
@@ -49,7 +50,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
             </div>
             <div>
                 <small>{ text!("Change") }</small>
-                { for [Faults, Load, Network, Mechanisms, Time, Run, Checklist].map(panel) }
+                { for [Faults, Workload, Network, Mechanisms, Time, Run, Checklist].map(panel) }
             </div>
         </>
     };

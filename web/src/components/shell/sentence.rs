@@ -25,7 +25,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
     let is_busy = model.playing
         && model.story.is_none()
         && model.following == Some(true)
-        && model.snapshot.frame.load.on;
+        && model.snapshot.frame.workload.on;
     // The longest caption keeps the room for all of them, so that the picture does not jump.
     let steps = model.story.iter().filter_map(|it| it.told.as_ref()).flat_map(|it| &it.story.steps);
     let longest = steps.map(|it| translated(&it.caption)).max_by_key(|it| it.len());

@@ -26,7 +26,7 @@ pub(crate) enum Term {
     W,
     Overlap,
     Sloppy,
-    Load,
+    Workload,
     WorkingSet,
     Popularity,
     Latency,
@@ -115,7 +115,11 @@ const ENTRIES: [(Term, Label, Label); 31] = [
              that writes still succeed. The price is that a read can miss the last write."
         ),
     ),
-    (Term::Load, label!("Workload"), label!("Other clients that read and write while you watch.")),
+    (
+        Term::Workload,
+        label!("Workload"),
+        label!("Other clients that read and write while you watch."),
+    ),
     (
         Term::WorkingSet,
         label!("Working set"),
@@ -349,11 +353,11 @@ impl Term {
                 || text!("By default, values never expire.").to_owned(),
                 |ttl| text!("By default it is {span}.", span = span(ttl)),
             ),
-            Self::Load if frame.load.on => {
-                let rate = number(&frame.load.rate.to_string());
+            Self::Workload if frame.workload.on => {
+                let rate = number(&frame.workload.rate.to_string());
                 text!("Now {rate} operations a second.")
             }
-            Self::Load => text!("Now it is off.").to_owned(),
+            Self::Workload => text!("Now it is off.").to_owned(),
             Self::Vote => text!("Now a read needs {r} and a write {w}."),
             Self::DigestRead if !settings.quorum.digests => {
                 text!("Digest reads are off now.").to_owned()

@@ -117,13 +117,13 @@ impl MetricsObserver {
         if changes_model {
             self.monitor.restart_curve();
         }
-        let other_load = match act {
-            Intervention::Load(Some(load)) => {
-                self.load.replace(load.clone()).as_ref() != Some(load)
+        let is_new_workload = match act {
+            Intervention::Load(Some(workload)) => {
+                self.workload.replace(workload.clone()).as_ref() != Some(workload)
             }
             _ => false,
         };
-        if other_load || (changes_model && !matches!(act, Intervention::Quorum(_))) {
+        if is_new_workload || (changes_model && !matches!(act, Intervention::Quorum(_))) {
             self.quorums.restart(at);
         }
     }

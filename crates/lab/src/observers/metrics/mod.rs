@@ -22,7 +22,7 @@ pub use updates::Updates;
 
 use ringside_sorted::SortedSet;
 
-use ringside_sim::{Entry, Load};
+use ringside_sim::{Entry, Workload};
 use ringside_staleness::oracle::{KeyStatus, Oracle, OracleLimits};
 use ringside_staleness::slo::{Slo, Timescale};
 use ringside_staleness::{Finding, Monitor};
@@ -47,7 +47,7 @@ pub(crate) struct MetricsObserver {
     pub(crate) updates: UpdateMeter,
     pub(crate) truth: Truth,
     /// The latest workload. It is remembered after the workload is switched off.
-    load: Option<Load>,
+    workload: Option<Workload>,
     /// The present N: the number of replicas of a key.
     n: u16,
     rules: Rules,
@@ -80,7 +80,7 @@ impl MetricsObserver {
         slo: Slo,
         replicas: Replicas,
         quorum: Quorum,
-        load: Option<Load>,
+        workload: Option<Workload>,
         settings: &Settings,
     ) -> Self {
         let n = replicas.n;
@@ -89,7 +89,7 @@ impl MetricsObserver {
             quorums: QuorumMeter::new(quorum),
             updates: UpdateMeter::default(),
             truth: Truth::default(),
-            load,
+            workload,
             n,
             rules: Rules::new(settings),
             anomalies: Vec::new(),

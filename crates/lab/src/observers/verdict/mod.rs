@@ -351,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn operations_by_hand_are_kept_after_a_long_load() {
+    fn user_operations_are_kept_after_a_long_workload() {
         let mut histories = Histories::new(&Settings::default());
         let keys = 50;
         ask(&mut histories, ClientId(1), (0..).map(|it| it % keys).take(MOST as usize + 500));

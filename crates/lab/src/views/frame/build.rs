@@ -49,7 +49,7 @@ impl Lab {
             loss: cluster.channels().loss,
             duplication: cluster.channels().duplication,
             reordering: cluster.channels().reordering,
-            load: self.run.load.clone(),
+            workload: self.run.workload.clone(),
             service: self.run.service.clone(),
             coordinator: cluster.coordinator(),
             chaos: cluster.chaos(),
@@ -94,7 +94,9 @@ impl Lab {
 
     /// Whether the run changes without the user: it has a workload, scheduled commands or random faults.
     pub fn acts_by_itself(&self) -> bool {
-        self.run.load.on || self.run.schedule.next_at().is_some() || self.run.cluster.chaos() > 0.0
+        self.run.workload.on
+            || self.run.schedule.next_at().is_some()
+            || self.run.cluster.chaos() > 0.0
     }
 
     /// Returns the numbers of the writes, reads and deletes that the scenario or the user has scheduled for later.

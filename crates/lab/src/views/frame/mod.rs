@@ -23,7 +23,7 @@ use ringside_store::{
 };
 
 use crate::observers::Anomaly;
-use crate::scenario::{LatencyModel, Legs, Load, Service};
+use crate::scenario::{LatencyModel, Legs, Service, Workload};
 use crate::views::guarantees::{CentresGuarantee, ReadGuarantee};
 
 /// The state of a run at one moment, apart from the messages in flight.
@@ -56,7 +56,7 @@ pub struct Frame {
     /// The share of messages between nodes that are delayed a second time, from 0 to 1.
     pub reordering: f64,
     /// The workload that simulated clients generate.
-    pub load: Load,
+    pub workload: Workload,
     /// The service time of nodes and the capacity of their mailboxes.
     pub service: Service,
     /// The rule by which clients choose a coordinator.

@@ -2,14 +2,14 @@
 
 use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
-use ringside_sim::{Channels, CoordinatorChoice, Load as SimLoad, NodeView, Regions};
+use ringside_sim::{Channels, CoordinatorChoice, NodeView, Regions, Workload as SimLoad};
 use ringside_sorted::SortedMap;
 use ringside_staleness::pbs::{Coordinator, Delay, Layout, Legs, ReadsTo, Wars};
 use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
 use ringside_store::{Duration, Level, Node, NodeId, PreferenceList, Quorum, Range, Status};
 
 use crate::lab::Lab;
-use crate::scenario::{Distribution, Load};
+use crate::scenario::{Distribution, Workload};
 use crate::words::{Reason, joined};
 
 /// A caveat mentions timeouts if more than this share of round trips exceed the timeout.
@@ -111,11 +111,11 @@ impl Lab {
     /// Lists preference lists that extend over all nodes, each with a weight. There is one list for each key of the
     /// workload if it has few keys, and otherwise one for each arc of the ring.
     fn around_keys(&self) -> Vec<(f64, PreferenceList)> {
-        let (ring, load) = (self.run.cluster.ring(), &self.run.load);
+        let (ring, workload) = (self.run.cluster.ring(), &self.run.workload);
         let nodes = ring.nodes().len() as u16;
-        if load.on && load.keys <= MOST_RANKS {
+        if workload.on && workload.keys <= MOST_RANKS {
             let around = |number| ring.preference_list(SimLoad::key(number).position(), nodes);
-            return shares(load).into_iter().zip((0..).map(around)).collect();
+            return shares(workload).into_iter().zip((0..).map(around)).collect();
         }
         let length = |range: Range| range.end.wrapping_sub(range.start) as f64;
         ring.arcs(nodes).into_iter().map(|(range, list)| (length(range), list)).collect()
@@ -135,12 +135,12 @@ impl Lab {
             )),
         };
         let mut caveats: Vec<String> = of_coordinator.map(str::to_owned).into_iter().collect();
-        let load = &self.run.load;
+        let workload = &self.run.workload;
         let legs = wars.legs();
         let write_ms = legs.w.mean_ms() + legs.a.mean_ms() + 2.0 * legs.remote_ms;
-        let busiest = shares(load).first().copied().unwrap_or(1.0);
-        let writes = load.rate * (1.0 - load.read_share) * busiest;
-        if load.on && writes * write_ms * FAR_BETWEEN > 1e3 {
+        let busiest = shares(workload).first().copied().unwrap_or(1.0);
+        let writes = workload.rate * (1.0 - workload.read_share) * busiest;
+        if workload.on && writes * write_ms * FAR_BETWEEN > 1e3 {
             caveats.push(text!(
                 "The busiest key is written about every {gap:.0} ms, so writes overlap. The model \
                  assumes a single write.",
@@ -270,16 +270,16 @@ fn store(settings: &Settings) -> Vec<String> {
 
 /// Returns the share of a workload's operations that goes to each of its most popular keys. If a skewed workload has
 /// more than [`MOST_RANKS`] keys, the shares are upper bounds.
-fn shares(load: &Load) -> Vec<f64> {
-    let keys = load.keys.clamp(1, MOST_RANKS);
-    let popularity = match load.distribution {
-        Distribution::Uniform => Popularity::uniform(load.keys.max(1)),
+fn shares(workload: &Workload) -> Vec<f64> {
+    let keys = workload.keys.clamp(1, MOST_RANKS);
+    let popularity = match workload.distribution {
+        Distribution::Uniform => Popularity::uniform(workload.keys.max(1)),
         // With `Latest`, the most popular key keeps changing, but the shares by rank stay the same.
         Distribution::Zipf { exponent } | Distribution::Latest { exponent } => {
             Popularity::zipf(keys, exponent)
         }
         Distribution::Hotspot { keys: hot, operations } => {
-            Popularity::hotspot(load.keys.max(1), hot, operations)
+            Popularity::hotspot(workload.keys.max(1), hot, operations)
         }
     };
     popularity.map_or_else(|_| Vec::new(), |it| (0..keys).map(|key| it.share(key)).collect())

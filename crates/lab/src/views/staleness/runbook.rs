@@ -92,8 +92,8 @@ fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
 }
 
 fn load(frame: &Frame) -> String {
-    let offered = if frame.load.on {
-        text!("{rate} operations a second", rate = rounded(frame.load.rate, 1))
+    let offered = if frame.workload.on {
+        text!("{rate} operations a second", rate = rounded(frame.workload.rate, 1))
     } else {
         text!("no requests except yours").to_owned()
     };
@@ -121,7 +121,11 @@ fn nodes_down(frame: &Frame) -> String {
 }
 
 fn write_load(frame: &Frame, measured: &Measured) -> String {
-    let rate = if frame.load.on { frame.load.rate * (1.0 - frame.load.read_share) } else { 0.0 };
+    let rate = if frame.workload.on {
+        frame.workload.rate * (1.0 - frame.workload.read_share)
+    } else {
+        0.0
+    };
     let (n, w) = (frame.quorum.n(), frame.quorum.w());
     let offered =
         text!("{rate} writes a second to {n} replicas each, W = {w}", rate = rounded(rate, 1));

@@ -103,8 +103,8 @@ impl Merkle {
         let told = exchanges_of_story(session).find(is_kept);
         let mut followed = [self.chosen, told, session.followed_exchange()].into_iter().flatten();
         // Keep showing a past repair if the key differs only because a write may still be in flight.
-        let is_quiet =
-            !lab.load().on && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
+        let is_quiet = !lab.workload().on
+            && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
         let is_stale = is_quiet && key.is_some_and(|key| !key.agreed);
         let repaired =
             || lines.iter().find(|line| line.has_repaired && !is_stale).map(|line| line.exchange);

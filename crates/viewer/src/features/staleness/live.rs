@@ -42,7 +42,7 @@ pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let latency = Strip::new(axis, values(&seconds, |second| second.read_ms[1]), false);
 
     // With three replicas, at most two replicas of each key can be stale.
-    let most_behind = 2.0 * lab.load().keys as f64;
+    let most_behind = 2.0 * lab.workload().keys as f64;
     let scale = Scale::FromZero(most_behind.min(100.0));
     let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, most_behind);
     let behind = Strip::new(axis, values(&seconds, |second| Some(second.debt as f64)), false);
@@ -207,7 +207,7 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
     let latest = &seconds[seconds.len().saturating_sub(CAPTION_SECONDS)..];
     let has = |count: fn(&Window) -> u64| latest.iter().any(|second| count(second) > 0);
     if !has(|second| second.reads + second.writes + second.failed) {
-        return if lab.load().on {
+        return if lab.workload().on {
             Sentence::new(
                 text!("Measuring \u{2026}"),
                 text!("Each point is one second of requests."),

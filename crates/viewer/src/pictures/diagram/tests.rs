@@ -17,7 +17,7 @@ const ROOM: Room = Room { width: 650.0, height: 340.0, scrolled: 0.0 };
 /// Runs five nodes for three seconds with chaos, at `rate` operations per second.
 fn busy(rate: u32) -> Diagram {
     let mut scenario = BuiltIn::find("healthy").expect("built in").scenario().expect("a scenario");
-    scenario.load.rate = rate.into();
+    scenario.workload.rate = rate.into();
     let mut lab = Lab::open(scenario).expect("a run");
     lab.command(Command::Chaos(0.7)).expect("a dial");
     lab.advance_to(Instant::from_us(3_000_000));

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::{Frame, OperationFrame, OutcomeFrame};
-use ringside_lab::scenario::Load;
+use ringside_lab::scenario::Workload;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::features::files::FileMessage;
 use ringside_viewer::features::navigation::RunMessage;
@@ -54,7 +54,7 @@ impl Tab {
     /// Opens a healthy cluster without a workload: N 3, R 2, W 2, and the key `colour` on C, E and A.
     pub(crate) fn quiet() -> Self {
         let mut tab = Self::scenario("healthy");
-        tab.send(Command::Load(Load { on: false, ..tab.cluster().load }));
+        tab.send(Command::Workload(Workload { on: false, ..tab.cluster().workload }));
         tab
     }
 

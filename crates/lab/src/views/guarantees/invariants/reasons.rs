@@ -200,7 +200,7 @@ impl Lab {
 
     /// Returns the reason why a client can replace a version without having seen its own last write.
     fn updates_at_once(&self) -> Option<String> {
-        let modifies = self.run.load.on && self.run.load.modify_share > 0.0;
+        let modifies = self.run.workload.on && self.run.workload.modify_share > 0.0;
         modifies.then(|| {
             text!(
                 "A workload client runs several read-modify-writes at once, so it can overwrite its own \
@@ -219,7 +219,7 @@ impl Lab {
                 "Clocks are truncated to # entries, so the store forgets what a writer had seen."
             ));
         }
-        let blind = self.run.load.on && self.run.load.blind > 0.0;
+        let blind = self.run.workload.on && self.run.workload.blind > 0.0;
         blind.then(|| {
             text!("Some of the workload\u{2019}s writes do not say what their writer had seen.")
                 .to_owned()

@@ -2,16 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use ringside_sim::{ClientId, Config, EntryKind, Load, Outcome, PopularKeys};
+use ringside_sim::{ClientId, Config, EntryKind, Outcome, PopularKeys, Workload};
 use ringside_store::version::Siblings;
 use ringside_store::{Key, Operation, RequestId, Response};
 
-use crate::fixture::{config, load, run_for, start};
+use crate::fixture::{config, run_for, start, workload};
 
 #[test]
 fn a_read_modify_write_puts_one_more_than_its_get_returned_in_the_context_of_that() {
-    let load = Load { read_share: 0.0, modify_share: 1.0, shared_keys: true, ..load(100.0) };
-    let mut cluster = start(Config { load: Some(load), ..config() });
+    let workload =
+        Workload { read_share: 0.0, modify_share: 1.0, shared_keys: true, ..workload(100.0) };
+    let mut cluster = start(Config { load: Some(workload), ..config() });
     run_for(&mut cluster, 3_000);
     let mut read: BTreeMap<RequestId, Siblings> = BTreeMap::new();
     let (mut puts, mut counts) = (0, Vec::new());
@@ -49,12 +50,16 @@ fn a_read_modify_write_puts_one_more_than_its_get_returned_in_the_context_of_tha
 }
 
 #[test]
-fn inserts_write_new_keys_also_after_the_load_has_changed() {
-    let load =
-        Load { read_share: 0.5, insert_share: 1.0, popular: PopularKeys::Newest, ..load(200.0) };
-    let mut cluster = start(Config { load: Some(load.clone()), ..config() });
+fn inserts_write_new_keys_also_after_the_workload_has_changed() {
+    let workload = Workload {
+        read_share: 0.5,
+        insert_share: 1.0,
+        popular: PopularKeys::Newest,
+        ..workload(200.0)
+    };
+    let mut cluster = start(Config { load: Some(workload.clone()), ..config() });
     run_for(&mut cluster, 1_000);
-    cluster.set_load(Some(Load { keys: 3, ..load })).expect("a possible load");
+    cluster.set_workload(Some(Workload { keys: 3, ..workload })).expect("a possible load");
     run_for(&mut cluster, 1_000);
     let (mut written, mut reads, mut found) = (Vec::new(), 0, 0);
     for entry in cluster.journal().since(0) {

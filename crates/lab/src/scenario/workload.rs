@@ -4,7 +4,7 @@ use std::fmt;
 
 use ringside_language::text;
 use ringside_random::{Popularity, PopularityError};
-use ringside_sim::{Load as SimLoad, PopularKeys};
+use ringside_sim::{PopularKeys, Workload as SimWorkload};
 use ringside_store::Duration;
 use serde::de::{self, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -23,7 +23,7 @@ pub const MOST_CLIENTS: u16 = 1_000;
 // files.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
-pub struct Load {
+pub struct Workload {
     /// Whether the workload is on. It is off if a scenario file omits the workload, and on if the file omits only this
     /// field.
     #[serde(default = "is_on_by_default")]
@@ -80,7 +80,7 @@ pub enum Distribution {
     },
 }
 
-impl Default for Load {
+impl Default for Workload {
     fn default() -> Self {
         Self {
             on: false,
@@ -99,7 +99,7 @@ impl Default for Load {
     }
 }
 
-impl Load {
+impl Workload {
     /// Checks every value of the workload.
     ///
     /// # Errors
@@ -144,7 +144,7 @@ impl Load {
     }
 
     /// Returns the simulator's form of the workload, or `None` if the workload is off.
-    pub(crate) fn to_sim(&self) -> Option<SimLoad> {
+    pub(crate) fn to_sim(&self) -> Option<SimWorkload> {
         let (exponent, popular) = match self.distribution {
             Distribution::Uniform => (0.0, PopularKeys::First),
             Distribution::Zipf { exponent } => (exponent, PopularKeys::First),
@@ -155,7 +155,7 @@ impl Load {
         };
         let Self { rate, read_share, clients, keys, modify_share, insert_share, .. } = *self;
         let Self { delete_share, blind, shared_keys, ttl, .. } = *self;
-        self.on.then_some(SimLoad {
+        self.on.then_some(SimWorkload {
             rate,
             read_share,
             clients,
@@ -193,7 +193,7 @@ struct Keys {
 /// has zero keys, so older links without the marker keep their meaning.
 const MIXED: u32 = 0;
 
-impl Serialize for Load {
+impl Serialize for Workload {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
             return Self::serialize(self, serializer);
@@ -207,7 +207,7 @@ impl Serialize for Load {
     }
 }
 
-impl<'de> Deserialize<'de> for Load {
+impl<'de> Deserialize<'de> for Workload {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
             return Self::deserialize(deserializer);

@@ -21,7 +21,7 @@ use crate::ClientId;
 /// returned, and its value counts the modifications since the key's last ordinary write. There is no locking: other
 /// clients may modify the same key at the same time.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Load {
+pub struct Workload {
     /// The number of operations per second, over all clients.
     pub rate: f64,
     /// The share of operations that are gets, from 0 to 1.
@@ -52,6 +52,10 @@ pub struct Load {
     #[serde(skip_serializing_if = "is_zero")]
     pub insert_share: f64,
 }
+
+/// The former name of [`Workload`].
+#[deprecated(note = "renamed to `Workload`")]
+pub type Load = Workload;
 
 /// Which keys of a workload are the most popular.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
@@ -107,7 +111,7 @@ pub(crate) struct InsertedKeys {
 /// A running workload. Each arrival is a pure function of the seed, the arrival's number and the inserted keys.
 #[derive(Clone, Debug)]
 pub(crate) struct Arrivals {
-    load: Load,
+    workload: Workload,
     popularity: Popularity,
     /// A cache of keys, by number.
     keys: Vec<Option<Key>>,
@@ -158,7 +162,7 @@ impl InsertedKeys {
     }
 }
 
-impl Load {
+impl Workload {
     /// Returns the key with this number, counted from zero. Its name is `k` followed by the number.
     pub fn key(number: u32) -> Key {
         Key::new(&format!("k{number}"))
@@ -215,9 +219,9 @@ impl Arrivals {
     /// # Errors
     ///
     /// Refuses an invalid key count, exponent or hot set.
-    pub(crate) fn new(load: Load, seed: Seed) -> Result<Self, PopularityError> {
-        let (keys, exponent) = (load.keys, load.exponent);
-        let popularity = match load.popular {
+    pub(crate) fn new(workload: Workload, seed: Seed) -> Result<Self, PopularityError> {
+        let (keys, exponent) = (workload.keys, workload.exponent);
+        let popularity = match workload.popular {
             PopularKeys::First if exponent == 0.0 => Popularity::uniform(keys)?,
             PopularKeys::First => Popularity::zipf(keys, exponent)?,
             PopularKeys::Newest => Popularity::latest(keys, exponent)?,
@@ -225,52 +229,52 @@ impl Arrivals {
                 Popularity::hotspot(keys, hot, operations)?
             }
         };
-        let keys = vec![None; load.keys as usize];
-        Ok(Self { load, popularity, keys, seed })
+        let keys = vec![None; workload.keys as usize];
+        Ok(Self { workload, popularity, keys, seed })
     }
 
-    pub(crate) const fn load(&self) -> &Load {
-        &self.load
+    pub(crate) const fn workload(&self) -> &Workload {
+        &self.workload
     }
 
     /// Returns the time from arrival number `ordinal - 1` to number `ordinal`.
     pub(crate) fn gap(&self, ordinal: u64) -> Duration {
         let mut draws = self.draws(ordinal);
-        let seconds = -libm::log(draws.unit()) / self.load.rate;
+        let seconds = -libm::log(draws.unit()) / self.workload.rate;
         // At a rate near zero the gap is longer than any run; the cast saturates.
         Duration::from_us((seconds * 1e6 + 0.5) as u64)
     }
 
     /// Returns arrival number `ordinal`. Its key is one of the workload's initial keys or a visible inserted key.
     pub(crate) fn arrival(&mut self, ordinal: u64, inserted: &InsertedKeys) -> Arrival {
-        self.popularity.grow_to(self.load.keys.saturating_add(inserted.known()));
+        self.popularity.grow_to(self.workload.keys.saturating_add(inserted.known()));
         let mut draws = self.draws(ordinal);
         let _gap = draws.unit();
-        let reads = draws.happens(self.load.read_share);
-        let reader = draws.below(u64::from(self.load.clients.max(1))) as u16;
+        let reads = draws.happens(self.workload.read_share);
+        let reader = draws.below(u64::from(self.workload.clients.max(1))) as u16;
         let known = self.popularity.sample(&mut draws);
         // Features that were added later draw last, so that they do not change the earlier draws.
-        let deletes = draws.happens(self.load.delete_share);
-        let blind = draws.happens(self.load.blind);
+        let deletes = draws.happens(self.workload.delete_share);
+        let blind = draws.happens(self.workload.blind);
         let put = draws.unit();
         let kind = match (reads, deletes) {
             (true, _) => ArrivalKind::Get,
             (false, true) => ArrivalKind::Delete,
-            (false, false) if put <= self.load.modify_share => ArrivalKind::Modify,
-            (false, false) if put <= self.load.modify_share + self.load.insert_share => {
+            (false, false) if put <= self.workload.modify_share => ArrivalKind::Modify,
+            (false, false) if put <= self.workload.modify_share + self.workload.insert_share => {
                 ArrivalKind::Insert
             }
             (false, false) => ArrivalKind::Put,
         };
         // Once the workload has the maximum number of keys, an insert becomes a put of an existing key.
-        let next = self.load.keys.saturating_add(inserted.begun);
+        let next = self.workload.keys.saturating_add(inserted.begun);
         let (kind, key) = match kind {
             ArrivalKind::Insert if next < Popularity::MOST_KEYS => (kind, next),
             ArrivalKind::Insert => (ArrivalKind::Put, known),
             _ => (kind, known),
         };
-        let owner = (key % u32::from(self.load.clients.max(1))) as u16;
-        let client = if reads || self.load.shared_keys { reader } else { owner };
+        let owner = (key % u32::from(self.workload.clients.max(1))) as u16;
+        let client = if reads || self.workload.shared_keys { reader } else { owner };
         let blind = blind && kind == ArrivalKind::Put;
         Arrival { client: ClientId(client + 1), kind, key, blind }
     }
@@ -278,13 +282,13 @@ impl Arrivals {
     /// Returns the key with this number, from a cache. Inserted keys are numbered separately and named `n0`, `n1` and
     /// so on, so they are new even if an earlier workload had more keys.
     pub(crate) fn key(&mut self, number: u32) -> Key {
-        let (index, own) = (number as usize, self.load.keys);
+        let (index, own) = (number as usize, self.workload.keys);
         if index >= self.keys.len() {
             self.keys.resize(index + 1, None);
         }
         let name = || match number.checked_sub(own) {
             Some(inserted) => Key::new(&format!("n{inserted}")),
-            None => Load::key(number),
+            None => Workload::key(number),
         };
         self.keys[index].get_or_insert_with(name).clone()
     }
@@ -307,16 +311,16 @@ mod tests {
     #[test]
     fn a_value_is_named_after_its_operation() {
         for ordinal in [0, 7, 10, 86_399_999, u64::MAX] {
-            assert_eq!(Load::value(ordinal).as_str(), format!("v{ordinal}"));
+            assert_eq!(Workload::value(ordinal).as_str(), format!("v{ordinal}"));
         }
     }
 
     fn arrivals(rate: f64, read_share: f64) -> Arrivals {
-        arrivals_of(load(rate, read_share))
+        arrivals_of(workload(rate, read_share))
     }
 
-    fn load(rate: f64, read_share: f64) -> Load {
-        Load {
+    fn workload(rate: f64, read_share: f64) -> Workload {
+        Workload {
             rate,
             read_share,
             clients: 4,
@@ -332,12 +336,12 @@ mod tests {
         }
     }
 
-    fn arrivals_of(load: Load) -> Arrivals {
-        Arrivals::new(load, Seed::new(5)).expect("a possible load")
+    fn arrivals_of(workload: Workload) -> Arrivals {
+        Arrivals::new(workload, Seed::new(5)).expect("a possible load")
     }
 
     #[test]
-    fn arrivals_have_the_rate_of_the_load() {
+    fn arrivals_have_the_rate_of_the_workload() {
         let arrivals = arrivals(200.0, 0.5);
         let total: u64 = (0..200_000).map(|ordinal| arrivals.gap(ordinal).as_us()).sum();
         let rate = 200_000.0 / (total as f64 / 1e6);
@@ -374,7 +378,7 @@ mod tests {
     #[test]
     fn deletes_and_blind_puts_take_their_shares_and_change_no_other_draws() {
         let mut plain = arrivals(1.0, 0.5);
-        let mut odd = arrivals_of(Load { delete_share: 0.2, blind: 0.5, ..load(1.0, 0.5) });
+        let mut odd = arrivals_of(Workload { delete_share: 0.2, blind: 0.5, ..workload(1.0, 0.5) });
         let (mut writes, mut deletes, mut blind) = (0, 0, 0);
         for ordinal in 0..10_000 {
             let (one, other) = (at(&mut plain, ordinal), at(&mut odd, ordinal));
@@ -393,7 +397,7 @@ mod tests {
 
     #[test]
     fn shared_keys_have_many_writers() {
-        let mut shared = arrivals_of(Load { shared_keys: true, ..load(1.0, 0.0) });
+        let mut shared = arrivals_of(Workload { shared_keys: true, ..workload(1.0, 0.0) });
         let mut writers = std::collections::BTreeSet::new();
         for ordinal in 0..1_000 {
             let arrival = at(&mut shared, ordinal);
@@ -416,9 +420,9 @@ mod tests {
 
     #[test]
     fn puts_are_shared_between_the_kinds_and_every_other_draw_stays() {
-        let load = Load { delete_share: 0.2, shared_keys: true, ..load(1.0, 0.5) };
-        let mut plain = arrivals_of(load.clone());
-        let mut mixed = arrivals_of(Load { modify_share: 0.5, insert_share: 0.2, ..load });
+        let workload = Workload { delete_share: 0.2, shared_keys: true, ..workload(1.0, 0.5) };
+        let mut plain = arrivals_of(workload.clone());
+        let mut mixed = arrivals_of(Workload { modify_share: 0.5, insert_share: 0.2, ..workload });
         let inserted = InsertedKeys::default();
         let mut counts = [0; 5];
         for ordinal in 0..20_000 {
@@ -443,8 +447,9 @@ mod tests {
     /// Follows the definition of YCSB's latest distribution with a list of keys, newest first.
     #[test]
     fn the_latest_distribution_follows_the_inserts_that_have_ended() {
-        let load = Load { insert_share: 1.0, popular: PopularKeys::Newest, ..load(1.0, 0.8) };
-        let mut arrivals = arrivals_of(load);
+        let workload =
+            Workload { insert_share: 1.0, popular: PopularKeys::Newest, ..workload(1.0, 0.8) };
+        let mut arrivals = arrivals_of(workload);
         let mut inserted = InsertedKeys::default();
         let (mut open, mut known): (Vec<(u64, RequestId, u32)>, Vec<u32>) =
             (vec![], (0..10).collect());
@@ -491,7 +496,7 @@ mod tests {
     fn inserts_end_with_the_numbers_of_keys() {
         let keys = Popularity::MOST_KEYS;
         let mut arrivals =
-            arrivals_of(Load { keys, insert_share: 1.0, exponent: 0.0, ..load(1.0, 0.0) });
+            arrivals_of(Workload { keys, insert_share: 1.0, exponent: 0.0, ..workload(1.0, 0.0) });
         let arrival = at(&mut arrivals, 0);
         assert!(arrival.kind == ArrivalKind::Put && arrival.key < keys, "{arrival:?}");
     }
@@ -523,7 +528,7 @@ mod tests {
             (&["v3+4", "v5+2"], "v9+5"),
             (&["x+18446744073709551615"], "v9+18446744073709551615"),
         ] {
-            assert_eq!(Load::modified(9, &siblings(read)).as_str(), expected, "{read:?}");
+            assert_eq!(Workload::modified(9, &siblings(read)).as_str(), expected, "{read:?}");
         }
     }
 }

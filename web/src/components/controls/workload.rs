@@ -1,7 +1,7 @@
 //! The panel of the clients' workload.
 
 use ringside_lab::Command;
-use ringside_lab::scenario::{Distribution, Load};
+use ringside_lab::scenario::{Distribution, Workload};
 use ringside_language::{number, text};
 use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Preset};
@@ -17,7 +17,7 @@ use crate::runtime::{Runtime, use_runtime};
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     /// The load in force.
-    pub(crate) load: Load,
+    pub(crate) workload: Workload,
 }
 
 /// The names of the distributions.
@@ -34,15 +34,15 @@ const DEFAULT_EXPONENT: f64 = 0.99;
 
 /// The workload's controls: its switch, its rate, its mix of operations and its keys.
 #[component]
-pub(crate) fn LoadPanel(props: &Props) -> Html {
-    let (runtime, load) = (use_runtime(), &props.load);
-    let distribution = match load.distribution {
+pub(crate) fn WorkloadPanel(props: &Props) -> Html {
+    let (runtime, workload) = (use_runtime(), &props.workload);
+    let distribution = match workload.distribution {
         Distribution::Uniform => UNIFORM,
         Distribution::Zipf { .. } => ZIPF,
         Distribution::Latest { .. } => LATEST,
         Distribution::Hotspot { .. } => HOTSPOT,
     };
-    let exponent = match load.distribution {
+    let exponent = match workload.distribution {
         Distribution::Uniform | Distribution::Hotspot { .. } => DEFAULT_EXPONENT,
         Distribution::Zipf { exponent } | Distribution::Latest { exponent } => exponent,
     };
@@ -55,8 +55,8 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
         Choice::new(LATEST, text!("newest keys first")),
         Choice::new(HOTSPOT, text!("hot set of keys")),
     ];
-    let on_choose = Callback::from(change(&runtime, load, move |load, name: String| {
-        load.distribution = match name.as_str() {
+    let on_choose = Callback::from(change(&runtime, workload, move |workload, name: String| {
+        workload.distribution = match name.as_str() {
             ZIPF => Distribution::Zipf { exponent },
             LATEST => Distribution::Latest { exponent },
             // YCSB's figures.
@@ -65,19 +65,19 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
         };
     }));
     let switch = html! {
-        <Switch label={text!("Workload")} on={load.on}
-            on_switch={Callback::from(change(&runtime, load, |load, on: bool| load.on = on))} />
+        <Switch label={text!("Workload")} on={workload.on}
+            on_switch={Callback::from(change(&runtime, workload, |workload, on: bool| workload.on = on))} />
     };
     html! {
-        <Panel name="load" title={text!("Workload")} term={Term::Load} aside={switch}>
-            { workloads(&runtime, load) }
-            <DetentSlider label={text!("Rate")} scale={&RATE} value={load.rate}
-                on_set={Callback::from(change(&runtime, load, |load, rate: f64| load.rate = rate))} />
-            <DetentSlider label={text!("Reads")} scale={&SHARE} value={load.read_share}
-                on_set={Callback::from(change(&runtime, load, |load, share: f64| load.read_share = share))} />
+        <Panel name="workload" title={text!("Workload")} term={Term::Workload} aside={switch}>
+            { workloads(&runtime, workload) }
+            <DetentSlider label={text!("Rate")} scale={&RATE} value={workload.rate}
+                on_set={Callback::from(change(&runtime, workload, |workload, rate: f64| workload.rate = rate))} />
+            <DetentSlider label={text!("Reads")} scale={&SHARE} value={workload.read_share}
+                on_set={Callback::from(change(&runtime, workload, |workload, share: f64| workload.read_share = share))} />
             <DetentSlider label={text!("Working set")} term={Term::WorkingSet} scale={&WORKING_SET}
-                value={f64::from(load.keys)}
-                on_set={Callback::from(change(&runtime, load, |load, keys: f64| load.keys = keys as u32))} />
+                value={f64::from(workload.keys)}
+                on_set={Callback::from(change(&runtime, workload, |workload, keys: f64| workload.keys = keys as u32))} />
             <Select label={text!("Popularity")} term={Term::Popularity} {choices} value={distribution}
                 {on_choose} />
         </Panel>
@@ -85,14 +85,14 @@ pub(crate) fn LoadPanel(props: &Props) -> Html {
 }
 
 /// Renders the choice of a built-in workload, with one for any other load while that is in force.
-fn workloads(runtime: &Runtime, load: &Load) -> Html {
-    let present = preset_of(load);
+fn workloads(runtime: &Runtime, workload: &Workload) -> Html {
+    let present = preset_of(workload);
     let other = present.is_none().then(|| Choice::new(OWN, text!("own" in "workload")));
     let presets = PRESETS.iter().map(|it| Choice::new(it.name, it.title.text()));
     let choices: Vec<Choice> = other.into_iter().chain(presets).collect();
-    let on_choose = Callback::from(change(runtime, load, |load, name: String| {
-        if let Some(Ok(workload)) = workload::preset(&name) {
-            *load = workload.over(load);
+    let on_choose = Callback::from(change(runtime, workload, |workload, name: String| {
+        if let Some(Ok(preset_workload)) = workload::preset(&name) {
+            *workload = preset_workload.over(workload);
         }
     }));
     html! {
@@ -101,10 +101,11 @@ fn workloads(runtime: &Runtime, load: &Load) -> Html {
 }
 
 /// Returns the built-in workload that a load is, with any rate and any number of clients and keys, or `None`.
-fn preset_of(load: &Load) -> Option<&'static Preset> {
+fn preset_of(workload: &Workload) -> Option<&'static Preset> {
     PRESETS.iter().find(|preset| {
-        preset.workload().is_ok_and(|workload| {
-            Load { on: load.on, keys: load.keys, ..workload.over(load) } == *load
+        preset.workload().is_ok_and(|preset_workload| {
+            Workload { on: workload.on, keys: workload.keys, ..preset_workload.over(workload) }
+                == *workload
         })
     })
 }
@@ -112,14 +113,14 @@ fn preset_of(load: &Load) -> Option<&'static Preset> {
 /// Returns a function that changes one part of the load and leaves the rest.
 fn change<T>(
     runtime: &Runtime,
-    load: &Load,
-    set: impl Fn(&mut Load, T) + 'static,
+    workload: &Workload,
+    set: impl Fn(&mut Workload, T) + 'static,
 ) -> impl Fn(T) + 'static {
-    let (runtime, load) = (runtime.clone(), load.clone());
+    let (runtime, workload) = (runtime.clone(), workload.clone());
     move |value| {
-        let mut changed = load.clone();
+        let mut changed = workload.clone();
         set(&mut changed, value);
-        runtime.send(Command::Load(changed));
+        runtime.send(Command::Workload(changed));
     }
 }
 
@@ -129,16 +130,17 @@ mod tests {
 
     #[test]
     fn a_built_in_workload_is_recognised_with_other_sizes_but_not_with_another_mix() {
-        assert!(preset_of(&Load::default()).is_none());
+        assert!(preset_of(&Workload::default()).is_none());
         for preset in &PRESETS {
             let workload = preset.workload().expect("it can be read");
-            let load = workload.over(&Load { rate: 500.0, clients: 9, ..Load::default() });
-            let other = Load { on: false, keys: 5, ..load.clone() };
+            let applied =
+                workload.over(&Workload { rate: 500.0, clients: 9, ..Workload::default() });
+            let other = Workload { on: false, keys: 5, ..applied.clone() };
             assert_eq!(
-                [&load, &other].map(|it| preset_of(it).map(|it| it.name)),
+                [&applied, &other].map(|it| preset_of(it).map(|it| it.name)),
                 [Some(preset.name); 2]
             );
-            assert!(preset_of(&Load { delete_share: 0.5, ..load }).is_none());
+            assert!(preset_of(&Workload { delete_share: 0.5, ..applied }).is_none());
         }
     }
 }
