@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::Args;
 use ringside_lab::answers::answers_of;
 use ringside_lab::scenario::Event;
-use ringside_lab::story::{Telling, View};
+use ringside_lab::story::{TimedStory, View};
 use ringside_lab::words::capital;
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, Scenario};
 use serde::Serialize;
@@ -20,7 +20,7 @@ use crate::terminal::{note, print_wrapped, warn};
 use crate::values;
 
 /// The exit status if the run never reaches a step of the story.
-const UNTOLD: u8 = 1;
+const EXIT_STEP_UNREACHED: u8 = 1;
 
 #[derive(Args, Debug)]
 pub(crate) struct Tell {
@@ -47,7 +47,8 @@ struct Story<'a> {
     /// The playback time at the default pace, or `None` if the scenario has no story.
     length_ms: Option<f64>,
     /// The reason why a step was not reached, or `None` if all steps were reached.
-    untold: Option<String>,
+    #[serde(rename = "untold")]
+    unreached: Option<String>,
 }
 
 /// A step of a story, as JSON.
@@ -77,32 +78,32 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
     if let (None, Some(built_in)) = (&scenario.story, built_in) {
         scenario.story = Some(Arc::new(built_in.story().map_err(|error| error.to_string())?));
     }
-    let telling = scenario.tell().map_err(|error| source.problem(&error))?;
-    let (Some(story), Some(telling)) = (&scenario.story, telling) else {
+    let timed_story = scenario.tell().map_err(|error| source.problem(&error))?;
+    let (Some(story), Some(timed_story)) = (&scenario.story, timed_story) else {
         return tell_events(arguments, &source, &scenario);
     };
     let lab = Lab::open(scenario.clone()).map_err(|error| source.problem(&error))?;
-    let rehearsal = telling.rehearse(lab);
-    let untold = telling.untold.as_ref().map(ToString::to_string);
-    let told = Story {
+    let rehearsal = timed_story.rehearse(lab);
+    let unreached = timed_story.unreached.as_ref().map(ToString::to_string);
+    let output = Story {
         title: &scenario.title,
-        steps: steps(&telling, &rehearsal.steps_ms),
+        steps: steps(&timed_story, &rehearsal.steps_ms),
         rules: &story.rules,
         suggestion: &story.suggestion,
         length_ms: Some(rehearsal.length_ms.round()),
-        untold,
+        unreached,
     };
     if arguments.json {
-        print_json(&told)?;
+        print_json(&output)?;
     } else {
-        print_wrapped(&text(&told))?;
+        print_wrapped(&text(&output))?;
     }
     for remark in scenario.remarks(&rehearsal) {
         note(&format!("{name}: {remark}"));
     }
-    if let Some(untold) = &told.untold {
-        warn(&format!("{name}: {untold}"));
-        return Ok(ExitCode::from(UNTOLD));
+    if let Some(unreached) = &output.unreached {
+        warn(&format!("{name}: {unreached}"));
+        return Ok(ExitCode::from(EXIT_STEP_UNREACHED));
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -141,29 +142,29 @@ fn tell_events(
         key: key.as_deref(),
         shown_at_ms: None,
     });
-    let told = Story {
+    let output = Story {
         title: &scenario.title,
         steps: steps.collect(),
         rules: &[],
         suggestion: "",
         length_ms: None,
-        untold: None,
+        unreached: None,
     };
     if arguments.json {
-        print_json(&told)?;
+        print_json(&output)?;
     } else {
-        print_wrapped(&text(&told))?;
+        print_wrapped(&text(&output))?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn steps<'a>(telling: &'a Telling, shown_at_ms: &[f64]) -> Vec<Step<'a>> {
-    let steps = telling.steps.iter().zip(shown_at_ms);
-    let step = |(told, shown_at_ms): (&'a ringside_lab::story::ToldStep, &f64)| Step {
-        at_ms: told.at.as_ms(),
-        caption: &told.step.caption,
-        view: told.view,
-        key: told.key.as_deref(),
+fn steps<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<Step<'a>> {
+    let steps = timed_story.steps.iter().zip(shown_at_ms);
+    let step = |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| Step {
+        at_ms: timed_step.at.as_ms(),
+        caption: &timed_step.step.caption,
+        view: timed_step.view,
+        key: timed_step.key.as_deref(),
         shown_at_ms: Some(shown_at_ms.round()),
     };
     steps.map(step).collect()

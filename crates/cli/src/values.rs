@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_out_of_bounds_is_told_the_bound() {
+    fn the_error_for_a_value_out_of_bounds_names_the_bound() {
         let error = |result: Result<u32, String>| result.expect_err("out of bounds");
         assert_eq!(count("1"), Ok(1));
         assert_eq!(count(" +4294967295 "), Ok(u32::MAX));

@@ -253,7 +253,7 @@ fn two_forks_differ_from_the_moment_of_their_split() {
     assert_eq!(beside.timeline().now(), shown.now());
     let first = beside.first().expect("reads with R = 1 are faster");
     assert!(first.invoked >= ms(4_900), "{first:?}");
-    assert!(first.told_both > first.invoked && beside.setting().is_none());
+    assert!(first.both_answered_at > first.invoked && beside.setting().is_none());
     // A command to the shown run does not reach its companion.
     shown.command(Command::Crash(NodeId(1))).expect("it is up");
     shown.advance_to(ms(15_000));

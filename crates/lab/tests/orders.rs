@@ -49,8 +49,8 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
             assert!(
                 Invariant::ALL.into_iter().filter(is_asked).all(|it| broken(&lab).contains(&it))
             );
-            let telling = run.scenario(question).unwrap().tell().unwrap().unwrap();
-            assert_eq!(telling.steps.len(), moves as usize + 1, "{:?}", run.moves);
+            let timed_story = run.scenario(question).unwrap().tell().unwrap().unwrap();
+            assert_eq!(timed_story.steps.len(), moves as usize + 1, "{:?}", run.moves);
             Some(moves)
         }
         other => panic!("{sizes:?} {fields:?} {faults:?} {question:?}: {other:?}"),
@@ -84,18 +84,18 @@ fn three_replicas_have_the_known_answers() {
 }
 
 #[test]
-fn the_shortest_run_is_told_move_by_move() {
+fn the_shortest_run_is_described_step_by_step() {
     let Answer::Possible { run, .. } = ask([3, 2, 1], &[], NONE, Question::StaleRead) else {
         panic!()
     };
-    let told: Vec<&str> = run.moves.iter().map(|(_, words)| words.as_str()).collect();
+    let descriptions: Vec<&str> = run.moves.iter().map(|(_, words)| words.as_str()).collect();
     let expected = [
         "Ben writes yellow through A.",
         "Ann reads through B, before the write reaches it.",
         "C answers before the write reaches it.",
         "The answer of C reaches B.",
     ];
-    assert_eq!(told, expected);
+    assert_eq!(descriptions, expected);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ringside_lab::pace::Attention;
-use ringside_lab::story::{Moment, Story, Telling, View};
+use ringside_lab::story::{Moment, Story, TimedStory, View};
 use ringside_lab::{BuiltIn, Command, InFlight, Instant, Lab, MessageId, Scenario};
 
 /// A built-in scenario with its story.
@@ -14,7 +14,7 @@ fn scenario(name: &str) -> Scenario {
     Scenario { story, ..built_in.scenario().unwrap() }
 }
 
-fn telling(scenario: &Scenario) -> Telling {
+fn timed_story(scenario: &Scenario) -> TimedStory {
     scenario.tell().unwrap().expect("every built-in scenario has a story")
 }
 
@@ -30,13 +30,13 @@ fn retold(name: &str, story: &str) -> Result<Scenario, String> {
 fn a_message_of_a_followed_operation_can_be_followed_by_eye() {
     for name in ["healthy", "partition", "versions-d1-d5", "not-linearizable", "failed-write"] {
         let scenario = scenario(name);
-        let telling = telling(&scenario);
+        let timed_story = timed_story(&scenario);
         // The real times at which each message was first and last seen on its way.
         let mut seen: BTreeMap<MessageId, (f64, f64)> = BTreeMap::new();
         let mut lab = Lab::open(scenario).unwrap();
-        telling.rehearse_with(&mut lab, &mut |lab, real_ms| {
+        timed_story.rehearse_with(&mut lab, &mut |lab, real_ms| {
             let now = lab.now();
-            let next = telling.steps.iter().find(|step| step.at >= now && step.from <= now);
+            let next = timed_story.steps.iter().find(|step| step.at >= now && step.from <= now);
             let Some((next, request)) = next.and_then(|it| Some((it, it.request?))) else { return };
             // The operation is followed from here to the step's moment.
             let own = |it: &InFlight| {
@@ -61,10 +61,10 @@ fn a_moment_that_does_not_come_is_named() {
         { "when": { "at": "1s" }, "caption": "One." },
         { "when": { "conflict": { "key": "cart" } }, "caption": "Nobody writes this key." }
     ], "rules": [], "try": "" }"#;
-    let telling = telling(&retold("partition", story).unwrap());
-    assert_eq!(telling.steps.len(), 1);
-    let untold = telling.untold.unwrap().to_string();
-    assert_eq!(untold, "step 2 (conflict) did not happen before the scenario ended");
+    let timed_story = timed_story(&retold("partition", story).unwrap());
+    assert_eq!(timed_story.steps.len(), 1);
+    let message = timed_story.unreached.unwrap().to_string();
+    assert_eq!(message, "step 2 (conflict) did not happen before the scenario ended");
 }
 
 #[test]
@@ -95,19 +95,19 @@ fn a_bad_story_is_refused_with_its_place() {
 
 #[test]
 fn a_story_has_no_part_in_the_run_and_none_in_its_link() {
-    let told = scenario("partition");
-    let untold = Scenario { story: None, ..told.clone() };
+    let with_story = scenario("partition");
+    let without_story = Scenario { story: None, ..with_story.clone() };
     let run = |scenario: &Scenario| {
         let mut lab = Lab::open(scenario.clone()).unwrap();
         lab.advance_to(Instant::from_us(4_000_000));
         (lab.digest(), lab.link())
     };
-    assert_eq!(run(&told), run(&untold));
+    assert_eq!(run(&with_story), run(&without_story));
     // A link leads back to the story, because its scenario is the built-in one.
-    let (lab, _) = Lab::open_link(&run(&told).1).unwrap();
+    let (lab, _) = Lab::open_link(&run(&with_story).1).unwrap();
     assert_eq!(lab.scenario().story, None);
     assert_eq!(BuiltIn::of(lab.scenario()), BuiltIn::find("partition"));
-    let other = Scenario { seed: 99, ..told };
+    let other = Scenario { seed: 99, ..with_story };
     assert_eq!(BuiltIn::of(&other), None, "another seed may not show what the captions say");
 }
 

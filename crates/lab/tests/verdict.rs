@@ -553,8 +553,8 @@ fn a_verdict_does_not_depend_on_time_slices_and_a_copy_keeps_its_own() {
 }
 
 #[test]
-fn whoever_goes_through_several_nodes_without_a_name_is_told_that_they_count_as_several_clients() {
-    let told = |ask: fn(String, Option<NodeId>) -> Command| {
+fn an_unnamed_user_of_several_nodes_is_warned_that_they_count_as_several_clients() {
+    let warning = |ask: fn(String, Option<NodeId>) -> Command| {
         let mut lab = Lab::open(
             BuiltIn::find("healthy").expect("it is built in").scenario().expect("it can be read"),
         )
@@ -564,12 +564,12 @@ fn whoever_goes_through_several_nodes_without_a_name_is_told_that_they_count_as_
         }
         lab.verdict("cart").expect("there are operations").clients
     };
-    assert!(told(|key, through| Command::Get { key, through }).is_some());
+    assert!(warning(|key, through| Command::Get { key, through }).is_some());
     let once_named = |key, through: Option<NodeId>| Command::Get {
         key,
         through: through.filter(|node| node.0 == 0),
     };
-    assert!(told(once_named).is_some(), "whoever names no node is another client");
+    assert!(warning(once_named).is_some(), "whoever names no node is another client");
     let by_you = |key, through| Command::Ask {
         person: Person::FIRST,
         operation: Operation::Get,
@@ -578,5 +578,5 @@ fn whoever_goes_through_several_nodes_without_a_name_is_told_that_they_count_as_
         through,
         ttl: None,
     };
-    assert_eq!(told(by_you), None);
+    assert_eq!(warning(by_you), None);
 }

@@ -449,8 +449,8 @@ mod tests {
             let mut found = clocks_of(clocks.scenario().expect("a scenario"));
             found.sort_by_key(|it| *it != left[0]);
             prop_assert_eq!(found, left);
-            let told = clocks.scenario().expect("a scenario").tell().expect("a run").expect("a story");
-            prop_assert_eq!(told.untold, None);
+            let timed_story = clocks.scenario().expect("a scenario").tell().expect("a run").expect("a story");
+            prop_assert_eq!(timed_story.unreached, None);
         }
     }
 }

@@ -18,8 +18,11 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
         let report = lesson.examine().expect("its scenarios can be run");
         assert!(report.flaws.is_empty(), "{name}: {:?}", report.flaws);
         assert!((3..=10).contains(&lesson.minutes) && report.questions >= 2, "{name}");
-        let told_minutes = report.stories_ms / 60_000.0;
-        assert!(told_minutes < f64::from(lesson.minutes), "{name}: {told_minutes} min of stories");
+        let story_minutes = report.stories_ms / 60_000.0;
+        assert!(
+            story_minutes < f64::from(lesson.minutes),
+            "{name}: {story_minutes} min of stories"
+        );
         for before in &lesson.after {
             let place = |it: &str| LESSONS.iter().position(|other| *other == it);
             assert!(place(before) < place(name), "{before} comes before {name}");

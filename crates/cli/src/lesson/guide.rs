@@ -104,9 +104,9 @@ fn section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Item = S
 pub(super) fn answers<'a>(lesson: &Lesson, run: &'a Run) -> Result<Vec<Answered<'a>>, Problem> {
     let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
     let scenario = run.scenario(&lesson.text).map_err(problem)?;
-    let telling = scenario.tell().map_err(problem)?.ok_or("the run has no story")?;
+    let timed_story = scenario.tell().map_err(problem)?.ok_or("the run has no story")?;
     let answer = |question: &'a Question| {
-        let answer = question.ask(scenario.clone(), &telling).map_err(problem)?.answer();
+        let answer = question.ask(scenario.clone(), &timed_story).map_err(problem)?.answer();
         let none = || {
             format!(
                 "{}: the run does not make exactly one choice of {} correct",

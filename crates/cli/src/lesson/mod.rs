@@ -169,12 +169,12 @@ fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
         print_json(&findings)?;
         return Ok(code);
     }
-    let told = length(Duration::from_us((report.stories_ms * 1e3) as u64));
+    let stories_length = length(Duration::from_us((report.stories_ms * 1e3) as u64));
     let mut lines = vec![format!(
         "{}: {} in {} of stories, for a lesson of {}",
         lesson.name,
         count(report.questions as u64, "question"),
-        told,
+        stories_length,
         count(lesson.minutes, "minute")
     )];
     lines.extend(report.flaws.iter().map(|flaw| format!("  {flaw}")));

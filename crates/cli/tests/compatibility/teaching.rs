@@ -13,7 +13,7 @@ const BUSY: [&str; 2] = ["/pbs.json", "/pbs-wan.json"];
 const QUIET: [&str; 2] = ["--set", "load.rate=100"];
 
 #[test]
-fn stories_of_scenario_files_are_told() {
+fn tell_accepts_the_stories_of_scenario_files() {
     let files = scenarios().into_iter().filter(|file| text(file).contains("\"story\""));
     all_open(files.map(|file| (format!("story {file}"), file)), |file| {
         let quiet: &[&str] = if BUSY.iter().any(|it| file.ends_with(it)) { &QUIET } else { &[] };

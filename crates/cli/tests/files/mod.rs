@@ -31,7 +31,7 @@ fn one_replica_is_as_fast_as_its_file_says() {
 }
 
 #[test]
-fn the_others_are_told_what_to_do() {
+fn the_error_for_an_unusable_file_says_what_to_do() {
     for (name, words) in [
         ("idle-node.txt", "run nodetool under load"),
         ("two-stores.md", "it has proxy 1 and proxy 2: choose one of them as the tag: add --tag"),

@@ -3,7 +3,7 @@
 use super::{json, ringside};
 
 #[test]
-fn a_story_is_told_with_the_moment_of_each_step() {
+fn tell_prints_the_time_of_each_step() {
     let story = json(&["tell", "not-linearizable", "--json"]);
     let steps = story["steps"].as_array().expect("an array");
     let step = |index: usize| (steps[index]["at_ms"].as_f64(), steps[index]["key"].as_str());
@@ -41,6 +41,6 @@ fn a_link_leads_to_the_story_of_its_scenario() {
     assert_eq!(by_link, by_name);
     let own = ringside(&["run", "partition", "--seed", "5", "--until", "1s", "--link"]);
     let own = String::from_utf8(own.stdout).expect("text");
-    let told = json(&["tell", own.trim(), "--json"]);
-    assert_ne!(told["steps"], by_name, "another run is told by its requests, not by that story");
+    let story = json(&["tell", own.trim(), "--json"]);
+    assert_ne!(story["steps"], by_name, "another run is told by its requests, not by that story");
 }

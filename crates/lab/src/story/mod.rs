@@ -11,13 +11,13 @@ mod narrator;
 pub mod opening;
 pub mod pace;
 mod remarks;
-mod telling;
+mod timing;
 mod watched;
 mod words;
 
 pub use moment::{Any, Change, Moment, OfNode, OfOperation};
 pub use narrator::{Cue, Narrator, Rehearsal};
-pub use telling::{Search, Telling, ToldStep, Untold};
+pub use timing::{Search, TimedStep, TimedStory, UnreachedStep};
 pub use watched::{Seen, Watched};
 
 use ringside_store::{Duration, NodeId};

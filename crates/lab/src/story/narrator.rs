@@ -3,7 +3,7 @@
 use ringside_store::Instant;
 
 use super::View;
-use super::telling::{Telling, ToldStep};
+use super::timing::{TimedStep, TimedStory};
 use crate::lab::Lab;
 use crate::story::pace::{Attention, Stretch, Stride};
 
@@ -55,8 +55,8 @@ impl Narrator {
     }
 
     /// Whether the last caption has been shown for as long as it takes to read it.
-    pub fn is_read(&self, telling: &Telling) -> bool {
-        let last = self.shown.checked_sub(1).and_then(|last| telling.steps.get(last));
+    pub fn is_read(&self, timed_story: &TimedStory) -> bool {
+        let last = self.shown.checked_sub(1).and_then(|last| timed_story.steps.get(last));
         last.is_none_or(|last| self.since_ms >= reading_ms(&last.step.caption))
     }
 
@@ -72,14 +72,14 @@ impl Narrator {
 
     /// Returns the instruction for the current state of the run. After [`Cue::Run`], call [`Narrator::pass`] with the
     /// real time that has passed, and then call this again.
-    pub fn cue(&mut self, telling: &Telling, lab: &Lab) -> Cue {
+    pub fn cue(&mut self, timed_story: &TimedStory, lab: &Lab) -> Cue {
         if self.stopped {
             return Cue::Stop;
         }
         let now = lab.now();
-        let last = self.shown.checked_sub(1).and_then(|last| telling.steps.get(last));
-        let is_read = self.is_read(telling);
-        let Some(next) = telling.steps.get(self.shown) else {
+        let last = self.shown.checked_sub(1).and_then(|last| timed_story.steps.get(last));
+        let is_read = self.is_read(timed_story);
+        let Some(next) = timed_story.steps.get(self.shown) else {
             let stretch = last.and_then(|last| dwell(last, is_read, lab));
             return stretch.map_or(Cue::End, Cue::Run);
         };
@@ -118,7 +118,7 @@ fn reading_ms(caption: &str) -> f64 {
 
 /// Returns the pace just after a step. The run follows the step's operation to its end, and then lingers until the
 /// caption has been read. Returns `None` once both are done.
-fn dwell(last: &ToldStep, is_read: bool, lab: &Lab) -> Option<Stretch> {
+fn dwell(last: &TimedStep, is_read: bool, lab: &Lab) -> Option<Stretch> {
     let followed = last.request.filter(|request| lab.is_under_way(*request));
     match followed {
         Some(request) => Some(lab.pace(Attention::Operation(request))),
@@ -142,13 +142,13 @@ pub struct Rehearsal {
     pub length_ms: f64,
 }
 
-impl Telling {
+impl TimedStory {
     /// Plays the story on a run that is at time zero, and measures its real times at the default pace.
     pub fn rehearse(&self, mut lab: Lab) -> Rehearsal {
         self.rehearse_with(&mut lab, &mut |_, _| {})
     }
 
-    /// Like [`Telling::rehearse`], but calls `watch` with the run and the elapsed real time after each advance.
+    /// Like [`TimedStory::rehearse`], but calls `watch` with the run and the elapsed real time after each advance.
     pub fn rehearse_with(&self, lab: &mut Lab, watch: &mut dyn FnMut(&Lab, f64)) -> Rehearsal {
         let mut narrator = Narrator::default();
         let mut rehearsal = Rehearsal::default();

@@ -106,7 +106,7 @@ pub struct Difference {
     /// The time that the client waited in each run, in milliseconds.
     pub took_ms: [f64; 2],
     /// The time of the later of the two answers.
-    pub told_both: Instant,
+    pub both_answered_at: Instant,
 }
 
 impl Comparison {
@@ -251,7 +251,7 @@ fn difference(request: RequestId, ends: &[End; 2]) -> Difference {
         words: format!("{who}: {} {key}", operation_name(*operation)),
         answers: [words(&a.outcome), words(&b.outcome)],
         took_ms: [a.took_us as f64 / 1e3, b.took_us as f64 / 1e3],
-        told_both: Instant::from_us(at.as_us() + a.took_us.max(b.took_us)),
+        both_answered_at: Instant::from_us(at.as_us() + a.took_us.max(b.took_us)),
     }
 }
 

@@ -80,11 +80,11 @@ fn check(name: &str) {
 fn check_story(built_in: BuiltIn, scenario: Scenario) {
     let story = built_in.story().expect("it can be read");
     let scenario = Scenario { story: Some(Arc::new(story)), ..scenario };
-    let telling = scenario.tell().expect("it can be opened").expect("it has a story");
-    assert_eq!(telling.untold, None);
-    assert!(telling.steps.is_sorted_by_key(|step| step.at));
-    let rehearsal = telling.rehearse(Lab::open(scenario).expect("it can be opened"));
-    assert_eq!(rehearsal.steps_ms.len(), telling.steps.len());
+    let timed_story = scenario.tell().expect("it can be opened").expect("it has a story");
+    assert_eq!(timed_story.unreached, None);
+    assert!(timed_story.steps.is_sorted_by_key(|step| step.at));
+    let rehearsal = timed_story.rehearse(Lab::open(scenario).expect("it can be opened"));
+    assert_eq!(rehearsal.steps_ms.len(), timed_story.steps.len());
 }
 
 #[test]
@@ -92,8 +92,8 @@ fn a_caption_comes_before_the_write_that_it_introduces_and_with_the_answer_that_
     let built_in = BuiltIn::find("first-look").expect("it is built in");
     let story = Some(Arc::new(built_in.story().expect("it can be read")));
     let scenario = Scenario { story, ..built_in.scenario().expect("it can be read") };
-    let telling = scenario.tell().expect("it can be opened").expect("it has a story");
-    let [_, blue, red, _, stale] = telling.steps.as_slice() else { panic!("five steps") };
+    let timed_story = scenario.tell().expect("it can be opened").expect("it has a story");
+    let [_, blue, red, _, stale] = timed_story.steps.as_slice() else { panic!("five steps") };
     for (write, event) in [blue, red].into_iter().zip(&scenario.events) {
         assert_eq!(write.shown.as_us(), event.at.as_us());
         assert!(write.shown < write.at);

@@ -101,7 +101,7 @@ impl What {
     /// Infers the kind from the name of an operation, a tag or a column. The name means a replica's local work only if
     /// it begins with `local` or `replica`.
     pub(super) fn of(name: &str) -> Self {
-        let words = telling_words(name);
+        let words = significant_words(name);
         if matches!(&words[..], [word] if PLAIN_WRITES.contains(&&**word)) && !Unit::is_rate(name) {
             return Self::Write;
         }
@@ -114,7 +114,7 @@ impl What {
 
     /// Infers the kind from a metric's name, joined with the values of the labels that name its operation.
     pub(super) fn of_metric(name: &str) -> Self {
-        let words = telling_words(name);
+        let words = significant_words(name);
         let has = |names: &[&str]| words.iter().any(|word| names.contains(&&**word));
         Self::of_words("", &words, has(&LOCAL) && !has(&["coordinator"]))
     }
@@ -132,21 +132,21 @@ impl What {
 }
 
 /// Returns the words of a name in lower case, without consistency levels, units and fillers.
-fn telling_words(name: &str) -> Vec<String> {
-    let mut telling: Vec<String> = Vec::new();
+fn significant_words(name: &str) -> Vec<String> {
+    let mut significant: Vec<String> = Vec::new();
     for word in words(name).map(str::to_lowercase) {
         if LEVELS.contains(&&*word) {
-            telling.pop_if(|before| before == "local" || before == "each");
+            significant.pop_if(|before| before == "local" || before == "each");
         } else if !FILLERS.contains(&&*word) && Unit::find(&word).is_none() {
-            telling.push(word);
+            significant.push(word);
         }
     }
-    telling
+    significant
 }
 
 /// Whether a name means just "read" or "write", such as `GET`, `READ-st` or `read LOCAL_ONE (ms)`.
 pub(super) fn is_plain(name: &str) -> bool {
-    telling_words(name).len() == 1 && What::of(name) != What::Unknown
+    significant_words(name).len() == 1 && What::of(name) != What::Unknown
 }
 
 /// If a kind of operation has a series with a plain name, marks its other series as unknown. For example, `READ` is

@@ -113,10 +113,10 @@ impl<S: StoreModel> Causality<S> {
         self.add_received(client, &numbers);
     }
 
-    /// Records that a client has learned, without a read, of the writes that satisfy `is_told`.
-    pub(super) fn tell(&mut self, client: S::Client, is_told: &dyn Fn(S::Announced) -> bool) {
-        let told = self.names.iter().filter(|(name, _)| is_told(**name));
-        let numbers = told.map(|(_, number)| *number).collect();
+    /// Records that a client has learned, without a read, of the writes that satisfy `is_learned`.
+    pub(super) fn tell(&mut self, client: S::Client, is_learned: &dyn Fn(S::Announced) -> bool) {
+        let learned = self.names.iter().filter(|(name, _)| is_learned(**name));
+        let numbers = learned.map(|(_, number)| *number).collect();
         self.add_received(client, &numbers);
     }
 

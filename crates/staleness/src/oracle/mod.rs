@@ -239,15 +239,15 @@ impl<S: StoreModel> Oracle<S> {
         }
     }
 
-    /// Records that a client has learned, without a read, of the writes to a key that satisfy `is_told`.
+    /// Records that a client has learned, without a read, of the writes to a key that satisfy `is_learned`.
     pub fn told(
         &mut self,
         client: S::Client,
         key: &S::Key,
-        is_told: &dyn Fn(S::Announced) -> bool,
+        is_learned: &dyn Fn(S::Announced) -> bool,
     ) {
         let key = self.key(key);
-        self.keys[key as usize].overwrites.causality.tell(client, is_told);
+        self.keys[key as usize].overwrites.causality.tell(client, is_learned);
     }
 
     /// Records the name that a coordinator has given to the write of a request, whose client may already have given up.

@@ -124,7 +124,7 @@ impl Script {
 pub fn is_typed(text: &str) -> bool {
     let beginning: String = text.chars().take(20_000).collect();
     let beginning = normalized(&beginning);
-    let is_telling = |(text, number)| {
+    let is_example_line = |(text, number)| {
         let parsed = line::Line::read(number, text).and_then(statement::parse);
         parsed.is_ok_and(|parsed| {
             matches!(
@@ -133,7 +133,7 @@ pub fn is_typed(text: &str) -> bool {
             )
         })
     };
-    TextbookHistory::is_one(&beginning) || beginning.lines().zip(1..).any(is_telling)
+    TextbookHistory::is_one(&beginning) || beginning.lines().zip(1..).any(is_example_line)
 }
 
 /// Returns the statement of a line: its text without a comment, a bullet or a quote mark.

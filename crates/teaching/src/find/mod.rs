@@ -16,7 +16,7 @@ use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::frame::LogLine;
-use ringside_lab::story::{Look, Moment, Search, Step, Story, ToldStep};
+use ringside_lab::story::{Look, Moment, Search, Step, Story, TimedStep};
 use ringside_lab::words::capital;
 
 /// The default number of seeds to try.
@@ -26,7 +26,7 @@ pub const SEEDS: u32 = 1_000;
 #[derive(Clone, Debug)]
 pub struct Query {
     /// The scenario to search. Its story is replaced by a single step that waits for the condition.
-    told: Scenario,
+    search_scenario: Scenario,
     /// The scenario's original duration, which the links to the results use.
     duration: Duration,
     condition: Moment,
@@ -86,11 +86,11 @@ impl Query {
             stop: false,
         };
         let story = Story { steps: vec![step], rules: Vec::new(), suggestion: String::new() };
-        let mut told = scenario.clone();
-        told.duration = until.unwrap_or(scenario.duration);
-        told.story = Some(Arc::new(story));
-        Lab::open(told.clone())?;
-        Ok(Self { told, duration: scenario.duration, condition })
+        let mut search_scenario = scenario.clone();
+        search_scenario.duration = until.unwrap_or(scenario.duration);
+        search_scenario.story = Some(Arc::new(story));
+        Lab::open(search_scenario.clone())?;
+        Ok(Self { search_scenario, duration: scenario.duration, condition })
     }
 
     /// Creates a query for the scenario of a running lab, including any commands that the user has given.
@@ -113,7 +113,7 @@ impl Query {
     ///
     /// Returns an error that names the invalid field of the scenario.
     pub fn begin(&self, seed: u64) -> Result<SeedSearch, ScenarioError> {
-        let scenario = Scenario { seed, ..self.told.clone() };
+        let scenario = Scenario { seed, ..self.search_scenario.clone() };
         let nothing = || ScenarioError::new("story", "there is no condition");
         let search = Search::begin(&scenario)?.ok_or_else(nothing)?;
         Ok(SeedSearch { seed, search })
@@ -133,9 +133,10 @@ impl Query {
     }
 
     /// Replays the run of `seed` up to `step`, where the condition is met, and builds the result.
-    fn found(&self, seed: u64, step: &ToldStep) -> Result<Found, ScenarioError> {
+    fn found(&self, seed: u64, step: &TimedStep) -> Result<Found, ScenarioError> {
         let (at, request, key) = (step.at, step.request, step.key.clone());
-        let scenario = Scenario { seed, story: None, duration: self.duration, ..self.told.clone() };
+        let scenario =
+            Scenario { seed, story: None, duration: self.duration, ..self.search_scenario.clone() };
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
         let lines = lab.log(usize::MAX);

@@ -102,14 +102,14 @@ impl Lesson {
         for (index, run) in self.runs.iter().enumerate() {
             let place = format!("runs[{index}]");
             let scenario = run.scenario(&self.text).map_err(|error| error.within(&place))?;
-            let Some(telling) = scenario.tell()? else { continue };
-            if let Some(untold) = &telling.untold {
-                report.flaws.push(Flaw::new(&place, untold));
+            let Some(timed_story) = scenario.tell()? else { continue };
+            if let Some(unreached) = &timed_story.unreached {
+                report.flaws.push(Flaw::new(&place, unreached));
             }
-            report.stories_ms += telling.rehearse(Lab::open(scenario.clone())?).length_ms;
+            report.stories_ms += timed_story.rehearse(Lab::open(scenario.clone())?).length_ms;
             for question in &run.questions {
                 let place = format!("{place}.{}", question.id);
-                match question.ask(scenario.clone(), &telling) {
+                match question.ask(scenario.clone(), &timed_story) {
                     Ok(trial) => {
                         let answer = trial.answer();
                         let right: Vec<&str> = (question.choices.iter().zip(&answer.findings))

@@ -158,7 +158,7 @@ impl Run {
                 ScenarioError::new("steps", reason)
             })?
         } else {
-            let steps = self.steps.iter().map(|step| step.told(text));
+            let steps = self.steps.iter().map(|step| step.to_story_step(text));
             Story { steps: steps.collect(), rules: Vec::new(), suggestion: String::new() }
         };
         // The lesson has its own rules and suggestion, so drop the story's.
@@ -183,7 +183,7 @@ impl Run {
 }
 
 impl LessonStep {
-    fn told(&self, text: &Text) -> Step {
+    fn to_story_step(&self, text: &Text) -> Step {
         Step {
             when: self.when.clone(),
             caption: text.get(&self.says).to_owned(),

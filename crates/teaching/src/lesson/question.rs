@@ -9,7 +9,7 @@ use super::evidence::Finding;
 use super::trial::Trial;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
-use ringside_lab::story::{Look, Telling};
+use ringside_lab::story::{Look, TimedStory};
 
 /// A multiple-choice question. The run pauses while the question is asked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -86,25 +86,31 @@ impl Question {
         (self.after as usize).saturating_sub(1)
     }
 
-    /// Starts the trial that answers the question by simulating ahead from the question's step. `telling` is the
+    /// Starts the trial that answers the question by simulating ahead from the question's step. `timed_story` is the
     /// scenario's story, with the time of each step.
     ///
     /// # Errors
     ///
     /// Returns an error if the scenario is invalid, or if the run does not reach a step that the question names.
-    pub fn ask(&self, scenario: Scenario, telling: &Telling) -> Result<Trial, ScenarioError> {
+    pub fn ask(
+        &self,
+        scenario: Scenario,
+        timed_story: &TimedStory,
+    ) -> Result<Trial, ScenarioError> {
         let missing = || {
             let reason = text!("the run does not reach step {step}", step = self.after);
             ScenarioError::new("after", reason)
         };
-        let from = telling.steps.get(self.index()).ok_or_else(missing)?.at;
-        if let Some(step) = self.shown_by.filter(|step| usize::from(*step) > telling.steps.len()) {
+        let from = timed_story.steps.get(self.index()).ok_or_else(missing)?.at;
+        if let Some(step) =
+            self.shown_by.filter(|step| usize::from(*step) > timed_story.steps.len())
+        {
             return Err(ScenarioError::new(
                 "shown_by",
                 text!("the run does not reach step {step}"),
             ));
         }
-        let next = telling.steps.get(self.index() + 1).map(|step| step.at);
+        let next = timed_story.steps.get(self.index() + 1).map(|step| step.at);
         let end = Instant::ZERO + scenario.duration;
         let until = self.within.map(|within| from + within).or(next).unwrap_or(end);
         let conditions = self.choices.iter().map(|choice| choice.when.clone());

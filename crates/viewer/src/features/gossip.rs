@@ -143,8 +143,9 @@ impl Gossip {
         peer_views: &PeerViews,
         members: &[NodeId],
     ) -> Option<NodeId> {
-        let told = session.selection.highlighted.first().filter(|_| session.is_story_leading());
-        let pointed = [self.chosen_subject.as_ref(), session.selection.nodes.first(), told];
+        let story_node =
+            session.selection.highlighted.first().filter(|_| session.is_story_leading());
+        let pointed = [self.chosen_subject.as_ref(), session.selection.nodes.first(), story_node];
         if let Some(node) = pointed.into_iter().flatten().find(|node| members.contains(node)) {
             return Some(*node);
         }

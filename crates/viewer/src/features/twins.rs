@@ -249,7 +249,10 @@ impl Twins {
         }
         match pair.first_answer().or(companion.first_answer()) {
             Some(difference) => {
-                session.post(TimeMessage::ToOperation(difference.told_both, difference.request));
+                session.post(TimeMessage::ToOperation(
+                    difference.both_answered_at,
+                    difference.request,
+                ));
             }
             None => session.notify_of_moment(text!(
                 "No answer differs up to {moment}.",

@@ -118,7 +118,7 @@ impl Session {
         let value = put.and_then(|request| request.value.map(str::to_owned));
         let starts_time = self.starts_time(&command);
         // A story can be replayed at any time, so its future does not need to be kept as a branch.
-        let result = if self.run.timeline.is_in_the_past() && !self.is_run_as_told() {
+        let result = if self.run.timeline.is_in_the_past() && !self.is_story_run_unchanged() {
             self.execute_on_branch(command)
         } else {
             self.execute(command)

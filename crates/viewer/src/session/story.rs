@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::{Cue, Narrator, ToldStep, View};
+use ringside_lab::story::{Cue, Narrator, TimedStep, View};
 use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
 use crate::Deadline;
 use crate::state::layout::StalenessChart;
-use crate::state::story::{Phase, StoryState, Told};
+use crate::state::story::{Phase, PreparedStory, StoryState};
 use crate::state::view::ViewKind;
 
 /// While a workload runs, a step's operation stays selected at later steps for at most this virtual time.
@@ -20,8 +20,8 @@ impl Session {
     }
 
     /// Whether a story is open and the user has not changed its run.
-    pub(crate) fn is_run_as_told(&self) -> bool {
-        self.story.as_ref().is_some_and(|story| story.told.is_some() && !story.is_run_changed)
+    pub(crate) fn is_story_run_unchanged(&self) -> bool {
+        self.story.as_ref().is_some_and(|story| story.prepared.is_some() && !story.is_run_changed)
     }
 
     /// Whether a built-in scenario tells its story when it is opened, which it does if the user has chosen the
@@ -31,8 +31,8 @@ impl Session {
         before.unwrap_or(self.speed).is_automatic
     }
 
-    /// Begins a story at the automatic pace. `told` is `None` until the times of the story's steps are known.
-    pub(crate) fn begin_story(&mut self, told: Option<Rc<Told>>) {
+    /// Begins a story at the automatic pace. `prepared_story` is `None` until the times of the story's steps are known.
+    pub(crate) fn begin_story(&mut self, prepared_story: Option<Rc<PreparedStory>>) {
         let speed_before = if let Some(story) = &self.story {
             story.speed_before
         } else {
@@ -41,7 +41,7 @@ impl Session {
             (!chosen.is_automatic).then_some(chosen)
         };
         self.story = Some(StoryState {
-            told,
+            prepared: prepared_story,
             shown: None,
             phase: Phase::Followed,
             speed_before,
@@ -70,7 +70,7 @@ impl Session {
     /// Suspends the story, because the user has acted on the run or has moved to another time.
     pub(super) fn leave_story(&mut self) {
         let Some(story) = &mut self.story else { return };
-        if story.told.is_none() {
+        if story.prepared.is_none() {
             // The step times that are being computed would not match the changed run.
             self.close_story();
         } else if story.phase == Phase::Followed || self.lesson.is_none() {
@@ -94,10 +94,12 @@ impl Session {
     /// caption.
     pub(super) fn play_story(&mut self, mut left_ms: f64, deadline: &Deadline) {
         loop {
-            let Some(StoryState { told: Some(told), narrator, phase, .. }) = &mut self.story else {
+            let Some(StoryState { prepared: Some(prepared_story), narrator, phase, .. }) =
+                &mut self.story
+            else {
                 unreachable!("only a story with moments leads");
             };
-            let stretch = match narrator.cue(&told.telling, self.run.timeline.lab()) {
+            let stretch = match narrator.cue(&prepared_story.timed_story, self.run.timeline.lab()) {
                 Cue::Run(stretch) => stretch,
                 Cue::Show(index) => return self.show_story_step(index),
                 Cue::Stop => return self.set_playback(Playback::Paused),
@@ -122,7 +124,11 @@ impl Session {
     /// Seeks to a step of the story, and shows the step on arrival.
     pub(crate) fn seek_story_step(&mut self, index: usize, plays: bool) {
         let Some(story) = &mut self.story else { return };
-        let Some(step) = story.told.as_ref().and_then(|told| told.telling.steps.get(index)) else {
+        let Some(step) = story
+            .prepared
+            .as_ref()
+            .and_then(|prepared_story| prepared_story.timed_story.steps.get(index))
+        else {
             return;
         };
         let at = step.at;
@@ -133,16 +139,18 @@ impl Session {
 
     /// Shows a step: its caption, its view, its key and its operation.
     pub(super) fn show_story_step(&mut self, index: usize) {
-        let Some(StoryState { told: Some(told), shown, phase, .. }) = &mut self.story else {
+        let Some(StoryState { prepared: Some(prepared_story), shown, phase, .. }) = &mut self.story
+        else {
             unreachable!("whatever ends a story completes the seek to its step first");
         };
         *shown = Some(index);
         *phase = Phase::Followed;
-        let told = told.clone();
-        let step = &told.telling.steps[index];
+        let prepared_story = prepared_story.clone();
+        let step = &prepared_story.timed_story.steps[index];
         let own = step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
-        let (request, key) =
-            own.or_else(|| self.operation_beside(step, &told.telling.steps[..index])).unzip();
+        let (request, key) = own
+            .or_else(|| self.operation_beside(step, &prepared_story.timed_story.steps[..index]))
+            .unzip();
         if let Some(view) = step.view {
             self.set_view(view_kind_of(view));
             self.layout.staleness_chart = match view {
@@ -167,8 +175,8 @@ impl Session {
     /// step.
     fn operation_beside(
         &self,
-        step: &ToldStep,
-        earlier: &[ToldStep],
+        step: &TimedStep,
+        earlier: &[TimedStep],
     ) -> Option<(RequestId, String)> {
         if let Some(selected) = self.lab().frame(&self.selection.focus()).operation {
             let is_of_earlier_step =

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use ringside_lab::story::{Narrator, Story, Telling, ToldStep};
+use ringside_lab::story::{Narrator, Story, TimedStep, TimedStory};
 use ringside_lab::{BuiltIn, Scenario};
 
 use super::speed::SpeedChoice;
@@ -16,11 +16,11 @@ pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
 
 /// A story with the times of its steps.
 #[derive(Debug)]
-pub struct Told {
+pub struct PreparedStory {
     /// The captions and the rules.
     pub story: Arc<Story>,
     /// The steps with their times. There is at least one step.
-    pub telling: Telling,
+    pub timed_story: TimedStory,
 }
 
 /// Whether the view follows the story.
@@ -47,7 +47,7 @@ pub enum Place {
 #[derive(Clone, Debug)]
 pub struct StoryState {
     /// The story, or `None` while the times of its steps are being computed.
-    pub told: Option<Rc<Told>>,
+    pub prepared: Option<Rc<PreparedStory>>,
     /// The index of the last step that was shown.
     pub shown: Option<usize>,
     /// Whether the view follows the story.
@@ -62,12 +62,12 @@ pub struct StoryState {
 impl StoryState {
     /// Returns the number of steps, which is zero until their moments are known.
     pub fn steps(&self) -> usize {
-        self.told.as_ref().map_or(0, |told| told.telling.steps.len())
+        self.prepared.as_ref().map_or(0, |prepared_story| prepared_story.timed_story.steps.len())
     }
 
     /// Returns the step that is shown, if any.
-    pub fn step(&self) -> Option<&ToldStep> {
-        self.told.as_ref()?.telling.steps.get(self.shown?)
+    pub fn step(&self) -> Option<&TimedStep> {
+        self.prepared.as_ref()?.timed_story.steps.get(self.shown?)
     }
 
     /// Returns the next or the previous position, or `None` at either end of the story.
@@ -91,6 +91,6 @@ impl StoryState {
 
     /// Whether the story sets the pace and chooses what is shown.
     pub(crate) const fn leads(&self) -> bool {
-        matches!(self.phase, Phase::Followed) && self.told.is_some()
+        matches!(self.phase, Phase::Followed) && self.prepared.is_some()
     }
 }

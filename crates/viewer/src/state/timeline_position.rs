@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crowd_is_thinned_to_what_can_be_told_apart() {
+    fn marks_too_close_to_distinguish_are_left_out() {
         let marks: Vec<Mark> = (0..10_000).map(|ms| mark(MarkKind::Fault, ms)).collect();
         let ticks = Ticks::new(marks.iter(), Instant::from_us(10_000_000));
         let places = ticks.places(MarkKind::Fault, 0.01);

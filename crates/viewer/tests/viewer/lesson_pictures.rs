@@ -141,7 +141,7 @@ fn go_through(name: &str, waits: bool) {
             _ => {}
         }
         tab.send(Shortcut::Stride { forward: true });
-        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.told.is_some()));
+        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.prepared.is_some()));
     }
     assert_eq!(counts, [lesson.expect("a lesson").questions(); 2], "{name}");
 }

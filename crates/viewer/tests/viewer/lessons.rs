@@ -26,7 +26,7 @@ fn go_to_challenge(tab: &mut Tab) -> usize {
         }
         questions += usize::from(stage(&tab.model()) == Some(Stage::Think));
         tab.send(Shortcut::Stride { forward: true });
-        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.told.is_some()));
+        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.prepared.is_some()));
     }
     panic!("the lesson has no end");
 }

@@ -8,7 +8,7 @@ use ringside_viewer::{Shortcut, ViewModel};
 
 use crate::harness::{Browser, Tab, assert_says, shown_view};
 
-fn told(name: &str) -> Tab {
+fn open_story(name: &str) -> Tab {
     let mut tab = Browser::default().open(&format!("?scenario={name}"));
     tab.wait_until(|model| shown(model).is_some());
     tab
@@ -25,9 +25,10 @@ fn phase(tab: &Tab) -> Option<Phase> {
 /// Plays the story of a built-in scenario to its end, and compares the view with each caption.
 fn check_story(name: &str) {
     let mut tab = Browser::default().open(&format!("?scenario={name}&speed=auto~4"));
-    tab.wait_until(|model| model.story.as_ref().is_some_and(|story| story.told.is_some()));
-    let told = tab.model().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
-    for (index, step) in told.telling.steps.iter().enumerate() {
+    tab.wait_until(|model| model.story.as_ref().is_some_and(|story| story.prepared.is_some()));
+    let prepared_story =
+        tab.model().story.as_ref().and_then(|story| story.prepared.clone()).expect("a story");
+    for (index, step) in prepared_story.timed_story.steps.iter().enumerate() {
         tab.wait_until(|model| shown(model) == Some(index));
         let model = tab.model();
         assert_eq!(tab.now(), step.shown, "{name}, step {index}");
@@ -61,8 +62,9 @@ fn a_story_is_as_long_as_rehearsed_and_has_no_part_in_the_run() {
     let mut tab = Browser::default().open("?scenario=latency-alone");
     tab.wait_until(|model| model.playing);
     let mut plain = Lab::open((*tab.model().scenario).clone()).expect("a run");
-    let told = tab.model().story.as_ref().and_then(|story| story.told.clone()).expect("a story");
-    let rehearsed_ms = told.telling.rehearse(plain.clone()).length_ms as u32;
+    let prepared_story =
+        tab.model().story.as_ref().and_then(|story| story.prepared.clone()).expect("a story");
+    let rehearsed_ms = prepared_story.timed_story.rehearse(plain.clone()).length_ms as u32;
     tab.wait_ms(rehearsed_ms - 500);
     assert!(tab.model().playing);
     tab.wait_ms(1_000);
@@ -102,7 +104,7 @@ fn the_speed_decides_whether_a_scenario_tells_its_story_and_outlives_the_visit()
 
 #[test]
 fn the_user_can_look_around_and_continue_the_story() {
-    let mut tab = told("partition");
+    let mut tab = open_story("partition");
     tab.send(StoryMessage::Next);
     tab.send(StoryMessage::Next);
     assert_eq!((shown(&tab.model()), tab.model().playing), (Some(2), true));
@@ -114,7 +116,7 @@ fn the_user_can_look_around_and_continue_the_story() {
 
 #[test]
 fn after_a_command_the_story_goes_on_in_the_run_without_it() {
-    let mut tab = told("partition");
+    let mut tab = open_story("partition");
     tab.send(StoryMessage::Next);
     tab.send(StoryMessage::Next);
     tab.send(StoryMessage::Previous);
@@ -128,7 +130,7 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
 
 #[test]
 fn closing_a_story_cancels_what_it_had_planned() {
-    let mut tab = told("partition");
+    let mut tab = open_story("partition");
     assert!(tab.cluster().planned > 0);
     tab.send(StoryMessage::Close);
     assert_says(tab.notice(), "The story is closed.");
@@ -137,14 +139,14 @@ fn closing_a_story_cancels_what_it_had_planned() {
 
 #[test]
 fn a_step_without_an_operation_shows_the_latest_one() {
-    let tab = told("failure-detector");
+    let tab = open_story("failure-detector");
     assert_eq!(tab.model().story.as_ref().and_then(|story| story.step()?.request), None);
     assert!(tab.operation().outcome.is_some());
 }
 
 #[test]
 fn an_unchanged_story_is_shared_by_its_name() {
-    let mut tab = told("partition");
+    let mut tab = open_story("partition");
     assert_eq!(tab.share(), "?scenario=partition");
     tab.click_write();
     assert!(!tab.share().starts_with('?'));

@@ -83,8 +83,8 @@ fn a_branch_is_compared_with_the_run_that_it_left() {
     tab.send(TwinsMessage::Compare(CompareWith::Run(1)));
     tab.play_to(at_ms(9_000));
     let first = twins(&tab).first.clone().expect("the runs differ");
-    tab.send(TimeMessage::ToOperation(first.told_both, first.request));
-    assert_eq!((tab.now(), tab.operation().request), (first.told_both, first.request));
+    tab.send(TimeMessage::ToOperation(first.both_answered_at, first.request));
+    assert_eq!((tab.now(), tab.operation().request), (first.both_answered_at, first.request));
     tab.send(TimeMessage::SwitchBranch(0));
     assert!(
         matches!(twins(&tab).versus, Some(CompareWith::Setting(_))),

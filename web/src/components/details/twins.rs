@@ -135,7 +135,7 @@ fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Differen
         <p>
             <b>{ head }</b>{ text!(" at {time}: ", time = format::moment(difference.invoked)) }
             { format!("{}. {} ", difference.words, answers.join(" ")) }
-            <button type="button" class="link" onclick={runtime.sends(TimeMessage::ToOperation(difference.told_both, difference.request))}>
+            <button type="button" class="link" onclick={runtime.sends(TimeMessage::ToOperation(difference.both_answered_at, difference.request))}>
                 { text!("Go there") }
             </button>
         </p>

@@ -27,7 +27,8 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
         && model.following == Some(true)
         && model.snapshot.frame.workload.on;
     // The longest caption keeps the room for all of them, so that the picture does not jump.
-    let steps = model.story.iter().filter_map(|it| it.told.as_ref()).flat_map(|it| &it.story.steps);
+    let steps =
+        model.story.iter().filter_map(|it| it.prepared.as_ref()).flat_map(|it| &it.story.steps);
     let longest = steps.map(|it| translated(&it.caption)).max_by_key(|it| it.len());
     html! {
         <div class="caption">
@@ -52,15 +53,15 @@ fn words(model: &ViewModel, shown: &Sentence) -> Html {
     if let Some(story) = &model.story {
         // The rules of a lesson come at its end, and not with each run.
         let is_over = story.phase == Phase::Over && model.lesson.is_none();
-        match (&story.told, story.step()) {
+        match (&story.prepared, story.step()) {
             _ if story.phase == Phase::Left => {}
-            (Some(told), _) if is_over => {
-                let rules: Vec<&str> = told.story.rules.iter().map(|it| translated(it)).collect();
+            (Some(timed), _) if is_over => {
+                let rules: Vec<&str> = timed.story.rules.iter().map(|it| translated(it)).collect();
                 return html! {
                     <p class="caption-rules">
                         <span class="visually-hidden">{ format!("{}. {}: ", text!("The end"), text!("To remember")) }</span>
                         <b>{ rules.join(" ") }</b>{ " " }
-                        <small>{ format!("{}: {}", text!("Things to try"), translated(&told.story.suggestion)) }</small>
+                        <small>{ format!("{}: {}", text!("Things to try"), translated(&timed.story.suggestion)) }</small>
                     </p>
                 };
             }

@@ -116,7 +116,7 @@ impl Lab {
         let change = self.last_change(ended);
         let leading = operation.filter(|_| change.is_none());
         let repair = if narration == Narration::Everything {
-            let is_told = |repair: &Repair| match leading {
+            let is_relevant = |repair: &Repair| match leading {
                 Some(operation) => {
                     repair.task == operation.request || ClientId::of(repair.task).is_background()
                 }
@@ -127,8 +127,9 @@ impl Lab {
                 (None, Some(operation)) => entry.at >= operation.invoked,
                 (None, None) => true,
             };
-            let under_way = self.repairs_under_way(holdings, operation).into_iter().find(is_told);
-            under_way.or_else(|| self.last_repair(&holdings.key, &is_later, &is_told))
+            let under_way =
+                self.repairs_under_way(holdings, operation).into_iter().find(is_relevant);
+            under_way.or_else(|| self.last_repair(&holdings.key, &is_later, &is_relevant))
         } else {
             None
         };

@@ -153,13 +153,13 @@ impl Lab {
         holder.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
     }
 
-    /// Returns the latest completed repair step that `is_told` accepts. Searches the journal backwards for as long as
+    /// Returns the latest completed repair step that `is_relevant` accepts. Searches the journal backwards for as long as
     /// `is_later` accepts the entries.
     pub(super) fn last_repair(
         &self,
         key: &Key,
         is_later: &dyn Fn(&Entry) -> bool,
-        is_told: &dyn Fn(&Repair) -> bool,
+        is_relevant: &dyn Fn(&Repair) -> bool,
     ) -> Option<Repair> {
         for entry in self.journal(0..u64::MAX).rev().take_while(|entry| is_later(entry)) {
             let EntryKind::Node { node, event } = &entry.kind else { continue };
@@ -187,7 +187,7 @@ impl Lab {
                 _ => continue,
             };
             let repair = Repair { kind, task: event.request()?, from, to };
-            if is_told(&repair) {
+            if is_relevant(&repair) {
                 return Some(repair);
             }
         }

@@ -242,11 +242,11 @@ fn distinguished(left_out: &Found<'_>, used: &[Found<'_>]) -> String {
     let Some(near) = used.iter().find(|one| one.metric == left_out.metric) else {
         return left_out.metric.to_owned();
     };
-    let is_telling = |(label, value): &&(String, String)| {
+    let is_significant = |(label, value): &&(String, String)| {
         label == GROUP || OPERATIONS.contains(&&**label) || columns::is_failure(label, value)
     };
     let own =
-        left_out.labels.iter().filter(is_telling).filter(|label| !near.labels.contains(label));
+        left_out.labels.iter().filter(is_significant).filter(|label| !near.labels.contains(label));
     full("", &own.cloned().collect::<Vec<_>>())
 }
 

@@ -165,12 +165,12 @@ mod tests {
                 let mut progress =
                     Progress::new(run.questions.iter().map(Question::index).collect());
                 let mut explained = 0;
-                for (step, told) in story.steps.iter().enumerate() {
+                for (step, story_step) in story.steps.iter().enumerate() {
                     progress.apply(Event::Reach(step));
                     let place = format!("{name}, run {}, step {}", index + 1, step + 1);
                     // Without a stop the run would go past the question, and without a question nothing lets it go on.
-                    assert_eq!(progress.stage, told.stop.then_some(Stage::Think), "{place}");
-                    if told.stop {
+                    assert_eq!(progress.stage, story_step.stop.then_some(Stage::Think), "{place}");
+                    if story_step.stop {
                         assert_eq!(progress.open(), Some(explained), "{place}");
                         let acts =
                             [Event::ShowChoices, Event::Pick(0), Event::Reveal, Event::Answered];

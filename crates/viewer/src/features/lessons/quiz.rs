@@ -82,7 +82,7 @@ impl Quiz {
         questions: &[Question],
     ) -> Option<usize> {
         let open = self.progress.open()?;
-        let steps = &session.story.as_ref()?.told.as_ref()?.telling.steps;
+        let steps = &session.story.as_ref()?.prepared.as_ref()?.timed_story.steps;
         let decided = || {
             let at = self.solved.as_ref()?.shown_at();
             Some(steps.partition_point(|step| step.at < at).max(questions[open].index() + 1))
@@ -104,9 +104,10 @@ impl Quiz {
     fn begin_trial(&mut self, session: &mut Session, questions: &[Question]) {
         self.solved = None;
         self.trial = None;
-        let told = session.story.as_ref().and_then(|story| story.told.clone());
-        if let (Some(open), Some(told)) = (self.progress.open(), told) {
-            match questions[open].ask((*session.run.scenario).clone(), &told.telling) {
+        let prepared_story = session.story.as_ref().and_then(|story| story.prepared.clone());
+        if let (Some(open), Some(prepared_story)) = (self.progress.open(), prepared_story) {
+            match questions[open].ask((*session.run.scenario).clone(), &prepared_story.timed_story)
+            {
                 Ok(trial) => self.trial = Some(trial),
                 Err(error) => session.refuse(error.to_string()),
             }

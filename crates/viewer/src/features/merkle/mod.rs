@@ -100,8 +100,9 @@ impl Merkle {
     ) -> Option<ExchangeFrame> {
         let lab = session.lab();
         let is_kept = |exchange: &RequestId| lines.iter().any(|line| line.exchange == *exchange);
-        let told = exchanges_of_story(session).find(is_kept);
-        let mut followed = [self.chosen, told, session.followed_exchange()].into_iter().flatten();
+        let story_exchange = exchanges_of_story(session).find(is_kept);
+        let mut followed =
+            [self.chosen, story_exchange, session.followed_exchange()].into_iter().flatten();
         // Keep showing a past repair if the key differs only because a write may still be in flight.
         let is_quiet = !lab.workload().on
             && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
@@ -225,7 +226,7 @@ impl Feature for Merkle {
 fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     let story = session.story.as_ref().filter(|story| story.leads());
     let steps = story.and_then(|story| {
-        let steps = &story.told.as_ref()?.telling.steps;
+        let steps = &story.prepared.as_ref()?.timed_story.steps;
         Some(&steps[..steps.len().min(story.shown? + 2)])
     });
     let steps = steps.into_iter().flatten().rev();

@@ -46,7 +46,7 @@ impl Session {
     fn publish(&mut self) -> Result<String, LinkError> {
         self.complete_seek();
         let view = self.view_params();
-        let fragment = match self.told_built_in() {
+        let fragment = match self.built_in_of_story() {
             Some(built_in) => {
                 let scenario = Some(built_in.name.to_owned());
                 ViewParams { scenario, language: view.language, ..ViewParams::default() }.behind("")
@@ -58,8 +58,8 @@ impl Session {
     }
 
     /// Returns the built-in scenario whose story leads the view, if the user has changed nothing.
-    fn told_built_in(&self) -> Option<BuiltIn> {
-        if self.is_run_as_told() && self.is_story_leading() && self.lesson.is_none() {
+    fn built_in_of_story(&self) -> Option<BuiltIn> {
+        if self.is_story_run_unchanged() && self.is_story_leading() && self.lesson.is_none() {
             BuiltIn::of(&self.run.scenario)
         } else {
             None

@@ -9,7 +9,7 @@ use ringside_language::{count, text};
 use super::StoryMessage;
 use crate::session::Playback;
 use crate::state::notice::Notice;
-use crate::state::story::{Phase, Place, Told, story_of};
+use crate::state::story::{Phase, Place, PreparedStory, story_of};
 use crate::{Deadline, Part, Session};
 
 impl Session {
@@ -62,14 +62,17 @@ impl Session {
         else {
             unreachable!("the search has not changed the playback");
         };
-        let told = Told { story, telling: search.telling() };
-        if let Some(untold) = &told.telling.untold {
-            self.notify(Notice::refused(text!("The story is not complete: {untold}.")));
+        let prepared_story = PreparedStory { story, timed_story: search.into_timed_story() };
+        if let Some(unreached) = &prepared_story.timed_story.unreached {
+            self.notify(Notice::refused(text!(
+                "The story is not complete: {untold}.",
+                untold = unreached
+            )));
         }
-        if told.telling.steps.is_empty() {
+        if prepared_story.timed_story.steps.is_empty() {
             return self.close_story();
         }
-        self.begin_story(Some(Rc::new(told)));
+        self.begin_story(Some(Rc::new(prepared_story)));
         if self.environment.reduced_motion {
             self.seek_story_step(0, false);
         } else {
@@ -79,17 +82,19 @@ impl Session {
 
     /// Goes to a position in the story. If the user has changed the run, the story's original run replaces it.
     pub(crate) fn go_in_story(&mut self, place: Place, plays: bool) {
-        let Some(story) = self.story.as_mut().filter(|story| story.told.is_some()) else { return };
+        let Some(story) = self.story.as_mut().filter(|story| story.prepared.is_some()) else {
+            return;
+        };
         let Place::Step(index) = place else {
             story.phase = Phase::Over;
             return self.set_playback(Playback::Paused);
         };
         if story.is_run_changed {
-            let told = story.told.clone();
+            let prepared_story = story.prepared.clone();
             let lesson = self.lesson.clone();
             self.reset(text!("The story continues in the run without your changes."));
             self.set_lesson(lesson);
-            self.begin_story(told);
+            self.begin_story(prepared_story);
         }
         self.seek_story_step(index, plays);
     }

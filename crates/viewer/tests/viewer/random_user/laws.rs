@@ -126,7 +126,7 @@ fn position(lab: &Lab) -> (Instant, u64) {
 
 /// Whether the view says that nothing moves the run.
 fn is_paused(model: &ViewModel) -> bool {
-    let prepares_story = model.story.as_ref().is_some_and(|story| story.told.is_none());
+    let prepares_story = model.story.as_ref().is_some_and(|story| story.prepared.is_none());
     !model.playing
         && model.seeking.is_none()
         && model.snapshot.replayed.is_none()

@@ -20,16 +20,16 @@ const SLICE: u64 = 2_000;
 
 /// A story with the times at which its steps happen in one run.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Telling {
+pub struct TimedStory {
     /// The steps that happened, in order.
-    pub steps: Vec<ToldStep>,
+    pub steps: Vec<TimedStep>,
     /// The first step that never happened, or `None` if the story is complete.
-    pub untold: Option<Untold>,
+    pub unreached: Option<UnreachedStep>,
 }
 
 /// A step of a story, with the time at which it happens.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ToldStep {
+pub struct TimedStep {
     /// The step as the story defines it.
     pub step: Step,
     /// The virtual time at which the step's condition is met.
@@ -50,14 +50,14 @@ pub struct ToldStep {
 
 /// A step whose condition was not met before the scenario ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Untold {
+pub struct UnreachedStep {
     /// The index of the step.
     pub step: usize,
     /// The name of the step's condition.
     pub condition: &'static str,
 }
 
-impl fmt::Display for Untold {
+impl fmt::Display for UnreachedStep {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (step, condition) = (self.step + 1, self.condition);
         f.write_str(&text!("step {step} ({condition}) did not happen before the scenario ended"))
@@ -70,10 +70,10 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn tell(&self) -> Result<Option<Telling>, ScenarioError> {
+    pub fn tell(&self) -> Result<Option<TimedStory>, ScenarioError> {
         let Some(mut search) = Search::begin(self)? else { return Ok(None) };
         while !search.advance(u64::MAX) {}
-        Ok(Some(search.telling()))
+        Ok(Some(search.into_timed_story()))
     }
 }
 
@@ -83,7 +83,7 @@ pub struct Search {
     story: Arc<Story>,
     lab: Lab,
     end: Instant,
-    steps: Vec<ToldStep>,
+    steps: Vec<TimedStep>,
     watched: Watched,
 }
 
@@ -123,16 +123,19 @@ impl Search {
     }
 
     /// Returns the steps that have been found so far.
-    pub fn steps(&self) -> &[ToldStep] {
+    pub fn steps(&self) -> &[TimedStep] {
         &self.steps
     }
 
     /// Ends the search, and returns the steps that were found.
-    pub fn telling(self) -> Telling {
+    pub fn into_timed_story(self) -> TimedStory {
         let step = self.steps.len();
-        let untold =
-            self.story.steps.get(step).map(|next| Untold { step, condition: next.when.name() });
-        Telling { steps: self.steps, untold }
+        let unreached = self
+            .story
+            .steps
+            .get(step)
+            .map(|next| UnreachedStep { step, condition: next.when.name() });
+        TimedStory { steps: self.steps, unreached }
     }
 
     /// Checks whether a journal entry, or a mark between it and the next entry, triggers the next steps.
@@ -141,8 +144,8 @@ impl Search {
         let request = self.watched.note(entry);
         let Some(next) = self.story.steps.get(self.steps.len()) else { return };
         let own = self.watched.of(request);
-        let mut is_told = next.when.is(entry, own);
-        if is_told {
+        let mut has_triggered = next.when.is(entry, own);
+        if has_triggered {
             let key = own.map(|seen| seen.key.clone());
             self.tell(entry.at, request, key);
         }
@@ -153,9 +156,9 @@ impl Search {
             if mark.at > now {
                 now = mark.at;
                 self.pass(now);
-                is_told = false;
+                has_triggered = false;
             }
-            is_told = is_told || self.examine_mark(mark);
+            has_triggered = has_triggered || self.examine_mark(mark);
         }
     }
 
@@ -195,7 +198,7 @@ impl Search {
         let key = step.look.key.clone().or(key).or(before);
         let view = step.look.view.or(self.steps.last().and_then(|step| step.view));
         let shown = if self.introduces_write(&step, request) { from } else { at };
-        self.steps.push(ToldStep { step, at, from, shown, request, key, view });
+        self.steps.push(TimedStep { step, at, from, shown, request, key, view });
     }
 
     /// Whether a step is the first to mention a successful write. Its caption can then appear early without revealing
@@ -203,7 +206,7 @@ impl Search {
     fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
         let is_write = self.watched.of(request).is_some_and(|it| it.operation != Operation::Get);
         let is_asked = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
-        let is_known = self.steps.iter().any(|told| told.request == request);
+        let is_known = self.steps.iter().any(|timed_step| timed_step.request == request);
         matches!(step.when, Moment::Succeeds(_)) && is_write && !is_asked && !is_known
     }
 }
