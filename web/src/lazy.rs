@@ -24,7 +24,7 @@ pub(crate) type Loading<T> = Pin<Box<dyn Future<Output = Result<T, Missing>>>>;
 
 /// Returns the URL of an embedded file if the whole site is bundled into one file. Otherwise returns `None`, and the
 /// file's name is its URL.
-pub(crate) fn file_address(name: &str) -> Option<String> {
+pub(crate) fn file_url(name: &str) -> Option<String> {
     let files = Reflect::get(&js_sys::global(), &"ringsideFile".into()).ok()?;
     files.dyn_ref::<Function>()?.call1(&JsValue::NULL, &name.into()).ok()?.as_string()
 }

@@ -9,7 +9,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
 
-use crate::lazy::file_address;
+use crate::lazy::file_url;
 
 /// The file of a language.
 #[derive(Clone, Debug)]
@@ -17,7 +17,7 @@ pub(crate) struct Source {
     /// The language's tag, as in `lang="de"`.
     pub(crate) tag: String,
     /// The URL of the file with the language's texts.
-    pub(crate) address: String,
+    pub(crate) url: String,
 }
 
 thread_local! {
@@ -30,7 +30,7 @@ impl Source {
     /// Returns the file for one of the app's languages.
     pub(crate) fn of(tag: &str) -> Self {
         let name = format!("languages/{tag}.json");
-        Self { tag: tag.to_owned(), address: file_address(&name).unwrap_or(name) }
+        Self { tag: tag.to_owned(), url: file_url(&name).unwrap_or(name) }
     }
 
     /// Returns the file that was loaded, or `None` if all texts are English.
@@ -56,7 +56,7 @@ impl Source {
         // A worker has no window to ask.
         let global = js_sys::global();
         let fetch: Function = Reflect::get(&global, &"fetch".into())?.dyn_into()?;
-        let answer: Promise = fetch.call1(&global, &self.address.as_str().into())?.dyn_into()?;
+        let answer: Promise = fetch.call1(&global, &self.url.as_str().into())?.dyn_into()?;
         let answer: Response = JsFuture::from(answer).await?.dyn_into()?;
         if !answer.ok() {
             return Err(answer.status_text().into());

@@ -151,7 +151,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
         print_json(&answer)?;
     } else if let Some(found) = found {
         let Found { seed, at, caption, .. } = &found;
-        print_wrapped(&format!("seed {seed}, at {at}: {caption}\n{}", found.address()))?;
+        print_wrapped(&format!("seed {seed}, at {at}: {caption}\n{}", found.url_fragment()))?;
         explain_link();
     } else {
         note(&format!("found no run in which {condition}: {searched} seeds were searched"));
@@ -206,7 +206,7 @@ fn in_all_orders(
                 "{}\n{}.\n{}",
                 steps.join("\n"),
                 question.words(),
-                run.address()
+                run.url_fragment()
             ))?;
             explain_link();
         }
@@ -244,7 +244,7 @@ fn shows(lab: &mut Lab, question: Question) -> bool {
 
 impl From<Found> for Run {
     fn from(found: Found) -> Self {
-        let link = found.address();
+        let link = found.url_fragment();
         let Found { seed, at, caption, key, .. } = found;
         Self { seed, at_ms: at.as_ms(), caption, key, link }
     }

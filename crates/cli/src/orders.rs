@@ -98,7 +98,7 @@ impl From<&Answer> for Summary {
         };
         let steps = run.map(|run| run.moves.iter().map(|(_, words)| words.clone()).collect());
         let (link, words) =
-            (run.map(|it| it.address()), steps.unwrap_or_else(|| vec![answer.words()]));
+            (run.map(|it| it.url_fragment()), steps.unwrap_or_else(|| vec![answer.words()]));
         let start = run.map(|run| run.start.clone()).unwrap_or_default();
         let shortest = run.map(|run| run.is_shortest);
         let scope = answer.scope().cloned();

@@ -36,7 +36,7 @@ pub(crate) struct Report {
     out: Option<PathBuf>,
 
     /// The address of the app, so that the report's links open there
-    #[arg(long, value_name = "URL", value_parser = values::address)]
+    #[arg(long, value_name = "URL", value_parser = values::url)]
     base: Option<String>,
 }
 

@@ -65,7 +65,7 @@ pub(crate) fn until(text: &str) -> Result<Duration, String> {
 }
 
 /// Parses the URL of a web page.
-pub(crate) fn address(text: &str) -> Result<String, String> {
+pub(crate) fn url(text: &str) -> Result<String, String> {
     let text = text.trim();
     let is_page = ["https://", "http://", "file://"].iter().any(|it| {
         text.get(..it.len()).is_some_and(|start| start.eq_ignore_ascii_case(it))

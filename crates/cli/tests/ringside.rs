@@ -178,14 +178,14 @@ fn a_link_runs_to_its_moment() {
     let crash = ringside_lab::Command::Crash(ringside_lab::NodeId(2));
     lab.command(crash).expect("possible");
     lab.advance_to(ringside_lab::Instant::from_us(3_000_000));
-    let address = format!("http://127.0.0.1:8080/#{}", lab.link());
-    let summary = json(&["run", &address, "--json"]);
+    let url = format!("http://127.0.0.1:8080/#{}", lab.link());
+    let summary = json(&["run", &url, "--json"]);
     assert_eq!(summary["digest"], lab.digest().to_string());
     assert_eq!(summary["virtual_time_ms"], 3_000.0);
-    assert!(refused(&["run", &address[..60]]).contains("damaged"));
-    assert!(refused(&["run", &address, "--seed", "2"]).contains("a link describes a complete run"));
+    assert!(refused(&["run", &url[..60]]).contains("damaged"));
+    assert!(refused(&["run", &url, "--seed", "2"]).contains("a link describes a complete run"));
     for command in ["run", "tell", "invariants"] {
-        let refusal = refused(&[command, &address, "--set", "cluster.r=1"]);
+        let refusal = refused(&[command, &url, "--set", "cluster.r=1"]);
         assert!(refusal.contains("a link describes a complete run"), "{command}: {refusal}");
     }
 }

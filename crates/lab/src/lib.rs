@@ -59,7 +59,7 @@ pub use ringside_store::{
     Detection, Duration, HeartbeatStats, Instant, Level, Levels, Names, NodeId, Operation,
     PayloadSize, Placement, Quorum, RequestId, Response, Settings, Status, Token, crdt, settings,
 };
-pub use run::{CommandError, LinkError, Refusal, address, clean_link, formats, has_link};
+pub use run::{CommandError, LinkError, Refusal, clean_link, formats, has_link, url_fragment};
 pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,
 };

@@ -37,7 +37,7 @@ fn the_link_of_a_found_run_opens_just_after_the_event() {
     let first = marks.iter().find(|mark| mark.kind == MarkKind::Conflict).expect("a conflict");
     assert_eq!((first.at, first.request), (found.at, found.request));
     assert!(found.caption.contains("siblings") || found.caption.contains("versions"), "{found:?}");
-    assert!(found.address().starts_with(&format!("#{}?key=k", found.link)), "{found:?}");
+    assert!(found.url_fragment().starts_with(&format!("#{}?key=k", found.link)), "{found:?}");
     // All seeds before have nothing, and this one is the lowest.
     assert_eq!(scan(query("partition", "conflict"), 40, searched, u64::MAX), (None, searched));
 }

@@ -45,7 +45,7 @@ pub enum Effect {
 }
 
 /// A change of the tab's history. If the browser refuses a URL, the runtime sends
-/// [`BrowserMessage::AddressRefused`](crate::BrowserMessage::AddressRefused).
+/// [`BrowserMessage::UrlRefused`](crate::BrowserMessage::UrlRefused).
 #[derive(Clone, Debug, PartialEq)]
 pub enum HistoryEffect {
     /// Marks the current entry, and leaves its URL as it is.
@@ -62,7 +62,7 @@ pub enum HistoryEffect {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
     /// Writes the run into the URL.
-    SaveAddress,
+    SaveUrl,
     /// Builds a view model that was postponed.
     Refresh,
     /// Continues the background work of features while the run is paused.

@@ -45,9 +45,9 @@ impl Environment {
 
     /// Returns the language that the app should be in: that of the URL, or else the one that was chosen last.
     pub fn wanted_language(&self) -> Language {
-        let of_address = self.first_fragment().and_then(Language::of_address);
+        let url_language = self.first_fragment().and_then(Language::from_url);
         let chosen = self.storage.get(StorageKey::Language).and_then(Language::find);
-        of_address.or(chosen).unwrap_or_default()
+        url_language.or(chosen).unwrap_or_default()
     }
 
     pub(crate) fn embedding(&self) -> Option<Embedding> {

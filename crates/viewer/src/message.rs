@@ -5,7 +5,6 @@ use ringside_lab::staleness::Timescale;
 use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
 
-use crate::features::address::AddressMessage;
 use crate::features::advisor::AdvisorMessage;
 use crate::features::diagram::DiagramMessage;
 use crate::features::example::ExampleMessage;
@@ -18,6 +17,7 @@ use crate::features::merkle::MerkleMessage;
 use crate::features::navigation::{RunMessage, StoryMessage};
 use crate::features::second_window::WindowMessage;
 use crate::features::twins::TwinsMessage;
+use crate::features::url::UrlMessage;
 use crate::features::versions::VersionsMessage;
 use crate::pictures::Point;
 use crate::pictures::kinds::Family;
@@ -82,7 +82,7 @@ pub enum Message {
     /// Delivers the answer of a worker.
     WorkerAnswer(WorkerKind, Vec<u8>),
     /// Saves the run in the URL.
-    Address(AddressMessage),
+    Url(UrlMessage),
     /// Opens another run.
     Run(RunMessage),
     /// Moves through a story.
@@ -137,7 +137,7 @@ impl Message {
             | Self::Time(_)
             | Self::Browser(_) => return None,
             Self::Explain(_) => Part::Panel(SidePanel::Operation),
-            Self::Address(_) => Part::Address,
+            Self::Url(_) => Part::Url,
             Self::Run(_) | Self::Story(_) => Part::Navigation,
             Self::Lesson(_) => Part::Lessons,
             Self::Example(_) => Part::Example,
@@ -178,7 +178,7 @@ groups!(
     Layout(LayoutMessage),
     Time(TimeMessage),
     Browser(BrowserMessage),
-    Address(AddressMessage),
+    Url(UrlMessage),
     Run(RunMessage),
     Story(StoryMessage),
     Lesson(LessonMessage),
@@ -323,7 +323,7 @@ pub enum BrowserMessage {
     /// The user asks to download the missing parts again.
     RetryParts,
     /// The browser has refused to change the URL.
-    AddressRefused,
+    UrlRefused,
     /// The system's setting for reduced motion has changed.
     ReducedMotion(bool),
 }

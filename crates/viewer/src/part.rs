@@ -8,7 +8,7 @@ use crate::state::view::ViewKind;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// Writing the run into the URL.
-    Address,
+    Url,
     /// Opening other runs: links, scenarios, stories, and the browser's Back and Forward.
     Navigation,
     /// Tooltips, announcements of steps, and the target for dropped files.

@@ -222,8 +222,8 @@ impl Viewer {
         if let Some((_, feature)) = self.features.iter_mut().find(|(other, _)| *other == part) {
             feature.handle(&mut self.session, message);
         } else {
-            if matches!(message, Message::Run(RunMessage::AddressChanged { .. })) {
-                self.session.address.is_changing = true;
+            if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
+                self.session.url_state.is_changing = true;
                 // Drop earlier requests to open a run, which would add history entries after the browser has navigated.
                 self.waiting.retain(|earlier| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
@@ -239,14 +239,14 @@ impl Viewer {
     fn drop_waiting(&mut self, part: Part) {
         let before = self.waiting.len();
         self.waiting.retain(|message| message.part() != Some(part));
-        self.session.address.is_changing &= part != Part::Navigation;
+        self.session.url_state.is_changing &= part != Part::Navigation;
         let is_story_waiting = part == Part::Navigation
             && matches!(self.session.playback, Playback::PreparingStory(..));
         if is_story_waiting {
             self.session.close_story();
         }
         // A failure to save the URL gets no notice: the user did not ask for it, and the next change tries again.
-        if is_story_waiting || (self.waiting.len() < before && part != Part::Address) {
+        if is_story_waiting || (self.waiting.len() < before && part != Part::Url) {
             let text =
                 text!("Part of the app could not be loaded. Check the network and try again.");
             self.session.notify_while(Notice::refused(text), Cause::MissingPart(part));
@@ -299,7 +299,7 @@ impl Viewer {
         self.session.drop_outdated_notice();
         self.model = Rc::new(self.session.model(snapshot));
         self.session.is_model_outdated = false;
-        self.session.schedule_address();
+        self.session.schedule_url_save();
         self.session.load_required_parts();
     }
 

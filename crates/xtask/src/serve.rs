@@ -40,14 +40,14 @@ pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
     site::build_in(context, profile, &folder)?;
     let server = Server::http((Ipv4Addr::LOCALHOST, options.port))
         .map_err(|error| anyhow!("Port {} can't be listened on ({error}).", options.port))?;
-    let address = format!("http://127.0.0.1:{}/", options.port);
-    println!("Ringside is served on {address} (Ctrl-C stops it).");
+    let url = format!("http://127.0.0.1:{}/", options.port);
+    println!("Ringside is served on {url} (Ctrl-C stops it).");
     if options.dev {
         println!("Reload the page after a change: it is compiled again then.");
     }
     if !options.no_open && has_screen() {
         // A browser that does not open is no reason to stop: the address stands above.
-        let _ = open::that_detached(&address);
+        let _ = open::that_detached(&url);
     }
     for request in server.incoming_requests() {
         let is_page = matches!(request.url(), "/" | "/index.html");

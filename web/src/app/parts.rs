@@ -1,6 +1,5 @@
 //! The code of each part of the app, and the file that it is loaded from.
 
-use ringside_viewer::features::address::AddressWriter;
 use ringside_viewer::features::advisor::Advisor;
 use ringside_viewer::features::diagram::Diagram;
 use ringside_viewer::features::example::Editor;
@@ -18,6 +17,7 @@ use ringside_viewer::features::readings::Readings;
 use ringside_viewer::features::second_window::SecondWindow;
 use ringside_viewer::features::staleness::Staleness;
 use ringside_viewer::features::twins::Twins;
+use ringside_viewer::features::url::UrlWriter;
 use ringside_viewer::features::versions::Versions;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::view::ViewKind;
@@ -35,7 +35,7 @@ use crate::runtime::{Code, Render};
 /// Loads the code of a part.
 pub(crate) fn load(part: Part) -> Loading<Code> {
     match part {
-        Part::Address => lazy!(input: Code = feature::<AddressWriter>()),
+        Part::Url => lazy!(input: Code = feature::<UrlWriter>()),
         Part::Overlays => lazy!(input: Code = components(dialogs::overlays)),
         Part::Readings => lazy!(input: Code = feature::<Readings>()),
         Part::Proofs => lazy!(input: Code = both::<Proofs>(panels::proof)),

@@ -9,7 +9,7 @@ use ringside_viewer::{Part, ViewModel};
 use yew::prelude::*;
 
 use super::part;
-use crate::browser::address;
+use crate::browser::url;
 use crate::components::controls::{QuorumPanel, fault_buttons, requests, switches};
 use crate::components::ring::ring;
 use crate::components::shell::{PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence};
@@ -66,7 +66,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
                         { requests(runtime, model) }
                     }
                     { time_line(runtime, model) }
-                    <a href={address::without_parameters()} target="_blank" rel="noopener"
+                    <a href={url::without_parameters()} target="_blank" rel="noopener"
                         title={text!("Open this run with all controls")}>{ "Ringside" }</a>
                 </div>
                 { notices(runtime, model) }

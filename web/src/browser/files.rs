@@ -20,18 +20,18 @@ pub(crate) fn save_text(name: &str, kind: &str, text: &str) -> bool {
 
 /// Saves a file; returns whether the browser accepted it.
 pub(crate) fn save(name: &str, blob: &Blob) -> bool {
-    let Ok(address) = Url::create_object_url_with_blob(blob) else { return false };
+    let Ok(url) = Url::create_object_url_with_blob(blob) else { return false };
     let document = gloo::utils::document();
     let anchor = document.create_element("a").ok();
     let Some(anchor) = anchor.and_then(|it| it.dyn_into::<HtmlAnchorElement>().ok()) else {
         return false;
     };
-    anchor.set_href(&address);
+    anchor.set_href(&url);
     anchor.set_download(name);
     anchor.click();
     // By then the browser has begun to read the file.
     gloo::timers::callback::Timeout::new(10_000, move || {
-        let _ = Url::revoke_object_url(&address);
+        let _ = Url::revoke_object_url(&url);
     })
     .forget();
     true

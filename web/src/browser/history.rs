@@ -4,7 +4,7 @@ use ringside_viewer::HistoryEffect;
 use ringside_viewer::state::history::HistoryEntry;
 use wasm_bindgen::JsValue;
 
-use super::address::with_fragment;
+use super::url::with_fragment;
 
 /// Returns the entry that the tab shows, or `None` if the app has not marked it.
 pub(crate) fn current() -> Option<HistoryEntry> {

@@ -1,6 +1,5 @@
 //! Access to the browser.
 
-pub(crate) mod address;
 pub(crate) mod files;
 pub(crate) mod history;
 pub(crate) mod offline;
@@ -8,6 +7,7 @@ pub(crate) mod resize_observer;
 pub(crate) mod storage;
 pub(crate) mod styles;
 pub(crate) mod tip;
+pub(crate) mod url;
 pub(crate) mod version;
 pub(crate) mod windows;
 pub(crate) mod workers;

@@ -5,17 +5,17 @@ use js_sys::{Array, JsString};
 use wasm_bindgen::JsCast;
 use web_sys::{BroadcastChannel, MessageEvent};
 
-use super::address;
+use super::url;
 
 /// Returns the name of the channel and of the second window. A copy of the app at another path has its own name,
 /// because it may be another version.
 fn name() -> String {
-    format!("ringside-screen {}", address::path())
+    format!("ringside-screen {}", url::path())
 }
 
 /// Opens the second window. Returns whether the browser allowed it.
-pub(crate) fn open(address: &str) -> bool {
-    matches!(gloo::utils::window().open_with_url_and_target(address, &name()), Ok(Some(_)))
+pub(crate) fn open(url: &str) -> bool {
+    matches!(gloo::utils::window().open_with_url_and_target(url, &name()), Ok(Some(_)))
 }
 
 /// This window's end of the channel.

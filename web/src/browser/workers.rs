@@ -11,7 +11,7 @@ use ringside_viewer::workers::{Worker, WorkerKind};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 
-use crate::lazy::file_address;
+use crate::lazy::file_url;
 use crate::translations::Source;
 
 /// The script that starts a worker: see `static/worker.js`.
@@ -41,15 +41,15 @@ pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> 
     let wasm = format!("{}_bg.wasm", program.strip_suffix(".js").unwrap_or(&program));
     let mut arguments = vec![program, wasm];
     if let Some(language) = Source::loaded() {
-        arguments.extend([language.tag, language.address]);
+        arguments.extend([language.tag, language.url]);
     }
-    let script = file_address(SCRIPT).unwrap_or_else(|| SCRIPT.to_owned());
-    let mut address = format!("{script}#{}", kind.name());
+    let script = file_url(SCRIPT).unwrap_or_else(|| SCRIPT.to_owned());
+    let mut url = format!("{script}#{}", kind.name());
     for argument in arguments {
-        address.push('&');
-        address.push_str(&String::from(js_sys::encode_uri_component(&argument)));
+        url.push('&');
+        url.push_str(&String::from(js_sys::encode_uri_component(&argument)));
     }
-    Host::spawner().encoding::<Postcard>().callback(on_answer).spawn_with_loader(&address)
+    Host::spawner().encoding::<Postcard>().callback(on_answer).spawn_with_loader(&url)
 }
 
 /// In a worker, returns what [`start`] has written into its address: its kind, and its language unless that is English.
@@ -61,7 +61,7 @@ pub(crate) fn own_task() -> Option<(WorkerKind, Option<Source>)> {
     let kind = WorkerKind::ALL.into_iter().find(|kind| kind.name() == name)?;
     let mut language = arguments.skip(2).filter_map(|text| js_sys::decode_uri_component(text).ok());
     let language = language.next().zip(language.next());
-    Some((kind, language.map(|(tag, address)| Source { tag: tag.into(), address: address.into() })))
+    Some((kind, language.map(|(tag, url)| Source { tag: tag.into(), url: url.into() })))
 }
 
 thread_local! {

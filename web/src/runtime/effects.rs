@@ -10,7 +10,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::{Code, Runtime};
 use crate::browser::windows::{self, Channel};
-use crate::browser::{address, history, storage, workers};
+use crate::browser::{history, storage, url, workers};
 
 /// The budget of the simulation in one frame, in milliseconds.
 const FRAME_BUDGET_MS: f64 = 8.0;
@@ -34,18 +34,18 @@ impl Runtime {
             }),
             Effect::History(effect) => {
                 if history::change(&effect).is_err() {
-                    self.send(BrowserMessage::AddressRefused);
+                    self.send(BrowserMessage::UrlRefused);
                 }
             }
             Effect::Reload => _ = gloo::utils::window().location().reload(),
             Effect::Store(key, text) => storage::save(key, &text),
             Effect::Copy { text, done, refused } => spawn_local(async move {
-                runtime.send(if address::copy(&text).await { done } else { refused });
+                runtime.send(if url::copy(&text).await { done } else { refused });
             }),
             Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
             Effect::StopWorker(kind) => self.0.workers.borrow_mut()[kind as usize] = None,
-            Effect::OpenSecondWindow(address) => {
-                if self.channel().is_none() || !windows::open(&address) {
+            Effect::OpenSecondWindow(url) => {
+                if self.channel().is_none() || !windows::open(&url) {
                     self.send(WindowMessage::Blocked);
                 }
             }

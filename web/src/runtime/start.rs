@@ -4,9 +4,9 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use ringside_viewer::features::address::AddressMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::second_window::WindowMessage;
+use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::storage::Storage;
@@ -15,7 +15,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
 use super::{Code, Runtime, Shared, clock_ms};
-use crate::browser::{address, history, storage};
+use crate::browser::{history, storage, url};
 use crate::lazy::{Loading, Missing};
 use crate::translations::Source;
 
@@ -66,11 +66,11 @@ impl Runtime {
             EventListener::new(&window, name, move |_| handle(&runtime)).forget();
         };
         // Not every browser has both events for a link that is entered into the address bar.
-        on("popstate", Self::report_address);
-        on("hashchange", Self::report_address);
+        on("popstate", Self::report_url);
+        on("hashchange", Self::report_url);
         on("pagehide", |runtime| match runtime.model().embedding {
             Some(Embedding::Screen) => runtime.send(WindowMessage::Closing),
-            _ => runtime.send(AddressMessage::LeavePage),
+            _ => runtime.send(UrlMessage::LeavePage),
         });
         for name in INPUTS {
             let runtime = self.clone();
@@ -85,22 +85,22 @@ impl Runtime {
         }
     }
 
-    fn report_address(&self) {
-        let fragment = address::fragment();
+    fn report_url(&self) {
+        let fragment = url::fragment();
         let entry = history::current();
-        if entry.is_none() && fragment.as_deref().is_some_and(address::names_an_element) {
+        if entry.is_none() && fragment.as_deref().is_some_and(url::names_an_element) {
             self.send(RunMessage::AnchorFollowed);
         } else {
-            self.send(RunMessage::AddressChanged { fragment, entry });
+            self.send(RunMessage::UrlChanged { fragment, entry });
         }
     }
 }
 
 fn environment() -> Environment {
     Environment {
-        page: address::page(),
-        parameters: address::parameters(),
-        fragment: address::fragment(),
+        page: url::page(),
+        parameters: url::parameters(),
+        fragment: url::fragment(),
         entry: history::current(),
         storage: Storage::read(storage::load),
         started_ms: (js_sys::Date::now() - clock_ms()) as u64,

@@ -37,7 +37,7 @@ fn any_number_of_threads_finds_the_run_that_the_page_finds() {
     assert_eq!(one["found"]["seed"], found.seed);
     assert_eq!(one["found"]["at_ms"], found.at.as_ms());
     assert_eq!(one["found"]["caption"], found.caption);
-    assert_eq!(one["found"]["link"], found.address());
+    assert_eq!(one["found"]["link"], found.url_fragment());
     assert_eq!(one["searched"], found.seed, "the first seed is 1");
     assert_eq!(one["condition"], "a read returns siblings");
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Next, Outcomes, Question, Replay, Scope, Script, Setting};
 use crate::lab::Lab;
-use crate::run::{LinkError, address};
+use crate::run::{LinkError, url_fragment};
 use crate::scenario::Scenario;
 use crate::story::{Look, Moment, Step, Story};
 
@@ -232,8 +232,8 @@ impl Answer {
 
 impl Shortest {
     /// Returns the URL fragment that opens the run just after the anomaly, with its operation selected.
-    pub fn address(&self) -> String {
-        address(&self.link, Some(&self.key), self.request)
+    pub fn url_fragment(&self) -> String {
+        url_fragment(&self.link, Some(&self.key), self.request)
     }
 
     /// Returns the run's scenario, with a story that describes each step.

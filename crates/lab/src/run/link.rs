@@ -93,7 +93,7 @@ impl Packed {
 }
 
 /// Returns the URL fragment that opens a link with a key selected, and optionally an operation on that key.
-pub fn address(link: &str, key: Option<&str>, operation: Option<RequestId>) -> String {
+pub fn url_fragment(link: &str, key: Option<&str>, operation: Option<RequestId>) -> String {
     let key = key.map(|key| format!("key={}", utf8_percent_encode(key, NON_ALPHANUMERIC)));
     let operation = operation.filter(|_| key.is_some()).map(|it| format!("operation={}", it.0));
     let view: Vec<String> = key.into_iter().chain(operation).collect();
@@ -150,9 +150,8 @@ fn unwrapped(text: &str) -> Option<String> {
     if let Some((_, inner)) = text.split_once("/v3/__") {
         return Some(inner.split("__;").next()?.replacen('*', "#", 1));
     }
-    let (_, query) = text
-        .split_once('?')
-        .filter(|(address, _)| address.contains("://") && !address.contains("%23"))?;
+    let (_, query) =
+        text.split_once('?').filter(|(url, _)| url.contains("://") && !url.contains("%23"))?;
     query.split('&').find_map(|parameter| {
         let (name, value) = parameter.split_once('=')?;
         // Proofpoint's older format has dashes in place of percent signs.
@@ -164,8 +163,8 @@ fn unwrapped(text: &str) -> Option<String> {
         // A mail that was forwarded may be wrapped more than once.
         for _ in 0..3 {
             inner = percent_decode_str(&inner).decode_utf8_lossy().into_owned();
-            if let Some((address, _)) = inner.split_once('#') {
-                let is_nested = address.contains('?');
+            if let Some((url, _)) = inner.split_once('#') {
+                let is_nested = url.contains('?');
                 return Some(if is_nested {
                     inner.split('&').find(|part| part.contains('#'))?.to_owned()
                 } else {
@@ -235,21 +234,21 @@ mod tests {
 
     #[test]
     fn a_link_that_was_passed_on_is_read() {
-        let address = format!("https://example.org/ringside/#{LINK}");
+        let url = format!("https://example.org/ringside/#{LINK}");
         let encoded = LINK.replace('%', "%25").replace('?', "%3F").replace('&', "%26");
         for passed_on in [
             LINK.to_owned(),
             format!("#{LINK}"),
-            address.clone(),
-            format!("  {address}\r\n"),
-            format!("<{address}>"),
-            format!("See {address}."),
-            format!("(\u{201c}{address}\u{201d})!"),
-            address.replace("-x_", "-x_\n> "),
-            address.replace("-x_", "-x_=\r\n"),
-            address.replace("-x_", "-x_%20%0A"),
-            address.replace("-x_", "-\u{200b}x\u{a0}_"),
-            address.replace("&at", "\n&at"),
+            url.clone(),
+            format!("  {url}\r\n"),
+            format!("<{url}>"),
+            format!("See {url}."),
+            format!("(\u{201c}{url}\u{201d})!"),
+            url.replace("-x_", "-x_\n> "),
+            url.replace("-x_", "-x_=\r\n"),
+            url.replace("-x_", "-x_%20%0A"),
+            url.replace("-x_", "-\u{200b}x\u{a0}_"),
+            url.replace("&at", "\n&at"),
             format!("https://example.org/ringside/%23{encoded}"),
         ] {
             assert_eq!(clean_link(&passed_on), LINK, "{passed_on:?}");

@@ -13,7 +13,7 @@ mod schedule;
 pub use error::{CommandError, LinkError};
 pub use formats::formats;
 pub(crate) use link::FORMAT as LINK_FORMAT;
-pub use link::{address, clean_link, has_link};
+pub use link::{clean_link, has_link, url_fragment};
 pub(crate) use schedule::Due;
 pub use schedule::Refusal;
 

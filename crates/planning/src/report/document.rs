@@ -25,7 +25,7 @@ pub(super) enum Block {
     /// A paragraph that consists of a link.
     Link {
         text: String,
-        address: String,
+        url: String,
     },
     /// A line to be copied.
     Code(String),

@@ -28,12 +28,12 @@ pub fn markdown(text: &str) -> String {
             '.' | ')' => ends_word && escaped.bytes().all(|it| it.is_ascii_digit()),
             _ => false,
         };
-        let is_address = match letter {
+        let is_url = match letter {
             ':' => !ends_word,
             '.' => escaped.to_ascii_lowercase().ends_with("www"),
             _ => false,
         };
-        if begins_block || is_address || r"\`*_{}[]<>#|~$!&".contains(letter) {
+        if begins_block || is_url || r"\`*_{}[]<>#|~$!&".contains(letter) {
             escaped.push('\\');
         }
         escaped.push(letter);

@@ -57,8 +57,8 @@ fn write_block(html: &mut String, section: &str, number: usize, block: &Block) {
         }
         Block::Table(table) => write!(html, "{}", table_of(section, table)),
         Block::Chart(chart) => write!(html, "{}", figure(chart, number)),
-        Block::Link { text, address } => {
-            write!(html, "<p><a href=\"{}\">{}</a></p>", markup(address), markup(text))
+        Block::Link { text, url } => {
+            write!(html, "<p><a href=\"{}\">{}</a></p>", markup(url), markup(text))
         }
         Block::Code(text) => write!(html, "<pre><code>{}</code></pre>", markup(text)),
     };

@@ -32,8 +32,8 @@ fn write_block(text: &mut String, block: &Block) {
         }
         Block::Table(table) => write!(text, "{}", table_of(table)),
         Block::Chart(chart) => write!(text, "{}", image(chart)),
-        Block::Link { text: words, address } => {
-            write!(text, "[{}](<{}>)", markdown(words), address_of(address))
+        Block::Link { text: words, url } => {
+            write!(text, "[{}](<{}>)", markdown(words), escape_url(url))
         }
         Block::Code(line) => write!(text, "```sh\n{line}\n```"),
     };
@@ -61,7 +61,7 @@ fn table_of(table: &Table) -> String {
 }
 
 /// Percent-encodes the characters that would end a URL in a Markdown link.
-fn address_of(address: &str) -> String {
+fn escape_url(url: &str) -> String {
     let encoded = |letter: char| match letter {
         '<' => "%3C".to_owned(),
         '>' => "%3E".to_owned(),
@@ -69,5 +69,5 @@ fn address_of(address: &str) -> String {
         _ if letter.is_control() || letter.is_whitespace() => "%20".to_owned(),
         _ => letter.to_string(),
     };
-    address.chars().map(encoded).collect()
+    url.chars().map(encoded).collect()
 }

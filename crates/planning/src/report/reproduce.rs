@@ -28,7 +28,7 @@ pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {
             // The URL may already contain another run after its `#`.
             let page = base.split('#').next().unwrap_or_default();
             let text = format!("Open {} in Ringside", side.lab.scenario().title);
-            blocks.push(Block::Link { text, address: format!("{page}{link}") });
+            blocks.push(Block::Link { text, url: format!("{page}{link}") });
         } else {
             blocks.push(Block::Text(
                 "Run this command, or append the quoted text to the app's address:".to_owned(),

@@ -153,8 +153,8 @@ impl Query {
 
 impl Found {
     /// Returns the URL fragment that opens the run at this moment, with the operation selected.
-    pub fn address(&self) -> String {
-        ringside_lab::address(&self.link, self.key.as_deref(), self.request)
+    pub fn url_fragment(&self) -> String {
+        ringside_lab::url_fragment(&self.link, self.key.as_deref(), self.request)
     }
 }
 

@@ -1,7 +1,6 @@
 //! The features: what the viewer can do beyond the first screen. Each is a [`Feature`](crate::Feature) with its own
 //! state, its messages and its data for the view.
 
-pub mod address;
 pub mod advisor;
 pub mod diagram;
 pub mod example;
@@ -19,4 +18,5 @@ pub mod readings;
 pub mod second_window;
 pub mod staleness;
 pub mod twins;
+pub mod url;
 pub mod versions;

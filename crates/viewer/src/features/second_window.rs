@@ -96,9 +96,8 @@ impl Feature for SecondWindow {
         };
         match message {
             WindowMessage::Open => {
-                let address =
-                    format!("{}{}", session.environment.page, Embedding::Screen.written());
-                session.emit(Effect::OpenSecondWindow(address));
+                let url = format!("{}{}", session.environment.page, Embedding::Screen.written());
+                session.emit(Effect::OpenSecondWindow(url));
                 self.sent = Some(Sent::default());
             }
             WindowMessage::Blocked => {

@@ -304,7 +304,7 @@ impl Session {
         if was_in_the_past {
             self.note_change(Change::Future);
         }
-        self.address.mark_outdated();
+        self.url_state.mark_outdated();
         self.drop_refusal();
         Ok(request)
     }

@@ -145,7 +145,7 @@ impl Session {
             return parts;
         }
         if self.has_input {
-            parts.extend([Part::Address, Part::Overlays, Part::Proofs]);
+            parts.extend([Part::Url, Part::Overlays, Part::Proofs]);
         }
         if self.lesson.is_some() {
             parts.push(Part::Lessons);

@@ -2,7 +2,6 @@
 //!
 //! Each file of this folder adds the methods for one subject.
 
-mod address;
 mod advance;
 mod automatic_pace;
 mod branches;
@@ -23,6 +22,7 @@ mod story;
 mod switches;
 mod time;
 mod undo;
+mod url;
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -31,18 +31,18 @@ use ringside_lab::frame::Frame;
 use ringside_lab::{Duration, Lab};
 use ringside_teaching::lesson::Challenge;
 
-pub(crate) use address::{Address, PreviousRun};
 pub(crate) use notices::Cause;
 pub(crate) use offers::merged;
 pub(crate) use playback::{Playback, Replay};
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
 pub(crate) use sides::grouped_places;
+pub(crate) use url::{PreviousRun, UrlState};
 
-use crate::features::address::AddressMessage;
 use crate::features::navigation::RunMessage;
 use crate::features::second_window::WindowMessage;
 use crate::features::twins::CompareWith;
+use crate::features::url::UrlMessage;
 use crate::part::{Loading, Parts};
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
@@ -99,7 +99,7 @@ pub struct Session {
     pub(crate) slide: Option<Slide>,
     checklist: Checklist,
     notice: Option<(Notice, Cause)>,
-    pub(crate) address: Address,
+    pub(crate) url_state: UrlState,
     shown: Shown,
     /// The first action that the open view offered in the last snapshot.
     offered_by_view: Option<Offer>,
@@ -138,7 +138,7 @@ impl Session {
             slide: None,
             checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
-            address: Address::new(&environment, Origin::Own),
+            url_state: UrlState::new(&environment, Origin::Own),
             shown: Shown::default(),
             offered_by_view: None,
             has_input: false,
@@ -200,18 +200,18 @@ impl Session {
             BrowserMessage::Timer(timer) => {
                 self.running_timers[timer as usize] = false;
                 match timer {
-                    Timer::SaveAddress if self.is_address_outdated() => {
-                        self.post(AddressMessage::Save);
+                    Timer::SaveUrl if self.is_url_outdated() => {
+                        self.post(UrlMessage::Save);
                     }
                     Timer::Notice => self.expire_notice(),
-                    Timer::SaveAddress | Timer::Refresh | Timer::Work => {}
+                    Timer::SaveUrl | Timer::Refresh | Timer::Work => {}
                 }
             }
             BrowserMessage::PartMissing(part) => {
                 self.parts.set(part, Loading::Missing);
-                if part == Part::Address {
+                if part == Part::Url {
                     // Retry at the next change, and not each time the timer expires.
-                    self.mark_address_saved();
+                    self.mark_url_saved();
                 }
             }
             BrowserMessage::RetryParts => {
@@ -219,7 +219,7 @@ impl Session {
                     self.load(part);
                 }
             }
-            BrowserMessage::AddressRefused => self.address.note_refusal(),
+            BrowserMessage::UrlRefused => self.url_state.note_refusal(),
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;
             }
@@ -268,8 +268,8 @@ impl Session {
     /// Requests the code of a part, unless it is already installed or requested.
     pub(crate) fn load(&mut self, part: Part) {
         let state = self.parts.state(part);
-        if part == Part::Address && state == Some(Loading::Missing) {
-            self.address.mark_outdated();
+        if part == Part::Url && state == Some(Loading::Missing) {
+            self.url_state.mark_outdated();
         }
         if matches!(state, None | Some(Loading::Missing)) {
             self.parts.set(part, Loading::Requested);

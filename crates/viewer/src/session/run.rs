@@ -168,7 +168,7 @@ impl Session {
             self.time.jump = None;
             self.close_explanation();
             self.pacing.forget_progress();
-            self.address.mark_outdated();
+            self.url_state.mark_outdated();
         }
         self.drop_notice_after(change);
         self.changes.push_back(change);

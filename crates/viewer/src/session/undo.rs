@@ -39,7 +39,7 @@ impl Session {
 
     /// Whether there is an action to take back, or a run to return to.
     pub(super) fn can_undo(&self) -> bool {
-        let previous = self.address.previous.as_ref();
+        let previous = self.url_state.previous.as_ref();
         !self.run.undo.is_empty() || previous.is_some_and(|previous| previous.is_undoable)
     }
 

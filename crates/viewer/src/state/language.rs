@@ -34,7 +34,7 @@ impl Language {
     }
 
     /// Returns the language that a fragment names, or `None` if it names none.
-    pub fn of_address(fragment: &str) -> Option<Self> {
+    pub fn from_url(fragment: &str) -> Option<Self> {
         let tag = parameters(fragment).find_map(tag_of)?;
         // Whatever a mail program has added behind a link is no letter.
         Self::find(tag.trim_end_matches(|letter: char| !letter.is_ascii_alphabetic()))
@@ -72,10 +72,10 @@ mod tests {
 
     #[test]
     fn a_fragment_names_a_language() {
-        assert_eq!(Language::of_address("AbC?lens=ring&lang=de"), Some(Language::German));
-        assert_eq!(Language::of_address("?lang=DE."), Some(Language::German));
+        assert_eq!(Language::from_url("AbC?lens=ring&lang=de"), Some(Language::German));
+        assert_eq!(Language::from_url("?lang=DE."), Some(Language::German));
         for other in ["", "lang=de", "AbC?lang=xx", "AbC?language=de", "AbC?key=lang=de"] {
-            assert_eq!(Language::of_address(other), None, "{other}");
+            assert_eq!(Language::from_url(other), None, "{other}");
         }
     }
 

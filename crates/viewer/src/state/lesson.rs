@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_place_in_an_address_is_read_again() {
+    fn a_position_in_a_url_is_read_again() {
         let goal = LessonPlace::goal("hints");
         assert_eq!(LessonPlace::read(&goal.written()), goal);
         assert_eq!(

@@ -138,7 +138,7 @@ impl ViewKind {
     }
 
     /// Finds the view that a URL names, by its stored name or by its English title with hyphens.
-    pub(crate) fn in_address(name: &str) -> Option<Self> {
+    pub(crate) fn from_url_name(name: &str) -> Option<Self> {
         let aliases = [
             ("messages", Self::Messages),
             ("merkle-trees", Self::Merkle),

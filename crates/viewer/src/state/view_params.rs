@@ -71,7 +71,7 @@ impl ViewParams {
                 value.retain(|letter| !letter.is_whitespace());
             }
             match name {
-                "lens" => params.view = ViewKind::in_address(&value),
+                "lens" => params.view = ViewKind::from_url_name(&value),
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_names_a_scenario_in_place_of_a_run() {
+    fn a_url_names_a_scenario_instead_of_a_run() {
         let fragment = "?scenario=two-views&speed=auto~2&lens=gossip&key=k%201";
         let params = ViewParams::read(&clean_link(fragment));
         assert_eq!(params.scenario.as_deref(), Some("two-views"));

@@ -176,7 +176,7 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
 }
 
 #[test]
-fn an_address_without_a_run_names_a_scenario_or_a_lesson() {
+fn a_url_without_a_run_names_a_scenario_or_a_lesson() {
     for (fragment, scenario) in [
         ("?scenario=versions-d1-d5&speed=auto~4", "versions-d1-d5"),
         ("?scenario=partition", "partition"),
@@ -203,7 +203,7 @@ fn an_address_without_a_run_names_a_scenario_or_a_lesson() {
 }
 
 #[test]
-fn every_value_of_an_address_has_its_meaning() {
+fn every_value_in_a_url_keeps_its_meaning() {
     for (name, _, view_kind) in VIEWS {
         assert_eq!(view(&format!("?lens={name}")).view, Some(view_kind), "lens={name}");
     }

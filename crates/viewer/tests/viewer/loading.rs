@@ -27,7 +27,7 @@ fn the_first_minute_loads_no_panel_no_view_and_one_worker() {
     tab.set_quorum(3, 2, 2);
     tab.click_partition();
     tab.wait_ms(3_000);
-    assert_eq!(loaded(&tab), [Part::Address, Part::Readings, Part::Overlays, Part::Proofs]);
+    assert_eq!(loaded(&tab), [Part::Url, Part::Readings, Part::Overlays, Part::Proofs]);
     let is_for_other_worker = |effect: &Effect| matches!(effect, Effect::SendToWorker(kind, _) if *kind != WorkerKind::Prover);
     assert!(!tab.effects.iter().any(is_for_other_worker));
     tab.open_panel(SidePanel::Workload);
@@ -74,14 +74,14 @@ fn an_action_whose_part_does_not_arrive_says_so_and_can_be_repeated() {
 }
 
 #[test]
-fn without_the_code_for_the_address_only_a_change_tries_again() {
+fn without_the_code_for_the_url_only_a_change_tries_again() {
     let mut browser = Browser::with_fixed_speed();
-    browser.missing = vec![Part::Address];
+    browser.missing = vec![Part::Url];
     let mut tab = browser.open("");
     tab.pause();
     tab.click_write();
     tab.wait_ms(10_000);
-    let tries = |tab: &Tab| loaded(tab).iter().filter(|part| **part == Part::Address).count();
+    let tries = |tab: &Tab| loaded(tab).iter().filter(|part| **part == Part::Url).count();
     let before = tries(&tab);
     tab.wait_ms(10_000);
     assert_eq!((tries(&tab), tab.notice()), (before, String::new()));

@@ -2,7 +2,6 @@
 
 #![cfg(not(target_family = "wasm"))]
 
-mod address;
 mod compatibility;
 mod data_types;
 mod demo;
@@ -27,6 +26,7 @@ mod stories;
 mod time;
 mod tour;
 mod undo;
+mod url;
 mod versions;
 mod views;
 mod workers;

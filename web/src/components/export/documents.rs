@@ -11,7 +11,7 @@ use ringside_viewer::features::twins;
 use yew::prelude::*;
 
 use super::report;
-use crate::browser::{address, files};
+use crate::browser::{files, url};
 use crate::runtime::Runtime;
 
 /// Writes a report about the run so far. While the Twins view is open, the report compares both runs.
@@ -19,7 +19,7 @@ fn write_report(viewer: &Viewer, format: ReportFormat) -> String {
     let other_run = twins::other_run(viewer);
     let answers = other_run.map(Companion::compared_in_english);
     let other = other_run.map(|companion| companion.timeline().lab()).zip(answers.as_ref());
-    let subject = Subject { run: viewer.lab(), other, base: Some(&address::without_parameters()) };
+    let subject = Subject { run: viewer.lab(), other, base: Some(&url::without_parameters()) };
     ringside_planning::report::report(&subject, format)
 }
 

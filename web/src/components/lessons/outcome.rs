@@ -11,7 +11,7 @@ use ringside_viewer::state::view_params::ViewParams;
 use yew::prelude::*;
 
 use super::panel::NEXT_ID;
-use crate::browser::address::with_fragment;
+use crate::browser::url::with_fragment;
 
 /// The outcome of a question.
 pub(super) struct Outcome<'a> {
@@ -99,7 +99,7 @@ fn idea(text: &Text, choice: &Choice) -> Html {
             if let Some((name, title)) = other {
                 <p>
                     { text!("A run that disproves it: ") }
-                    <a href={address_of(name)} target="_blank" rel="noopener">{ translated(&title) }</a>
+                    <a href={story_url(name)} target="_blank" rel="noopener">{ translated(&title) }</a>
                 </p>
             }
         </div>
@@ -107,7 +107,7 @@ fn idea(text: &Text, choice: &Choice) -> Html {
 }
 
 /// Returns the URL that plays the story of a built-in scenario.
-fn address_of(name: &str) -> String {
+fn story_url(name: &str) -> String {
     let params = ViewParams { scenario: Some(name.to_owned()), ..ViewParams::default() };
     with_fragment(&params.behind(""))
 }

@@ -11,7 +11,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use yew::prelude::*;
 
 use super::pictures::Pictures;
-use crate::browser::address::with_fragment;
+use crate::browser::url::with_fragment;
 use crate::runtime::Runtime;
 
 /// What a card opens.
@@ -130,7 +130,7 @@ impl Card {
             <li key={name} class="gallery-card">
                 if self.has_picture {
                     // The sentence says what the picture shows.
-                    <img loading="lazy" src={pictures.address(name)} width="330" height="260" alt="" />
+                    <img loading="lazy" src={pictures.url(name)} width="330" height="260" alt="" />
                 }
                 <h4><a {href} {onclick}>{ &self.title }</a></h4>
                 <p>{ &self.note }</p>

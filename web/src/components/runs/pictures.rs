@@ -55,8 +55,8 @@ const FILES: Files = files![
 pub(super) struct Pictures(Vec<(&'static str, AttrValue)>);
 
 impl Pictures {
-    pub(super) fn address(&self, scenario: &str) -> Option<AttrValue> {
-        self.0.iter().find(|(name, _)| *name == scenario).map(|(_, address)| address.clone())
+    pub(super) fn url(&self, scenario: &str) -> Option<AttrValue> {
+        self.0.iter().find(|(name, _)| *name == scenario).map(|(_, url)| url.clone())
     }
 }
 
@@ -68,10 +68,9 @@ pub(super) fn use_pictures() -> UseStateHandle<Pictures> {
     use_effect_with((), move |()| {
         wasm_bindgen_futures::spawn_local(async move {
             if let Ok(files) = lazy!(gallery: Files = FILES).await {
-                let address =
-                    |svg| format!("data:image/svg+xml,{}", js_sys::encode_uri_component(svg));
+                let url = |svg| format!("data:image/svg+xml,{}", js_sys::encode_uri_component(svg));
                 setter.set(Pictures(
-                    files.iter().map(|(name, svg)| (*name, address(svg).into())).collect(),
+                    files.iter().map(|(name, svg)| (*name, url(svg).into())).collect(),
                 ));
             }
         });

@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::browser::version::version;
 use crate::components::widgets::{Picture, icon, use_modal};
 use crate::keys::{Group, Row, rows};
-use crate::lazy::file_address;
+use crate::lazy::file_url;
 use crate::runtime::use_runtime;
 
 /// The shortcut preferences.
@@ -62,7 +62,7 @@ pub(crate) fn Help(props: &Props) -> Html {
                         { text!("PgUp and PgDn step instead of scrolling") }
                     </label>
                     <a class="check" target="_blank"
-                        href={file_address(LICENCES).unwrap_or_else(|| LICENCES.to_owned())}>
+                        href={file_url(LICENCES).unwrap_or_else(|| LICENCES.to_owned())}>
                         { text!("Licences of the libraries in this app") }
                     </a>
                 </div>

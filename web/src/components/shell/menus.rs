@@ -1,8 +1,8 @@
 //! The menu of the bar, and the one behind "More". The browser opens and closes them.
 
 use ringside_language::text;
-use ringside_viewer::features::address::AddressMessage;
 use ringside_viewer::features::second_window::WindowMessage;
+use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::notice::Notice;
@@ -73,7 +73,7 @@ pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             { entry(theme_words, LayoutMessage::SetTheme(theme).into()) }
             { for languages.map(|language| html! {
-                <button type="button" lang={language.tag()} onclick={runtime.sends(AddressMessage::SetLanguage(language))}>
+                <button type="button" lang={language.tag()} onclick={runtime.sends(UrlMessage::SetLanguage(language))}>
                     { language.own_name() }
                 </button>
             }) }

@@ -62,14 +62,14 @@ impl Session {
             }
         };
         let origin = self.environment.entry.map_or(link.origin, |entry| entry.origin);
-        self.address.entry.origin = origin;
+        self.url_state.entry.origin = origin;
         self.mark_entry();
         let replay = link.replay();
         self.replace_run(Run::new(link.lab, origin), replay);
         self.show_linked_view(link.view, replay);
         // After a reload, the run comes from the tab's storage, and the URL may be older.
-        if self.address.fragment.as_deref() == Some(fragment) {
-            self.mark_address_saved();
+        if self.url_state.fragment.as_deref() == Some(fragment) {
+            self.mark_url_saved();
         }
         self.report_start();
     }
@@ -87,23 +87,19 @@ impl Session {
     }
 
     /// Shows what the URL says after the user has entered a link, or has gone back or forward.
-    pub(super) fn follow_address(
-        &mut self,
-        fragment: Option<String>,
-        marked: Option<HistoryEntry>,
-    ) {
-        self.address.is_changing = false;
-        self.address.fragment.clone_from(&fragment);
+    pub(super) fn follow_url(&mut self, fragment: Option<String>, marked: Option<HistoryEntry>) {
+        self.url_state.is_changing = false;
+        self.url_state.fragment.clone_from(&fragment);
         if let Some(entry) = marked {
-            if entry.run == self.address.entry.run {
+            if entry.run == self.url_state.entry.run {
                 return;
             }
             if let Some(previous) =
-                self.address.previous.take_if(|previous| previous.entry.run == entry.run)
+                self.url_state.previous.take_if(|previous| previous.entry.run == entry.run)
             {
                 return self.restore(*previous, entry);
             }
-        } else if let Some(language) = fragment.as_deref().and_then(Language::of_address)
+        } else if let Some(language) = fragment.as_deref().and_then(Language::from_url)
             && language != self.environment.language
         {
             return self.emit(Effect::Reload);

@@ -26,7 +26,7 @@ pub enum RunMessage {
     /// Opens the run that the URL held when the app started.
     Start(String),
     /// Shows the run in the new URL, after the user has entered a link or has gone back or forward.
-    AddressChanged {
+    UrlChanged {
         /// The fragment without its `#`, or `None` if it is empty.
         fragment: Option<String>,
         /// The history entry, or `None` if the app has not marked it.
@@ -95,10 +95,10 @@ impl Session {
         let origin = self.run.origin;
         match message {
             RunMessage::Start(fragment) => self.start(&fragment),
-            RunMessage::AddressChanged { fragment, entry } => self.follow_address(fragment, entry),
+            RunMessage::UrlChanged { fragment, entry } => self.follow_url(fragment, entry),
             RunMessage::AnchorFollowed => {
                 self.mark_entry();
-                self.address.mark_outdated();
+                self.url_state.mark_outdated();
             }
             RunMessage::OpenBuiltIn(built_in) => self.open_built_in(built_in),
             RunMessage::OpenScenario(scenario) => {
@@ -252,18 +252,18 @@ impl Session {
     pub(crate) fn open_lab(&mut self, lab: Lab, origin: Origin) {
         self.complete_seek();
         // Save the current run first, so that its history entry is up to date.
-        self.save_address();
+        self.save_url();
         let entry = self.next_entry(origin);
         self.switch_run(Run::new(lab, origin), None, entry);
-        if let Some(previous) = &mut self.address.previous {
+        if let Some(previous) = &mut self.url_state.previous {
             previous.is_undoable = true;
         }
         match self.fragment() {
-            Ok(fragment) if self.count_address() => {
-                self.address.fragment = Some(fragment.clone());
+            Ok(fragment) if self.count_url_write() => {
+                self.url_state.fragment = Some(fragment.clone());
                 self.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
             }
-            _ => self.address.note_refusal(),
+            _ => self.url_state.note_refusal(),
         }
     }
 
@@ -272,8 +272,8 @@ impl Session {
         self.complete_seek();
         let view = self.view_params();
         let (run, replay) = self.replace_run(run, replay);
-        let left = std::mem::replace(&mut self.address.entry, entry);
-        self.address.previous = Some(Box::new(PreviousRun {
+        let left = std::mem::replace(&mut self.url_state.entry, entry);
+        self.url_state.previous = Some(Box::new(PreviousRun {
             entry: left,
             run,
             replay,
@@ -281,16 +281,16 @@ impl Session {
             is_behind: true,
             is_undoable: false,
         }));
-        self.address.is_too_long = false;
+        self.url_state.is_too_long = false;
     }
 
     fn return_to_previous_run(&mut self) {
-        if !self.address.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
+        if !self.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
             return;
         }
-        match self.address.previous.take_if(|previous| !previous.is_behind) {
-            Some(previous) => self.restore(*previous, self.address.entry),
-            None if self.address.previous.is_some() => {
+        match self.url_state.previous.take_if(|previous| !previous.is_behind) {
+            Some(previous) => self.restore(*previous, self.url_state.entry),
+            None if self.url_state.previous.is_some() => {
                 self.emit(Effect::History(HistoryEffect::Back));
             }
             None => {}
@@ -302,6 +302,6 @@ impl Session {
         self.switch_run(previous.run, previous.replay, entry);
         self.adopt(previous.view);
         // The URL dates from the last pause at best. Save it now, or a reload would lose everything since that pause.
-        self.save_address();
+        self.save_url();
     }
 }

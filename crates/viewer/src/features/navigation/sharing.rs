@@ -30,12 +30,11 @@ impl Session {
             Ok(fragment) => fragment,
             Err(error) => return self.refuse(text!("No code was copied: {error}.")),
         };
-        let address =
-            escaped(&format!("{}{}#{fragment}", self.environment.page, embedding.written()));
+        let url = escaped(&format!("{}{}#{fragment}", self.environment.page, embedding.written()));
         let title = escaped(&format!("Ringside: {}", translated(&self.run.scenario.title)));
         self.emit(Effect::Copy {
             text: format!(
-                "<iframe src=\"{address}\" width=\"640\" height=\"480\" title=\"{title}\"></iframe>"
+                "<iframe src=\"{url}\" width=\"640\" height=\"480\" title=\"{title}\"></iframe>"
             ),
             done: Notice::done(text!("The code is copied. Paste it into your web page.")),
             refused: Notice::refused(text!("The browser denies access to the clipboard.")),
@@ -53,7 +52,7 @@ impl Session {
             }
             None => view.behind(&self.run.timeline.link()?),
         };
-        self.replace_address(fragment.clone());
+        self.replace_url(fragment.clone());
         Ok(fragment)
     }
 

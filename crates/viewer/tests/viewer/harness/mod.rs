@@ -6,8 +6,8 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use ringside_viewer::features::address::{AddressMessage, AddressWriter};
 use ringside_viewer::features::navigation::{Navigation, RunMessage};
+use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
     advisor, diagram, example, explanations, files, find, gossip, hash_ring, lessons, merkle,
     messages, proofs, readings, second_window, staleness, twins, versions,
@@ -126,7 +126,7 @@ impl Tab {
 
     /// Sends a message as a click does. A click is an input, after which the app loads more.
     pub(crate) fn send(&mut self, message: impl Into<Message>) {
-        if !self.effects.contains(&Effect::Load(Part::Address)) {
+        if !self.effects.contains(&Effect::Load(Part::Url)) {
             self.deliver(BrowserMessage::FirstInput);
         }
         self.deliver(message);
@@ -281,29 +281,29 @@ impl Tab {
     }
 
     pub(crate) fn reload(&mut self) {
-        self.deliver(AddressMessage::LeavePage);
+        self.deliver(UrlMessage::LeavePage);
         *self = Self::load(self.browser.clone());
     }
 
     /// Enters a link into the address bar.
     pub(crate) fn enter(&mut self, fragment: &str) {
         self.push_entry(None, fragment.to_owned());
-        self.report_address();
+        self.report_url();
     }
 
     pub(crate) fn back(&mut self) {
         self.browser.index = self.browser.index.saturating_sub(1);
-        self.report_address();
+        self.report_url();
     }
 
     pub(crate) fn forward(&mut self) {
         self.browser.index = (self.browser.index + 1).min(self.browser.history.len() - 1);
-        self.report_address();
+        self.report_url();
     }
 
-    fn report_address(&mut self) {
+    fn report_url(&mut self) {
         let (entry, fragment) = self.browser.history[self.browser.index].clone();
-        self.deliver(RunMessage::AddressChanged { fragment, entry });
+        self.deliver(RunMessage::UrlChanged { fragment, entry });
     }
 
     /// Returns the text that was copied last.
@@ -329,7 +329,7 @@ impl Tab {
 /// Returns the feature that the app installs with a part.
 fn feature_of(part: Part) -> Option<Box<dyn Feature>> {
     Some(match part {
-        Part::Address => Box::new(AddressWriter),
+        Part::Url => Box::new(UrlWriter),
         Part::Navigation => Box::new(Navigation),
         Part::Readings => Box::new(readings::Readings::default()),
         Part::Proofs => Box::new(proofs::Proofs::default()),

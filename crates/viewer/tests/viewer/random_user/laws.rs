@@ -26,7 +26,7 @@ impl Before {
         Self {
             was_paused: is_paused(&tab.model()),
             wanted_frame: tab.wants_frame,
-            could_store: tab.model().is_ready(Part::Address)
+            could_store: tab.model().is_ready(Part::Url)
                 && tab.loading.is_empty()
                 && !tab.model().is_missing(Part::Navigation),
             person: form.chosen_through.is_none().then_some(form.person),
@@ -47,7 +47,7 @@ pub(super) struct Laws {
 
 impl Laws {
     pub(super) fn check(&mut self, before: &Before, action: &Action, tab: &Tab) {
-        self.the_address_reopens_the_same_run(tab);
+        self.the_url_reopens_the_same_run(tab);
         a_reload_keeps_the_run(before, action, tab);
         a_paused_viewer_asks_for_no_frame(before, action, tab);
         a_request_starts_on_the_side_of_its_person(before, action, tab);
@@ -57,11 +57,11 @@ impl Laws {
         every_scene_can_be_read(tab);
     }
 
-    fn the_address_reopens_the_same_run(&mut self, tab: &Tab) {
+    fn the_url_reopens_the_same_run(&mut self, tab: &Tab) {
         let model = tab.model();
         let fragment = tab.fragment();
-        let is_saving = tab.has_timer(Timer::SaveAddress) || !tab.loading.is_empty();
-        let lacks_code = model.is_missing(Part::Address) || model.is_missing(Part::Navigation);
+        let is_saving = tab.has_timer(Timer::SaveUrl) || !tab.loading.is_empty();
+        let lacks_code = model.is_missing(Part::Url) || model.is_missing(Part::Navigation);
         if !is_paused(&model) || is_saving || lacks_code {
             return;
         }

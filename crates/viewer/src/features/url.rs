@@ -17,7 +17,7 @@ const WINDOW_MS: f64 = 30_000.0;
 
 /// A reason to write the URL.
 #[derive(Clone, Copy, Debug)]
-pub enum AddressMessage {
+pub enum UrlMessage {
     /// The timer for the next URL has run out.
     Save,
     /// The tab is being left or reloaded. The run is stored with the tab as it is now, and not as of its last pause.
@@ -28,35 +28,35 @@ pub enum AddressMessage {
 
 /// The feature that writes the URL.
 #[derive(Debug, Default)]
-pub struct AddressWriter;
+pub struct UrlWriter;
 
-impl Feature for AddressWriter {
+impl Feature for UrlWriter {
     fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Address(message) = message else {
+        let Message::Url(message) = message else {
             unreachable!("the viewer routes each message to its feature");
         };
         match message {
-            AddressMessage::Save if session.is_address_outdated() => session.save_address(),
-            AddressMessage::Save => {}
-            AddressMessage::LeavePage => session.store_run_in_tab(),
-            AddressMessage::SetLanguage(language) => session.set_language(language),
+            UrlMessage::Save if session.is_url_outdated() => session.save_url(),
+            UrlMessage::Save => {}
+            UrlMessage::LeavePage => session.store_run_in_tab(),
+            UrlMessage::SetLanguage(language) => session.set_language(language),
         }
     }
 }
 
 impl Session {
     /// Writes the URL now. If that is not possible yet, the URL stays outdated and the timer tries again.
-    pub(crate) fn save_address(&mut self) {
-        if !self.can_save() || !self.count_address() {
+    pub(crate) fn save_url(&mut self) {
+        if !self.can_save() || !self.count_url_write() {
             return;
         }
         match self.fragment() {
-            Ok(fragment) if self.address.fragment.is_none() => self.leave_empty_address(fragment),
-            Ok(fragment) => self.replace_address(fragment),
+            Ok(fragment) if self.url_state.fragment.is_none() => self.leave_empty_url(fragment),
+            Ok(fragment) => self.replace_url(fragment),
             Err(error) => {
-                self.mark_address_saved();
-                if !self.address.is_too_long {
-                    self.address.is_too_long = true;
+                self.mark_url_saved();
+                if !self.url_state.is_too_long {
+                    self.url_state.is_too_long = true;
                     let text = text!("The address no longer describes this whole run: {error}.");
                     self.notify(Notice::refused(text));
                 }
@@ -66,25 +66,25 @@ impl Session {
 
     /// Whether the run has reached the moment that is shown, and differs from what an empty URL opens.
     fn can_save(&self) -> bool {
-        !self.address.is_changing
+        !self.url_state.is_changing
             && !self.is_seeking()
             && !self.is_replaying()
-            && !self.is_in_empty_address()
+            && !self.matches_empty_url()
     }
 
     /// Gives the run of a first visit an entry of its own once the user has acted. Back then leads to the untouched
     /// opening, and does not leave the app.
-    fn leave_empty_address(&mut self, fragment: String) {
-        self.address.entry = self.next_entry(self.address.entry.origin);
-        self.address.fragment = Some(fragment.clone());
-        self.emit(Effect::History(HistoryEffect::Push(self.address.entry, fragment)));
-        self.mark_address_saved();
+    fn leave_empty_url(&mut self, fragment: String) {
+        self.url_state.entry = self.next_entry(self.url_state.entry.origin);
+        self.url_state.fragment = Some(fragment.clone());
+        self.emit(Effect::History(HistoryEffect::Push(self.url_state.entry, fragment)));
+        self.mark_url_saved();
     }
 
-    pub(crate) fn replace_address(&mut self, fragment: String) {
-        self.address.fragment = Some(fragment.clone());
-        self.emit(Effect::History(HistoryEffect::Replace(self.address.entry, fragment)));
-        self.mark_address_saved();
+    pub(crate) fn replace_url(&mut self, fragment: String) {
+        self.url_state.fragment = Some(fragment.clone());
+        self.emit(Effect::History(HistoryEffect::Replace(self.url_state.entry, fragment)));
+        self.mark_url_saved();
     }
 
     /// Packs the whole run, the position in it, and the view.
@@ -94,9 +94,9 @@ impl Session {
     }
 
     /// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.
-    pub(crate) fn count_address(&mut self) -> bool {
+    pub(crate) fn count_url_write(&mut self) -> bool {
         let now_ms = self.now_ms();
-        let written_ms = &mut self.address.written_ms;
+        let written_ms = &mut self.url_state.written_ms;
         written_ms.retain(|at_ms| now_ms - at_ms < WINDOW_MS);
         let has_room = written_ms.len() < MOST_WRITES;
         if has_room {
@@ -109,22 +109,22 @@ impl Session {
         if self.can_save()
             && let Ok(fragment) = self.fragment()
         {
-            let fragment = match self.address.next_language {
+            let fragment = match self.url_state.next_language {
                 Some(language) => language.written_into(&fragment),
                 None => fragment,
             };
-            self.store(StorageKey::Run, &format!("{} {fragment}", self.address.entry.run));
+            self.store(StorageKey::Run, &format!("{} {fragment}", self.url_state.entry.run));
         }
     }
 
     fn set_language(&mut self, language: Language) {
         // A run that is on its way to a moment would not be stored.
         self.complete_seek();
-        self.address.next_language = Some(language);
+        self.url_state.next_language = Some(language);
         self.store(StorageKey::Language, language.tag());
         // The language in a URL takes precedence over the stored one.
-        if let Some(fragment) = &self.address.fragment {
-            self.replace_address(language.written_into(fragment));
+        if let Some(fragment) = &self.url_state.fragment {
+            self.replace_url(language.written_into(fragment));
         }
         self.emit(Effect::Reload);
     }

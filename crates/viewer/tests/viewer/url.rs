@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Instant, Scenario};
-use ringside_viewer::features::address::AddressMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
+use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::language::Language;
@@ -28,7 +28,7 @@ fn run_by_hand() -> Tab {
 }
 
 #[test]
-fn the_address_holds_the_run_and_its_view_without_a_new_history_entry() {
+fn the_url_holds_the_run_and_its_view_without_a_new_history_entry() {
     let mut tab = run_by_hand();
     tab.look(ViewKind::Versions);
     tab.wait_ms(800);
@@ -155,7 +155,7 @@ fn undo_works_without_a_history_entry() {
     let mut tab = run_by_hand();
     let then = tab.moment();
     tab.send(RunMessage::Reset);
-    tab.deliver(BrowserMessage::AddressRefused);
+    tab.deliver(BrowserMessage::UrlRefused);
     tab.send(RunMessage::Undo);
     assert_eq!(tab.moment(), then);
     assert!(!tab.effects.contains(&Effect::History(HistoryEffect::Back)));
@@ -229,7 +229,7 @@ fn a_run_that_is_too_long_for_a_link_says_so_and_stays() {
 }
 
 #[test]
-fn no_more_addresses_are_written_than_a_browser_accepts_and_the_last_one_follows() {
+fn no_more_urls_are_written_than_a_browser_accepts_and_the_last_url_is_written_later() {
     let mut tab = Tab::quiet();
     for seed in 0..100 {
         tab.send(RunMessage::SetSeed(seed));
@@ -246,7 +246,7 @@ fn another_language_reloads_the_app_with_the_same_run() {
     tab.wait_ms(800);
     let then = tab.moment();
     for language in [Language::German, Language::English] {
-        tab.send(AddressMessage::SetLanguage(language));
+        tab.send(UrlMessage::SetLanguage(language));
         assert_eq!((tab.model().language, tab.moment()), (language, then.clone()));
     }
 }

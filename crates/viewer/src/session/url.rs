@@ -1,4 +1,4 @@
-//! The contents of the URL, and when it has to be written again. `AddressWriter` does the writing.
+//! The contents of the URL, and when it has to be written again. `UrlWriter` does the writing.
 
 use ringside_lab::Instant;
 
@@ -16,7 +16,7 @@ use crate::{Effect, Environment, HistoryEffect, Timer};
 const SAVE_AFTER_MS: u32 = 700;
 
 /// The state of the URL and of the tab's history.
-pub(crate) struct Address {
+pub(crate) struct UrlState {
     /// The history entry that shows the run.
     pub(crate) entry: HistoryEntry,
     /// The fragment of the URL, or `None` if it is empty.
@@ -47,7 +47,7 @@ pub(crate) struct PreviousRun {
     pub(crate) is_undoable: bool,
 }
 
-impl Address {
+impl UrlState {
     pub(super) fn new(environment: &Environment, origin: Origin) -> Self {
         let entry =
             environment.entry.unwrap_or(HistoryEntry { run: environment.started_ms, origin });
@@ -125,33 +125,33 @@ impl Session {
     }
 
     pub(crate) fn mark_entry(&mut self) {
-        self.emit(Effect::History(HistoryEffect::Mark(self.address.entry)));
+        self.emit(Effect::History(HistoryEffect::Mark(self.url_state.entry)));
     }
 
     /// Returns the entry for a run that is about to be shown. Its number is the date, so it differs from the numbers
     /// that the tab gave out before a reload.
     pub(crate) fn next_entry(&self, origin: Origin) -> HistoryEntry {
         let date_ms = self.environment.started_ms + self.now_ms() as u64;
-        HistoryEntry { run: date_ms.max(self.address.entry.run + 1), origin }
+        HistoryEntry { run: date_ms.max(self.url_state.entry.run + 1), origin }
     }
 
     /// Notes that the URL holds the run and the view as they are now.
-    pub(crate) fn mark_address_saved(&mut self) {
+    pub(crate) fn mark_url_saved(&mut self) {
         let view = ViewParams { position: Some(self.run.position()), ..self.view_params() };
-        self.address.saved = Some((view, self.run.timeline.furthest()));
+        self.url_state.saved = Some((view, self.run.timeline.furthest()));
     }
 
     /// Whether the URL is empty, and opens this run as it is.
-    pub(crate) fn is_in_empty_address(&self) -> bool {
-        self.address.fragment.is_none() && self.is_untouched_opening()
+    pub(crate) fn matches_empty_url(&self) -> bool {
+        self.url_state.fragment.is_none() && self.is_untouched_opening()
     }
 
     /// Whether the URL has to be written again. The passing of time counts only once time has stopped.
-    pub(crate) fn is_address_outdated(&self) -> bool {
-        if self.is_in_empty_address() || self.embedding() == Some(Embedding::Screen) {
+    pub(crate) fn is_url_outdated(&self) -> bool {
+        if self.matches_empty_url() || self.embedding() == Some(Embedding::Screen) {
             return false;
         }
-        let Some((view, furthest)) = &self.address.saved else { return true };
+        let Some((view, furthest)) = &self.url_state.saved else { return true };
         let has_moved =
             view.position != Some(self.run.position()) || *furthest != self.run.timeline.furthest();
         *view != ViewParams { position: view.position, ..self.view_params() }
@@ -159,9 +159,9 @@ impl Session {
     }
 
     /// Starts the timer for the next URL, if the URL is outdated.
-    pub(crate) fn schedule_address(&mut self) {
-        if self.is_address_outdated() {
-            self.start_timer(Timer::SaveAddress, SAVE_AFTER_MS);
+    pub(crate) fn schedule_url_save(&mut self) {
+        if self.is_url_outdated() {
+            self.start_timer(Timer::SaveUrl, SAVE_AFTER_MS);
         }
     }
 }
