@@ -15,7 +15,7 @@ mod crdts;
 mod histories;
 mod merkle;
 mod metrics;
-mod orders;
+mod model_checking;
 mod prediction;
 mod quorum_model;
 mod ring;
@@ -53,7 +53,7 @@ const GROUPS: [Group; 8] = [
     (merkle::GROUP, |_| merkle::comparisons()),
     (prediction::GROUP, |arguments| prediction::comparisons(arguments.python.as_deref())),
     (checking::GROUP, |_| checking::comparisons()),
-    (orders::GROUP, |_| orders::comparisons()),
+    (model_checking::GROUP, |_| model_checking::comparisons()),
     (metrics::GROUP, |_| metrics::comparisons()),
 ];
 

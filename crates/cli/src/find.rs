@@ -8,7 +8,7 @@ use std::thread;
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use ringside_lab::orders::{Answer as Orders, Faults, Inquiry, Question};
+use ringside_lab::model_checking::{Answer as Orders, Faults, Inquiry, Question};
 use ringside_lab::story::Moment;
 use ringside_lab::words::client_text;
 use ringside_lab::{Duration, Instant, Lab, Scenario, ScenarioError};
@@ -16,7 +16,7 @@ use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
 use serde::Serialize;
 
 use crate::changes::Changes;
-use crate::orders::{OrdersOptions, Summary, scope_lines};
+use crate::model_checking::{ModelCheckOptions, Summary, scope_lines};
 use crate::output::{explain_link, print_json};
 use crate::problem::Problem;
 use crate::source::Source;
@@ -83,11 +83,11 @@ pub(crate) struct Find {
     json: bool,
 
     /// Try every message interleaving of up to three scheduled requests, instead of random seeds
-    #[arg(long, conflicts_with_all = ["seeds", "from", "until", "threads"], help_heading = "Model checking")]
-    orders: bool,
+    #[arg(long = "orders", conflicts_with_all = ["seeds", "from", "until", "threads"], help_heading = "Model checking")]
+    model_check: bool,
 
     #[command(flatten)]
-    options: OrdersOptions,
+    options: ModelCheckOptions,
 }
 
 /// The result of a search, as JSON.
@@ -115,8 +115,8 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
     let source = Source::read(&arguments.scenario, &arguments.changes)?;
     let condition = parse(&arguments.condition).map_err(|error| error.to_string())?;
     let scenario = scenario(&source)?;
-    if arguments.orders {
-        return in_all_orders(arguments, scenario, &condition);
+    if arguments.model_check {
+        return find_by_model_checking(arguments, scenario, &condition);
     }
     if arguments.options.faults() != Faults::default() {
         return Err("--losses, --duplicates, --crashes and --timeouts need --orders".to_owned());
@@ -160,7 +160,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
 }
 
 /// Model checks the scenario's requests: searches every message interleaving for the condition, and prints the result.
-fn in_all_orders(
+fn find_by_model_checking(
     arguments: &Find,
     scenario: Scenario,
     condition: &Moment,
@@ -193,9 +193,9 @@ fn in_all_orders(
     };
     match &answer {
         _ if arguments.json => {
-            let orders = Summary::from(&answer);
+            let summary = Summary::from(&answer);
             print_json(
-                &serde_json::json!({ "condition": condition.words(), "operations": tried, "orders": orders }),
+                &serde_json::json!({ "condition": condition.words(), "operations": tried, "orders": summary }),
             )?;
         }
         Orders::Unsupported(_) => note(&answer.words()),

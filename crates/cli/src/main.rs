@@ -22,7 +22,7 @@ mod invariants;
 mod latency;
 mod lesson;
 mod man;
-mod orders;
+mod model_checking;
 mod output;
 mod predict;
 mod problem;

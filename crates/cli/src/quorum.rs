@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use clap::Args;
 use ringside_lab::guarantees::{QuorumFacts, p_stale_at_once};
-use ringside_lab::orders::Setting;
+use ringside_lab::model_checking::Setting;
 use ringside_lab::pbs::Wars;
 use ringside_lab::words::{Reason, count, percent};
 use ringside_lab::{Lab, MAX_NODES, Scenario, Settings};
@@ -14,7 +14,7 @@ use serde::Serialize;
 use crate::changes::apply_settings;
 use crate::cluster::Cluster;
 use crate::latency::{self, LatencyArguments, LatencyOptions};
-use crate::orders::{self, OrdersOptions};
+use crate::model_checking::{self, ModelCheckOptions};
 use crate::output::{print_json, print_link};
 use crate::problem::Problem;
 use crate::terminal::{print_wrapped, warn};
@@ -61,7 +61,7 @@ pub(crate) struct Quorum {
     link: bool,
 
     #[command(flatten)]
-    orders: OrdersOptions,
+    model_check: ModelCheckOptions,
 }
 
 /// The facts about a choice of N, R and W, as JSON.
@@ -77,10 +77,12 @@ struct Summary {
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale_least: Option<f64>,
     /// The answers from model checking, or `None` if model checking does not support this configuration.
-    orders: Option<BTreeMap<&'static str, orders::Summary>>,
+    #[serde(rename = "orders")]
+    model_check: Option<BTreeMap<&'static str, model_checking::Summary>>,
     /// The reason why model checking does not support this configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
-    orders_reason: Option<String>,
+    #[serde(rename = "orders_reason")]
+    model_check_refusal: Option<String>,
 }
 
 /// Prints the guarantees and the fault tolerance of a choice of N, R and W.
@@ -99,11 +101,18 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     let p_stale_least = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
     let scenario = checked_scenario(&facts, arguments)?;
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
-    let answers = setting(scenario, arguments)?.map(|setting| arguments.orders.answers(&setting));
+    let answers =
+        setting(scenario, arguments)?.map(|setting| arguments.model_check.answers(&setting));
     if arguments.json {
-        let (orders, orders_reason) =
-            (answers.as_deref().ok().map(orders::summaries), answers.err());
-        return print_json(&Summary { facts, p_stale, p_stale_least, orders, orders_reason });
+        let (model_check, model_check_refusal) =
+            (answers.as_deref().ok().map(model_checking::summaries), answers.err());
+        return print_json(&Summary {
+            facts,
+            p_stale,
+            p_stale_least,
+            model_check,
+            model_check_refusal,
+        });
     }
     let QuorumFacts { overlap, reads_survive, writes_survive, p_miss, writes_overlap, .. } = facts;
     let meets = match u32::try_from(overlap) {
@@ -136,7 +145,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     match answers {
         Ok(answers) => {
             lines.push("Model checking of every interleaving of the messages:".to_owned());
-            lines.extend(orders::lines(&answers));
+            lines.extend(model_checking::lines(&answers));
         }
         Err(reason) => lines.push(format!("Not decided. {reason}")),
     }
@@ -174,7 +183,8 @@ fn checked_scenario(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario,
 /// Returns the configuration to model check. The inner error explains why model checking does not support it.
 fn setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<Setting, String>, Problem> {
     let lab = Lab::open(scenario).map_err(|error| format!("--set: {error}"))?;
-    Ok(Setting::of_run(&lab).and_then(|setting| setting.with_faults(arguments.orders.faults())))
+    Ok(Setting::of_run(&lab)
+        .and_then(|setting| setting.with_faults(arguments.model_check.faults())))
 }
 
 /// Returns the chance that a read right after the write is stale, for each assumption that the latencies allow.

@@ -12,7 +12,7 @@ mod input;
 mod invariants;
 mod lesson;
 mod misread;
-mod orders;
+mod model_checking;
 mod predict;
 mod records;
 #[cfg(unix)]

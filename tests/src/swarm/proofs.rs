@@ -5,7 +5,7 @@
 //! vectors or registers. The requests run many times with random delays. The model checker is then asked only about the
 //! anomalies that some run has shown, which tests the same property and is much faster.
 
-use ringside_lab::orders::{Answer, Faults, Inquiry, Limits, Question, Setting};
+use ringside_lab::model_checking::{Answer, Faults, Inquiry, Limits, Question, Setting};
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
 use ringside_lab::settings::{Ask, Order, ReadRepair, Truncation};
 use ringside_lab::{

@@ -1,7 +1,7 @@
 //! The panels beside the picture.
 
 use ringside_lab::guarantees::Strength;
-use ringside_lab::orders::Question;
+use ringside_lab::model_checking::Question;
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::disclosures::Disclosure;
 use ringside_viewer::state::layout::{Presentation, SidePanel};
@@ -13,8 +13,8 @@ use crate::components::controls::{
 };
 use crate::components::invariants::InvariantsPanel;
 use crate::components::lessons::lesson_panel;
+use crate::components::model_checking::Proof;
 use crate::components::operation::{Counters, Lists, OperationPanel, ReplicasPanel};
-use crate::components::orders::Proof;
 use crate::components::shell::RunPanel;
 use crate::components::staleness::{SloPanel, VerdictPanel};
 use crate::components::time::{MarkJumps, TimeBar, Transport, WhyPanel};

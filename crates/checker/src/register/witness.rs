@@ -82,7 +82,7 @@ impl RegisterWitness {
             Some(ZoneConflict::BeforeItsWrite { read, write }) => {
                 words.before_its_write(read, write)
             }
-            Some(ZoneConflict::TwoOrders(pair)) => words.two_orders(pair),
+            Some(ZoneConflict::Cycle(pair)) => words.explain_cycle(pair),
             None => words.no_order(ops, limits),
         };
         let operations = ops.iter().map(|op| op.id).collect();
@@ -155,7 +155,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
         (Contradiction::BeforeItsWrite { read: read.id, write: write.id }, why)
     }
 
-    fn two_orders(&self, pair: ZonePair) -> (Contradiction, String) {
+    fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
         let (first, then) = (pair.first.map(|op| op.id), pair.then.id);
         let (second, again) = (pair.second.id, pair.again.id);
         let (one, other) = (self.value(again), self.value(then));

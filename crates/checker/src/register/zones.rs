@@ -32,7 +32,7 @@ pub(super) enum ZoneConflict {
     /// A read that ended before the write of its value began.
     BeforeItsWrite { read: RegisterOp, write: RegisterOp },
     /// Two values that must each have come before the other.
-    TwoOrders(ZonePair),
+    Cycle(ZonePair),
 }
 
 /// The operations that put each of two clusters, A and B, before the other.
@@ -209,7 +209,7 @@ pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
             let first = if one.is_initial { None } else { one.first_to_end };
             let parts = (other.last_to_begin, other.first_to_end, one.last_to_begin);
             if let (Some(then), Some(second), Some(again)) = parts {
-                return Some(ZoneConflict::TwoOrders(ZonePair { first, then, second, again }));
+                return Some(ZoneConflict::Cycle(ZonePair { first, then, second, again }));
             }
         }
     }

@@ -107,7 +107,7 @@ impl Guarantee {
     }
 
     /// Whether the guarantee constrains the order of writes. The other two guarantees constrain what reads return.
-    const fn orders_versions(self) -> bool {
+    const fn constrains_writes(self) -> bool {
         self.is_about_writes().1
     }
 }
@@ -167,12 +167,12 @@ impl<K> SessionReport<K> {
     /// guarantee may really be a violation of the read guarantee.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let is_ordered = || {
-            let of_writes = self.judgements.iter().filter(|(it, _)| it.orders_versions());
+            let of_writes = self.judgements.iter().filter(|(it, _)| it.constrains_writes());
             of_writes.into_iter().all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
         };
         match self.of(guarantee) {
             GuaranteeVerdict::Broken(_) => Some(false),
-            GuaranteeVerdict::Holds if guarantee.orders_versions() || is_ordered() => Some(true),
+            GuaranteeVerdict::Holds if guarantee.constrains_writes() || is_ordered() => Some(true),
             _ => None,
         }
     }
@@ -224,7 +224,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         });
         let smallest = witnesses.min_by_key(|witness| witness.operations.len());
         let across = || AcrossKeys::new(&keys, guarantee).broken(history);
-        let verdict = if guarantee.orders_versions() {
+        let verdict = if guarantee.constrains_writes() {
             smallest.or_else(across).map(GuaranteeVerdict::Contested)
         } else {
             smallest.map(|witness| broken_unless_between_processes(history, witness))
@@ -233,7 +233,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
             let mut keys = by_key.iter().zip(&keys).enumerate();
             keys.find_map(|(index, ((key, ids), (_, ops)))| {
                 let unordered = || {
-                    let operation = ops.unordered(history, guarantee.orders_versions())?;
+                    let operation = ops.unordered(history, guarantee.constrains_writes())?;
                     // Only the store knows when a write of unknown outcome took effect. The history does not record it.
                     let is_known = |id: &OperationId| {
                         history.get(*id).is_some_and(|it| !matches!(it.end, Completion::Info(_)))

@@ -40,7 +40,7 @@ pub(super) enum OrderingRule {
 
 /// Returns the two rules used to check a guarantee: the guarantee itself, and the rule that it is checked against.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
-    let evidence = if guarantee.orders_versions() {
+    let evidence = if guarantee.constrains_writes() {
         OrderingRule::Session(Guarantee::MonotonicReads)
     } else {
         OrderingRule::Time

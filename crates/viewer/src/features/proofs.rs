@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::orders::{Answer, Question, Setting};
+use ringside_lab::model_checking::{Answer, Question, Setting};
 
 use crate::state::compare;
 use crate::state::layout::{Presentation, SidePanel};

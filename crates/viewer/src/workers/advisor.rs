@@ -142,7 +142,7 @@ impl FileJob {
 #[derive(Debug, Default)]
 pub struct AdvisorWorker {
     /// The requests that have not been started.
-    orders: VecDeque<(u32, AdvisorOrder)>,
+    requests: VecDeque<(u32, AdvisorOrder)>,
     /// The unfinished prediction. A newer request replaces it.
     prediction: Option<Prediction>,
 }
@@ -158,15 +158,15 @@ struct Prediction {
 
 impl Worker for AdvisorWorker {
     fn receive(&mut self, order: &[u8]) {
-        self.orders.push_back(decode(order));
+        self.requests.push_back(decode(order));
     }
 
     fn is_busy(&self) -> bool {
-        self.prediction.is_some() || !self.orders.is_empty()
+        self.prediction.is_some() || !self.requests.is_empty()
     }
 
     fn work(&mut self) -> Option<Vec<u8>> {
-        let answer = match self.orders.pop_front() {
+        let answer = match self.requests.pop_front() {
             Some((number, order)) => (number, self.begin(number, order)?),
             None => self.predict()?,
         };
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn orders_and_answers_survive_their_encoding() {
+    fn requests_and_answers_survive_their_encoding() {
         let job = AdviceJob {
             deployment: Deployment::new(Preset::LnkdSsd.legs()),
             slo: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an objective"),

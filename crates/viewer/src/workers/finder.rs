@@ -1,7 +1,7 @@
 //! The worker that searches for a run that meets a condition: first by model checking, then seed by seed.
 
 use ringside_lab::Lab;
-use ringside_lab::orders::{Answer, Inquiry, Question, Setting, Shortest};
+use ringside_lab::model_checking::{Answer, Inquiry, Question, Setting, Shortest};
 use ringside_teaching::find::{Found, Progress, Query, Scan, parse, scenario_of};
 use serde::{Deserialize, Serialize};
 
@@ -75,13 +75,13 @@ struct FindWork {
     /// The search through seeds, or `None` before the first slice.
     scan: Option<Scan>,
     /// The model check, which runs before the search through seeds.
-    orders: Option<(Question, Inquiry)>,
+    model_check: Option<(Question, Inquiry)>,
 }
 
 impl FindWork {
     /// Wraps a job, without starting it.
     const fn new(job: FindJob) -> Self {
-        Self { job, scan: None, orders: None }
+        Self { job, scan: None, model_check: None }
     }
 
     /// Runs the next slice, and returns an answer if there is something new to report. Every answer except
@@ -94,19 +94,19 @@ impl FindWork {
         let scan = match &mut self.scan {
             Some(scan) => scan,
             none => {
-                let (scan, orders) = self.job.searches()?;
-                self.orders = orders;
+                let (scan, model_check) = self.job.searches()?;
+                self.model_check = model_check;
                 none.insert(scan)
             }
         };
-        if let Some((question, inquiry)) = &mut self.orders {
+        if let Some((question, inquiry)) = &mut self.model_check {
             match (0..ORDER_STEPS).find_map(|_| inquiry.advance(STEP)) {
                 None => return Ok(None),
                 Some(Answer::Possible { run, .. }) => {
                     return Ok(Some(FindAnswer::Shortest(*question, run)));
                 }
                 // Continue with the seeds: a run with faults and timers may do what no checked interleaving does.
-                Some(_) => self.orders = None,
+                Some(_) => self.model_check = None,
             }
         }
         let before = scan.searched();
@@ -128,11 +128,11 @@ impl FindJob {
         lab.advance_to(moment);
         let condition = parse(&[&self.condition]).map_err(|error| error.to_string())?;
         let asked = Question::of_moment(&condition).zip(Setting::of_run(&lab).ok());
-        let orders =
+        let model_check =
             asked.map(|(question, setting)| (question, Inquiry::new(&setting, question, LIMITS)));
         let scenario = scenario_of(&lab);
         let query = Query::new(&scenario, condition, None).map_err(|error| error.to_string())?;
-        Ok((Scan::new(query, scenario.seed, self.seeds), orders))
+        Ok((Scan::new(query, scenario.seed, self.seeds), model_check))
     }
 }
 

@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn orders_and_answers_survive_encoding_and_decoding() {
+    fn requests_and_answers_survive_encoding_and_decoding() {
         let order = Order::Rows(7, vec![job(), Job { legs: Preset::Wan.legs(), ..job() }]);
         let bytes = postcard::to_allocvec(&order).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes), Ok(order));

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use ringside_lab::orders::{Inquiry, Limits, Question, Setting};
+use ringside_lab::model_checking::{Inquiry, Limits, Question, Setting};
 
 use super::{Worker, decode, encode};
 

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::orders::{Answer, Question};
+use ringside_lab::model_checking::{Answer, Question};
 use ringside_lab::pbs::Preset;
 use ringside_lab::{Instant, Quorum};
 use ringside_viewer::features::advisor::{AdvisorMessage, Field, Source};

@@ -16,8 +16,8 @@ use crate::project::TextFile;
 const ARROWS: [(&str, &[&str]); 11] = [
     ("staleness", &["random"]),
     ("sim", &["store", "random"]),
-    ("orders", &["store"]),
-    ("lab", &["sim", "orders", "store", "random", "staleness", "checker", "language"]),
+    ("model-checker", &["store"]),
+    ("lab", &["sim", "model-checker", "store", "random", "staleness", "checker", "language"]),
     ("planning", &["lab", "sim", "store", "random", "staleness", "checker", "language"]),
     ("teaching", &["lab", "sim", "store", "language"]),
     ("cli", &["lab", "planning", "teaching", "version", "language"]),

@@ -54,7 +54,7 @@ const LAB: Layered = Layered {
         &["views"],
         &["timeline"],
         &["twins", "story", "export", "answers"],
-        &["orders"],
+        &["model_checking"],
         &["lib"],
     ],
     // A scenario's file can hold its story.

@@ -1,7 +1,7 @@
 //! The Compare table for the current run, with one row for each choice of N, R and W.
 
 use ringside_lab::guarantees::{Exception, QuorumFacts, ReadGuarantee, Strength};
-use ringside_lab::orders::{Answer, Question};
+use ringside_lab::model_checking::{Answer, Question};
 use ringside_lab::pbs::Quantile;
 use ringside_lab::{Command, Instant, Quorum};
 use ringside_language::text;
@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 use super::columns::{Cell, Figures, Head, common_cells, common_heads};
 use super::table::{ChoiceRow, ChoiceTable};
-use crate::components::orders::scope_details;
+use crate::components::model_checking::scope_details;
 use crate::runtime::Runtime;
 
 /// Renders the table with all columns: each choice's guarantee, PBS prediction, measurements and model checking

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
-use ringside_lab::orders::Question;
+use ringside_lab::model_checking::Question;
 use ringside_language::text;
 use ringside_viewer::features::find::FindMessage;
 use ringside_viewer::features::proofs::ProofAnswers;
@@ -12,7 +12,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
-use crate::components::orders::Proof;
+use crate::components::model_checking::Proof;
 use crate::components::widgets::{Panel, Picture, client_text, icon};
 use crate::runtime::{Runtime, use_runtime};
 

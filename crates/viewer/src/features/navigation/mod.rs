@@ -6,7 +6,7 @@ mod stories;
 
 use std::rc::Rc;
 
-use ringside_lab::orders::{Question, Shortest};
+use ringside_lab::model_checking::{Question, Shortest};
 use ringside_lab::story::opening;
 use ringside_lab::{BuiltIn, Lab, Scenario};
 use ringside_language::{text, translated};

@@ -15,7 +15,7 @@ use ringside_lab::staleness::{
 use ringside_lab::{Instant, Lab, Quorum};
 use ringside_language::text;
 
-use predictions::Orders;
+use predictions::WorkerRequests;
 pub use predictions::{Outcome, Predictions, READ_OUT_MS, times_ms};
 
 use crate::pictures::strips::Strips;
@@ -96,7 +96,7 @@ pub struct Staleness {
     read_at: Option<(Position, Timescale)>,
     /// The real time of the latest readings, in milliseconds.
     read_ms: f64,
-    orders: Orders,
+    worker_requests: WorkerRequests,
     predictions: Rc<Predictions>,
     live: Option<Live>,
 }
@@ -152,7 +152,7 @@ impl Feature for Staleness {
         let Message::WorkerAnswer(_, answer) = message else {
             unreachable!("the viewer routes each message to its feature");
         };
-        self.orders.take_answer(decode(&answer), Rc::make_mut(&mut self.predictions));
+        self.worker_requests.take_answer(decode(&answer), Rc::make_mut(&mut self.predictions));
     }
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
@@ -174,7 +174,7 @@ impl Feature for Staleness {
         if let Some(details) = &self.readings.details
             && !shows_advisor
         {
-            self.orders.order(session, &details.model_parameters, &mut self.predictions);
+            self.worker_requests.order(session, &details.model_parameters, &mut self.predictions);
         }
     }
 

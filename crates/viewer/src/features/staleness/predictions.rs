@@ -89,7 +89,7 @@ impl Predictions {
 
 /// The latest requests to the worker. Each has a number, so that answers to older requests can be dropped.
 #[derive(Debug, Default)]
-pub(super) struct Orders {
+pub(super) struct WorkerRequests {
     curve_number: u32,
     curve: Option<Wars>,
     rows_number: u32,
@@ -107,7 +107,7 @@ struct RowsOrder {
     levels: Option<(Levels, [u16; 3])>,
 }
 
-impl Orders {
+impl WorkerRequests {
     /// Requests the predictions for the run's model, unless they have already been requested.
     pub(super) fn order(
         &mut self,

@@ -20,7 +20,7 @@ pub(super) const SPEC: Spec = Spec {
     controls,
 };
 
-const ORDERS: &[DescribedChoice<Order>] = &[
+const VERSION_ORDER_CHOICES: &[DescribedChoice<Order>] = &[
     (
         Order::Dotted,
         label!("dotted vectors"),
@@ -47,7 +47,7 @@ const DEFAULT: Truncation = Truncation { entries: 3, age: ringside_lab::Duration
 
 fn summary(in_force: &InForce) -> String {
     let versions = &in_force.settings.versions;
-    let order = name_of(ORDERS, versions.order);
+    let order = name_of(VERSION_ORDER_CHOICES, versions.order);
     match versions.truncation {
         Some(truncation) => {
             text!("{order}, clocks truncated to {writers} writers", writers = truncation.entries)
@@ -74,7 +74,7 @@ fn controls(handle: &SettingsHandle) -> Html {
         handle.change(|settings, on: bool| settings.versions.truncation = on.then_some(DEFAULT));
     html! {
         <>
-            { segments(label!("Order" in "versions"), ORDERS, versions.order, &on_order) }
+            { segments(label!("Order" in "versions"), VERSION_ORDER_CHOICES, versions.order, &on_order) }
             { switch(label!("Clock truncation"),
                 label!("Drops the oldest entries of a long clock. The clock stays short, but resolved \
                      conflicts can come back."),

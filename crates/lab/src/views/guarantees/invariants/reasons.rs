@@ -35,7 +35,7 @@ impl Lab {
                 let by_reads = self.run.cluster.settings().quorum.register;
                 let missed = || self.misses_writes(guarantee).filter(|_| by_reads);
                 let forgets = self.forgets_contexts().or_else(|| self.updates_at_once());
-                forgets.or_else(|| self.orders_by_wrong_clocks()).or_else(missed)
+                forgets.or_else(|| self.why_clocks_misorder()).or_else(missed)
             }
             Invariant::Siblings => {
                 self.keeps_replaced_siblings().or_else(|| self.updates_at_once())
@@ -227,7 +227,7 @@ impl Lab {
     }
 
     /// Returns the reason why timestamps can put writes in the wrong order.
-    fn orders_by_wrong_clocks(&self) -> Option<String> {
+    fn why_clocks_misorder(&self) -> Option<String> {
         let off = self.clocks_off();
         let by_clocks = self.run.cluster.settings().versions.order == Order::LastWriteWins;
         (by_clocks && !off.is_empty()).then(|| Exception::Clocks(off).words())

@@ -5,7 +5,7 @@ mod naive;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ringside_orders::{Explorer, Faults, Limits, Plan, Planned, Progress, Through};
+use ringside_model_checker::{Explorer, Faults, Limits, Plan, Planned, Progress, Through};
 use ringside_store::settings::{Ask, Order, ReadRepair};
 use ringside_store::version::Context;
 use ringside_store::{

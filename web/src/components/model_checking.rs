@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::orders::{Answer, Question, Scope};
+use ringside_lab::model_checking::{Answer, Question, Scope};
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
 use yew::prelude::*;

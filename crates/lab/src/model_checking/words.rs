@@ -1,7 +1,7 @@
 //! Describes the steps of an interleaving in sentences.
 
 use ringside_language::text;
-use ringside_orders::{Move, Sent};
+use ringside_model_checker::{Move, Sent};
 use ringside_sim::MessageKind;
 use ringside_store::{NodeId, Operation};
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ringside_language::{count, text};
-use ringside_orders::{Faults, Limits};
+use ringside_model_checker::{Faults, Limits};
 use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 

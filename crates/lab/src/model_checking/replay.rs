@@ -1,7 +1,7 @@
 //! Replays an interleaving as an ordinary run, in which commands hold each message until its turn.
 
 use ringside_language::text;
-use ringside_orders::{Answer, Move, Run, Sent};
+use ringside_model_checker::{Answer, Move, Run, Sent};
 use ringside_sim::{
     ClientId, Endpoint, Entry, EntryKind, InFlight, MessageId, MessageKind, Outcome,
 };

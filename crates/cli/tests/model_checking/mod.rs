@@ -9,7 +9,7 @@ const SLOPPY: [&str; 3] =
     ["store.quorum.sloppy=true", "store.gossip.on=true", "store.hints.on=true"];
 
 fn case(name: &str) -> String {
-    format!("tests/orders/cases/{name}.json")
+    format!("tests/model_checking/cases/{name}.json")
 }
 
 /// Returns the exit status of a command, and all that it has printed.
@@ -28,9 +28,9 @@ fn answers([r, w]: [&str; 2], settings: &[&str]) -> Value {
 
 #[test]
 fn quorum_answers_each_question_with_a_proof_or_a_link() {
-    let orders = &json(&["quorum", "--r", "1", "--w", "1", "--json"])["orders"];
-    assert_eq!(orders.as_object().unwrap().len(), 5);
-    let (stale, lost) = (&orders["stale_read"], &orders["lost_write"]);
+    let answers = &json(&["quorum", "--r", "1", "--w", "1", "--json"])["orders"];
+    assert_eq!(answers.as_object().unwrap().len(), 5);
+    let (stale, lost) = (&answers["stale_read"], &answers["lost_write"]);
     assert_eq!((&stale["possible"], &stale["moves"]), (&true.into(), &2.into()));
     assert!(
         lost["possible"] == false && lost["link"].is_null() && lost["states"].as_u64() > Some(100)
@@ -63,7 +63,7 @@ fn settings_faults_and_limits_change_the_answers() {
 }
 
 #[test]
-fn find_tries_the_orders_of_a_scenario_and_says_never_or_not_decided() {
+fn find_model_checks_a_scenario_and_says_never_or_not_decided() {
     let status = |more: &[&str]| ringside(&[&["find"], more, &["--orders"]].concat()).status.code();
     assert_eq!(status(&["last-write-wins", "lost-update"]), Some(0));
     assert_eq!(status(&["healthy", "stale-read"]), Some(1));

@@ -5,7 +5,7 @@
 //! of a vector clock are old enough to be truncated, and which nodes suspect each other.
 
 use ringside_language::text;
-use ringside_orders::Through;
+use ringside_model_checker::Through;
 use ringside_sim::ClientId;
 use ringside_staleness::slo::Slo;
 use ringside_store::settings::{AntiEntropy, Ask, Deletes, Gossip, Order, Truncation};

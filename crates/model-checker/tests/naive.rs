@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
-use ringside_orders::{Answer, Move, Plan, Sent};
+use ringside_model_checker::{Answer, Move, Plan, Sent};
 use ringside_store::version::{Context, Siblings};
 use ringside_store::{Duration, Event, Instant, Message, Node, NodeId, Output, RequestId};
 

@@ -1,7 +1,7 @@
 //! The setup for model checking: a small cluster, the store's settings, and the allowed faults.
 
 use ringside_language::text;
-use ringside_orders::Faults;
+use ringside_model_checker::Faults;
 use ringside_sim::CoordinatorChoice;
 use ringside_store::settings::Order;
 use ringside_store::{Duration, NodeId, Quorum, Settings};
@@ -107,7 +107,7 @@ impl Setting {
         let fastest = skews.iter().copied().max().unwrap_or(0);
         let mut clocks = Vec::new();
         // An anomaly needs two clocks that differ, and no pair differs more than the slowest and the fastest clock.
-        if orders_by_clocks(store) && slowest < fastest {
+        if uses_timestamp_order(store) && slowest < fastest {
             let extremes = [slowest.min(0), fastest.max(0)].into_iter().filter(|skew| *skew != 0);
             let clock = |(skew, node)| Clock { node: NodeId(node), skew: Skew(skew), drift_ppm: 0 };
             clocks.extend(extremes.zip(0..).map(clock));
@@ -161,7 +161,8 @@ impl Setting {
 
     /// Whether the clocks differ, and the store compares their times.
     pub(super) fn has_skew(&self) -> bool {
-        let compares = orders_by_clocks(&self.store) || self.store.versions.truncation.is_some();
+        let compares =
+            uses_timestamp_order(&self.store) || self.store.versions.truncation.is_some();
         compares && !self.cluster.clocks.is_empty()
     }
 
@@ -185,6 +186,6 @@ impl Setting {
 }
 
 /// Whether timestamps decide which of two versions replaces the other.
-pub(super) fn orders_by_clocks(store: &Settings) -> bool {
+pub(super) fn uses_timestamp_order(store: &Settings) -> bool {
     store.versions.order == Order::LastWriteWins || store.quorum.register
 }

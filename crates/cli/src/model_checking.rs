@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
-use ringside_lab::orders::{Answer, Faults, Inquiry, Limits, Question, Scope, Setting};
+use ringside_lab::model_checking::{Answer, Faults, Inquiry, Limits, Question, Scope, Setting};
 use serde::Serialize;
 
 use crate::values;
@@ -11,7 +11,7 @@ use crate::values;
 /// The faults that may happen in a run, and the limit of a search.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Model checking")]
-pub(crate) struct OrdersOptions {
+pub(crate) struct ModelCheckOptions {
     /// The number of messages that may be lost in a run
     #[arg(long, default_value_t = 0, value_name = "N", allow_negative_numbers = true)]
     losses: u8,
@@ -59,7 +59,7 @@ pub(crate) struct Summary {
     scope: Option<Scope>,
 }
 
-impl OrdersOptions {
+impl ModelCheckOptions {
     pub(crate) const fn faults(&self) -> Faults {
         let Self { losses, duplicates, crashes, timeouts, .. } = *self;
         Faults { losses, duplicates, crashes, timeouts }

@@ -1,13 +1,13 @@
 //! Model checking: whether something can happen in any interleaving of the messages of a few operations.
 //!
 //! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] is a few operations on one key. An
-//! [`Outcomes`] uses `ringside_orders` to find a shortest path to each possible outcome. Each path is replayed as an
+//! [`Outcomes`] uses `ringside_model_checker` to find a shortest path to each possible outcome. Each path is replayed as an
 //! ordinary run, in which commands hold and release the messages, so the usual checkers classify it. An [`Inquiry`]
 //! asks the checkers one [`Question`]. The search begins in each of several starting states, and "never" holds only
 //! within a [`Scope`].
 //!
 //! ```
-//! use ringside_lab::orders::{Answer, Inquiry, Limits, Question, Setting};
+//! use ringside_lab::model_checking::{Answer, Inquiry, Limits, Question, Setting};
 //!
 //! let ask = |r, w| {
 //!     let setting = Setting::plain(3, r, w).unwrap();
@@ -31,7 +31,7 @@ pub use inquiry::{Answer, Inquiry, Shortest};
 pub use outcomes::{Next, Outcomes};
 pub use question::Question;
 pub use replay::Replay;
-pub use ringside_orders::{Faults, Limits};
+pub use ringside_model_checker::{Faults, Limits};
 pub use scope::Scope;
 pub use script::Script;
 pub use setting::Setting;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ringside_lab::Person;
 use ringside_lab::guarantees::{Finding, Invariant};
-use ringside_lab::orders::{
+use ringside_lab::model_checking::{
     Answer, Faults, Inquiry, Limits, Next, Outcomes, Question, Script, Setting,
 };
 use ringside_lab::{BuiltIn, Lab, Scenario};

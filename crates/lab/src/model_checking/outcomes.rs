@@ -1,6 +1,6 @@
 //! Finds all outcomes of a script, and replays each outcome as an ordinary run.
 
-use ringside_orders::{Explorer, Limits, Plan, Planned, Progress};
+use ringside_model_checker::{Explorer, Limits, Plan, Planned, Progress};
 use ringside_sim::ClientId;
 use ringside_store::{Key, Value};
 

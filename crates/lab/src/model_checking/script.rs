@@ -1,6 +1,6 @@
 //! Scripts: the operations whose interleavings are checked.
 
-use ringside_orders::Through;
+use ringside_model_checker::Through;
 use ringside_sim::ClientId;
 use ringside_sorted::SortedMap;
 use ringside_store::{NodeId, Operation};

@@ -1,13 +1,13 @@
 //! The scope of a search: the cases that it covers, and therefore the cases for which "never" holds.
 
 use ringside_language::{count, text};
-use ringside_orders::{Faults, Through};
+use ringside_model_checker::{Faults, Through};
 use ringside_store::Operation;
 use ringside_store::settings::Order;
 use serde::{Deserialize, Serialize};
 
 use super::script::Line;
-use super::setting::orders_by_clocks;
+use super::setting::uses_timestamp_order;
 use super::{Question, Script, Setting};
 use crate::scenario::{Command, Scenario};
 use crate::words::{Person, client_text};
@@ -167,7 +167,7 @@ fn starting_states(setting: &Setting, script: &Script) -> Vec<String> {
         clauses.push(text!("the slowest and the fastest clock take part"));
     } else if setting.has_skew() {
         clauses.push(text!("the old value has the timestamp of the slowest or the fastest clock"));
-    } else if orders_by_clocks(store) {
+    } else if uses_timestamp_order(store) {
         clauses.push(text!("the clocks agree"));
     }
     if store.versions.truncation.is_some_and(|rule| rule.age.as_us() > 0) {
@@ -198,7 +198,7 @@ fn left_out(setting: &Setting, script: &Script, question: Question) -> Vec<Strin
             store.quorum.sloppy && !setting.is_sloppy(),
             text!("the sloppy quorum, which has no effect without gossip"),
         ),
-        (orders_by_clocks(store), text!("clock drift, and writes with equal timestamps")),
+        (uses_timestamp_order(store), text!("clock drift, and writes with equal timestamps")),
         (
             latest_wins && setting.has_skew() && question == Question::StaleRead,
             text!(
