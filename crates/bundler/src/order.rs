@@ -14,7 +14,7 @@ use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Payload, Type
 const SEQUENCE: usize = 8;
 
 /// A sequence that occurs in this many functions or more is too common to show that they are similar.
-const MOST_HOLDERS: usize = 200;
+const MAX_FUNCTIONS_PER_SEQUENCE: usize = 200;
 
 /// The factor by which a function's influence on the order decays with each function that is placed after it.
 const FADING: f64 = 0.92;
@@ -57,7 +57,7 @@ pub(crate) fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
     // For each body and each of its sequences, all bodies that share the sequence.
     let mut shared = vec![Vec::new(); bodies.len()];
     for holders in occurrences.chunk_by(|one, other| one.0 == other.0) {
-        if (2..MOST_HOLDERS).contains(&holders.len()) {
+        if (2..MAX_FUNCTIONS_PER_SEQUENCE).contains(&holders.len()) {
             holders.iter().for_each(|(_, index)| shared[*index].push(holders));
         }
     }

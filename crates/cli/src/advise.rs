@@ -24,7 +24,7 @@ use crate::terminal::{note, print, print_wrapped};
 use crate::values;
 
 /// The largest N that is considered if `-n` is not given.
-const MOST_REPLICAS: u16 = 7;
+const MAX_REPLICAS: u16 = 7;
 /// The maximum number of choices in the text table.
 const ROWS: usize = 20;
 /// The assumed width of a terminal, in characters.
@@ -106,8 +106,8 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
     deployment.through = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
-    let most = deployment.most_replicas().clamp(1, MOST_REPLICAS);
-    let n = arguments.n.clone().unwrap_or(1..=most);
+    let max_replicas = deployment.max_replicas().clamp(1, MAX_REPLICAS);
+    let n = arguments.n.clone().unwrap_or(1..=max_replicas);
     let slo = read_slo(&arguments.slo)?;
     let advisor = Advisor::new(deployment, slo, n, arguments.down, arguments.seed);
     let advisor = advisor.map_err(|error| match error.field() {

@@ -137,9 +137,9 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
             percent(p_miss)
         ),
     ];
-    lines.extend(p_stale.map(|most| {
+    lines.extend(p_stale.map(|max_chance| {
         let least = p_stale_least.map_or_else(String::new, |it| format!("{} to ", percent(it)));
-        format!("stale right after the write  {least}{} with these delays", percent(most))
+        format!("stale right after the write  {least}{} with these delays", percent(max_chance))
     }));
     lines.push(String::new());
     match answers {

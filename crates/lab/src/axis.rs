@@ -70,17 +70,17 @@ pub struct Axis {
 const TICKS: f64 = 4.0;
 
 impl Axis {
-    /// Builds an axis of counts from zero to at least `most`, with a step of at least one.
-    pub fn counts(name: &str, most: f64) -> Self {
-        let step = step(most.max(TICKS) / TICKS).max(1.0);
+    /// Builds an axis of counts from zero to at least `max_value`, with a step of at least one.
+    pub fn counts(name: &str, max_value: f64) -> Self {
+        let step = step(max_value.max(TICKS) / TICKS).max(1.0);
         let write = |value: f64| format!("{value}");
-        Self::even(name, Unit::Count, (0.0, ends(most, step)), step, write)
+        Self::even(name, Unit::Count, (0.0, ends(max_value, step)), step, write)
     }
 
-    /// Builds an axis of shares from zero to at least `most`, but not beyond one.
-    pub fn shares(name: &str, most: f64) -> Self {
-        let step = step(most.max(1e-6) / TICKS);
-        Self::even(name, Unit::Share, (0.0, ends(most, step).min(1.0)), step, percent)
+    /// Builds an axis of shares from zero to at least `max_value`, but not beyond one.
+    pub fn shares(name: &str, max_value: f64) -> Self {
+        let step = step(max_value.max(1e-6) / TICKS);
+        Self::even(name, Unit::Share, (0.0, ends(max_value, step).min(1.0)), step, percent)
     }
 
     /// Builds an axis of shares that starts at or below `least` and ends at one.
@@ -90,21 +90,21 @@ impl Axis {
         Self::even(name, Unit::Share, (from, 1.0), step, percent)
     }
 
-    /// Builds an axis of durations from zero to at least `most` milliseconds. Its ticks are in seconds if
-    /// `most` is two seconds or more.
-    pub fn ms(name: &str, most: f64) -> Self {
-        let (unit, size) = if most >= 2_000.0 { ("s", 1e3) } else { ("ms", 1.0) };
-        let step = step(most.max(1e-3) / TICKS);
+    /// Builds an axis of durations from zero to at least `max_value` milliseconds. Its ticks are in seconds if
+    /// `max_value` is two seconds or more.
+    pub fn ms(name: &str, max_value: f64) -> Self {
+        let (unit, size) = if max_value >= 2_000.0 { ("s", 1e3) } else { ("ms", 1.0) };
+        let step = step(max_value.max(1e-3) / TICKS);
         let write = |value: f64| shortest(value / size);
         let name = format!("{name}, {unit}");
-        Self::even(&name, Unit::Ms, (0.0, ends(most, step)), step, write)
+        Self::even(&name, Unit::Ms, (0.0, ends(max_value, step)), step, write)
     }
 
-    /// Builds a logarithmic axis of whole decades that contain the durations from `least` to `most`
+    /// Builds a logarithmic axis of whole decades that contain the durations from `least` to `max_value`
     /// milliseconds.
-    pub fn decades(name: &str, least: f64, most: f64) -> Self {
+    pub fn decades(name: &str, least: f64, max_value: f64) -> Self {
         let first = libm::log10(least.max(1e-3)).floor();
-        let end = libm::log10(most.max(1e-3)).ceil().max(first + 1.0);
+        let end = libm::log10(max_value.max(1e-3)).ceil().max(first + 1.0);
         let ticks = (first as i32..=end as i32).map(|power| {
             let value = libm::pow(10.0, f64::from(power));
             Tick { value, text: span_ms(value) }
@@ -210,9 +210,9 @@ pub fn step(least: f64) -> f64 {
     steps.into_iter().find(|step| *step >= least * (1.0 - 1e-9)).unwrap_or(decade * 10.0)
 }
 
-/// Rounds `most` up to a whole number of steps, to get the end of an axis that starts at zero.
-fn ends(most: f64, step: f64) -> f64 {
-    (most / step - 1e-9).ceil().max(1.0) * step
+/// Rounds `max_value` up to a whole number of steps, to get the end of an axis that starts at zero.
+fn ends(max_value: f64, step: f64) -> f64 {
+    (max_value / step - 1e-9).ceil().max(1.0) * step
 }
 
 /// Formats a number with as many decimals as its size needs, without trailing zeros.

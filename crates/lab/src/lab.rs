@@ -206,20 +206,20 @@ impl Lab {
         while !self.advance(until, u64::MAX) {}
     }
 
-    /// Runs until `until`, but stops once about `most` journal entries are written. Returns `true` if it
+    /// Runs until `until`, but stops once about `max_entries` journal entries are written. Returns `true` if it
     /// reached `until`.
-    pub fn advance(&mut self, until: Instant, most: u64) -> bool {
-        self.advance_with(until, most, &mut |_| {})
+    pub fn advance(&mut self, until: Instant, max_entries: u64) -> bool {
+        self.advance_with(until, max_entries, &mut |_| {})
     }
 
     /// Like [`Lab::advance`], but also passes every journal entry to `sink`.
     pub fn advance_with(
         &mut self,
         until: Instant,
-        most: u64,
+        max_entries: u64,
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
-        let stop = self.written().saturating_add(most);
+        let stop = self.written().saturating_add(max_entries);
         loop {
             let command_at = self.run.next_command();
             let written = self.written();
@@ -244,7 +244,7 @@ impl Lab {
     /// for a long time. In the second case the virtual time has still advanced.
     pub fn step(&mut self) -> bool {
         let cluster = &self.run.cluster;
-        let most_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
+        let max_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
         let stepped = if let Some(at) = self.run.next_command() {
             if !self.run.cluster.step(at) {
                 self.run.cluster.advance(at, u64::MAX);
@@ -252,7 +252,7 @@ impl Lab {
             }
             true
         } else {
-            self.run.cluster.step_within(Instant::from_us(u64::MAX), most_events)
+            self.run.cluster.step_within(Instant::from_us(u64::MAX), max_events)
         };
         self.observe(&mut |_| {});
         stepped

@@ -141,8 +141,8 @@ impl Plot {
         self.lines.iter().filter_map(latest).collect::<Vec<_>>().join(", ")
     }
 
-    /// Builds a table of at most `most` rows, newest first. All lines must have the same x values.
-    pub fn table(&self, most: usize) -> Table {
+    /// Builds a table of at most `max_rows` rows, newest first. All lines must have the same x values.
+    pub fn table(&self, max_rows: usize) -> Table {
         let names = self.lines.iter().map(|line| line.name.clone());
         let places = self.lines.first().map_or(&[][..], |line| &line.values);
         let row = |index: usize| {
@@ -154,8 +154,8 @@ impl Plot {
         };
         Table {
             heads: std::iter::once(text!("until").to_owned()).chain(names).collect(),
-            rows: (0..places.len()).rev().take(most).map(row).collect(),
-            left_out: places.len().saturating_sub(most),
+            rows: (0..places.len()).rev().take(max_rows).map(row).collect(),
+            left_out: places.len().saturating_sub(max_rows),
         }
     }
 }
@@ -165,7 +165,7 @@ impl Plot {
 pub fn highest(values: impl Iterator<Item = f64>, limits: &[Limit]) -> f64 {
     let measured = values.fold(0.0, f64::max);
     let within = |limit: &&Limit| measured <= 0.0 || limit.value <= measured * 3.0;
-    limits.iter().filter(within).fold(measured, |most, limit| most.max(limit.value * 1.1))
+    limits.iter().filter(within).fold(measured, |axis_max, limit| axis_max.max(limit.value * 1.1))
 }
 
 #[cfg(test)]

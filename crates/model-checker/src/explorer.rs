@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 use crate::parts::Letter;
 use crate::plan::operation_of;
 use crate::state::{Space, State, Step};
-use crate::{MOST_OPERATIONS, Move, Plan, Run, Sent};
+use crate::{MAX_OPERATIONS, Move, Plan, Run, Sent};
 
 /// The estimated bytes per state in the table of states, including the table's spare capacity.
 const STATE_BYTES: u64 = 200;
@@ -85,9 +85,9 @@ impl Explorer {
     ///
     /// # Panics
     ///
-    /// Panics if the plan has more than [`MOST_OPERATIONS`] operations, no nodes, or more than 32 nodes.
+    /// Panics if the plan has more than [`MAX_OPERATIONS`] operations, no nodes, or more than 32 nodes.
     pub fn new(plan: Plan, limits: Limits) -> Self {
-        assert!(plan.operations.len() <= MOST_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
+        assert!(plan.operations.len() <= MAX_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
         let (space, first) = Space::new(plan);
         let states =
             [(first, Origin { parent: 0, step: Step::Timeout, asleep: 0 })].into_iter().collect();
@@ -115,9 +115,9 @@ impl Explorer {
         u64::from(self.states()) * STATE_BYTES + self.space.parts.bytes()
     }
 
-    /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `most` states.
-    pub fn advance(&mut self, most: u32) -> Progress {
-        for _ in 0..most {
+    /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `max_states` states.
+    pub fn advance(&mut self, max_states: u32) -> Progress {
+        for _ in 0..max_states {
             if let Some((state, step)) = self.news.pop_front() {
                 return Progress::Outcome(self.run_to(state, step));
             }

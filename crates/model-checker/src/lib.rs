@@ -30,5 +30,5 @@ mod run;
 mod state;
 
 pub use explorer::{Explorer, Limits, Progress};
-pub use plan::{Faults, MOST_OPERATIONS, Plan, Planned, Through};
+pub use plan::{Faults, MAX_OPERATIONS, Plan, Planned, Through};
 pub use run::{Answer, Move, Run, Sent};

@@ -5,7 +5,7 @@ use ringside_store::{Duration, Instant, Key, Node, NodeId, Operation, Request, R
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of operations in a plan.
-pub const MOST_OPERATIONS: usize = 8;
+pub const MAX_OPERATIONS: usize = 8;
 
 /// The cluster, the operations and the faults whose interleavings are checked.
 #[derive(Clone, Debug)]
@@ -20,7 +20,7 @@ pub struct Plan {
     pub replicas: Vec<NodeId>,
     /// Each client's context for the key: the versions that the client has seen.
     pub contexts: Vec<Context>,
-    /// The operations, at most [`MOST_OPERATIONS`]. Each client runs its operations in this order, one at a time.
+    /// The operations, at most [`MAX_OPERATIONS`]. Each client runs its operations in this order, one at a time.
     pub operations: Vec<Planned>,
     /// The faults that may happen.
     pub faults: Faults,

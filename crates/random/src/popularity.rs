@@ -46,7 +46,11 @@ pub enum PopularityError {
 
 impl Popularity {
     /// The largest number of keys.
-    pub const MOST_KEYS: u32 = 1_000_000;
+    pub const MAX_KEYS: u32 = 1_000_000;
+
+    /// The former name of [`Self::MAX_KEYS`].
+    #[deprecated(note = "renamed to `MAX_KEYS`")]
+    pub const MOST_KEYS: u32 = Self::MAX_KEYS;
 
     /// Creates the distribution in which every key is equally popular.
     ///
@@ -54,7 +58,7 @@ impl Popularity {
     ///
     /// Refuses zero keys, and more than a million.
     pub fn uniform(keys: u32) -> Result<Self, PopularityError> {
-        if (1..=Self::MOST_KEYS).contains(&keys) {
+        if (1..=Self::MAX_KEYS).contains(&keys) {
             Ok(Self { keys, law: Law::Uniform })
         } else {
             Err(PopularityError::Keys(keys))
@@ -108,7 +112,7 @@ impl Popularity {
 
     /// Adds keys until there are `keys`, up to a million. It never removes keys.
     pub fn grow_to(&mut self, keys: u32) {
-        let keys = keys.min(Self::MOST_KEYS).max(self.keys);
+        let keys = keys.min(Self::MAX_KEYS).max(self.keys);
         if let Law::Zipf { exponent, cumulative, .. } = &mut self.law {
             let mut total = cumulative.last().copied().unwrap_or_default();
             cumulative.extend((self.keys + 1..=keys).map(|rank| {
@@ -221,7 +225,7 @@ mod tests {
         assert_eq!(Popularity::uniform(0), Err(PopularityError::Keys(0)));
         assert_eq!(Popularity::zipf(5, -1.0), Err(PopularityError::Exponent(-1.0)));
         assert!(Popularity::zipf(5, f64::NAN).is_err());
-        assert!(Popularity::zipf(Popularity::MOST_KEYS + 1, 1.0).is_err());
+        assert!(Popularity::zipf(Popularity::MAX_KEYS + 1, 1.0).is_err());
         assert_eq!(Popularity::hotspot(5, 0.2, 1.5), Err(PopularityError::Share(1.5)));
         assert!(Popularity::hotspot(5, f64::NAN, 0.5).is_err());
     }

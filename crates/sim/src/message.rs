@@ -21,7 +21,7 @@ impl ClientId {
     /// A second person besides the user. This client never learns of writes from other clients.
     pub const OTHER: Self = Self(0x3FFF);
 
-    /// Returns the client of the person with this number, which is below [`NodeId::MOST_PEOPLE`]. The first two are
+    /// Returns the client of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. The first two are
     /// [`ClientId::USER`] and [`ClientId::OTHER`].
     pub const fn of_person(person: usize) -> Self {
         if person == 0 { Self::USER } else { Self(Self::BACKGROUND - person as u16) }
@@ -31,7 +31,7 @@ impl ClientId {
     pub const fn person(self) -> Option<usize> {
         match Self::BACKGROUND.wrapping_sub(self.0) as usize {
             _ if self.0 == Self::USER.0 => Some(0),
-            person @ 1..NodeId::MOST_PEOPLE => Some(person),
+            person @ 1..NodeId::MAX_PEOPLE => Some(person),
             _ => None,
         }
     }
@@ -292,7 +292,7 @@ mod tests {
         assert_eq!(of(ClientId::USER), (true, false));
         assert_eq!(ClientId::of_person(1), ClientId::OTHER);
         assert!(
-            (0..NodeId::MOST_PEOPLE)
+            (0..NodeId::MAX_PEOPLE)
                 .all(|person| ClientId::of_person(person).person() == Some(person))
         );
         assert_eq!(of(ClientId::at(node)), (true, false));

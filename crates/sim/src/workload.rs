@@ -269,7 +269,7 @@ impl Arrivals {
         // Once the workload has the maximum number of keys, an insert becomes a put of an existing key.
         let next = self.workload.keys.saturating_add(inserted.begun);
         let (kind, key) = match kind {
-            ArrivalKind::Insert if next < Popularity::MOST_KEYS => (kind, next),
+            ArrivalKind::Insert if next < Popularity::MAX_KEYS => (kind, next),
             ArrivalKind::Insert => (ArrivalKind::Put, known),
             _ => (kind, known),
         };
@@ -494,7 +494,7 @@ mod tests {
 
     #[test]
     fn inserts_end_with_the_numbers_of_keys() {
-        let keys = Popularity::MOST_KEYS;
+        let keys = Popularity::MAX_KEYS;
         let mut arrivals =
             arrivals_of(Workload { keys, insert_share: 1.0, exponent: 0.0, ..workload(1.0, 0.0) });
         let arrival = at(&mut arrivals, 0);

@@ -161,8 +161,8 @@ impl Node {
 
     /// Begins exchanges with queued peers, up to the concurrency limit.
     fn begin_exchanges(&mut self, now: Instant) {
-        let most = usize::from(self.config.settings.anti_entropy.concurrency);
-        while self.exchanges.active.len() < most {
+        let max_active = usize::from(self.config.settings.anti_entropy.concurrency);
+        while self.exchanges.active.len() < max_active {
             let Some(peer) = self.exchanges.queue.pop_front() else { return };
             if self.cluster_view.believes_up(peer) {
                 self.begin_exchange(now, peer);

@@ -84,9 +84,9 @@ impl Node {
         target: NodeId,
         siblings: &Siblings,
     ) -> bool {
-        let most = self.config.settings.hints.most_per_target;
+        let max_hints = self.config.settings.hints.most_per_target;
         let hints = &mut self.replica.disk.hints;
-        let kept = hints.keep(target, key, siblings, now, most, self.replica.order);
+        let kept = hints.keep(target, key, siblings, now, max_hints, self.replica.order);
         let (held, bytes, key) = (hints.len(), hints.bytes(), key.clone());
         self.replica.emit(if kept {
             Event::HintKept { request, key, target, held, bytes }
@@ -199,10 +199,10 @@ impl Node {
         };
         let mut misplaced: Vec<(NodeId, Key, Siblings)> = Vec::new();
         // Collect no more keys than the throttle can grant at once. The other keys wait for the next check.
-        let most = self.config.settings.streaming.keys_per_second as usize;
+        let max_keys = self.config.settings.streaming.keys_per_second as usize;
         'gaps: for gap in own_positions.gaps() {
             for (key, siblings) in self.replica.disk.storage.within(gap) {
-                if misplaced.len() >= most {
+                if misplaced.len() >= max_keys {
                     break 'gaps;
                 }
                 let owners = self.cluster_view.ring().preference_list(key.position(), n);

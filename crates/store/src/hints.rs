@@ -39,18 +39,18 @@ pub struct HintStore {
 
 impl HintStore {
     /// Stores versions as a hint for a replica. If the key already has a hint, the versions are merged into it.
-    /// Returns `false` if a new hint is needed and the replica already has `most` hints.
+    /// Returns `false` if a new hint is needed and the replica already has `max_hints` hints.
     pub(crate) fn keep(
         &mut self,
         target: NodeId,
         key: &Key,
         siblings: &Siblings,
         now: Instant,
-        most: u32,
+        max_hints: u32,
         order: Order,
     ) -> bool {
         let hints = self.targets.entry(target).or_default();
-        let full = hints.len() >= most as usize;
+        let full = hints.len() >= max_hints as usize;
         if let Some(hint) = hints.get_mut(key) {
             let before = size_bytes(key, &hint.siblings);
             hint.siblings.merge(siblings, order);
@@ -248,7 +248,7 @@ mod tests {
         /// The naive model is a list of (target, key, write, since), without separate counts.
         #[test]
         fn the_store_agrees_with_a_list(steps in steps()) {
-            const MOST: u32 = 4;
+            const MAX_HINTS: u32 = 4;
             let window = Duration::from_us(10);
             let mut store = HintStore::default();
             let mut list: Vec<(u16, u8, Vec<u64>, u64)> = Vec::new();
@@ -257,7 +257,7 @@ mod tests {
                 match step {
                     Step::Keep { target, key, counter } => {
                         let name = Key::new(&key.to_string());
-                        let room = list.iter().filter(|hint| hint.0 == target).count() < MOST as usize;
+                        let room = list.iter().filter(|hint| hint.0 == target).count() < MAX_HINTS as usize;
                         let found = list.iter_mut().find(|hint| (hint.0, hint.1) == (target, key));
                         let kept = found.is_some() || room;
                         match found {
@@ -266,7 +266,7 @@ mod tests {
                             Some(_) | None => {}
                         }
                         let found = store.keep(
-                            NodeId(target), &name, &set(counter), now, MOST, Order::Dotted,
+                            NodeId(target), &name, &set(counter), now, MAX_HINTS, Order::Dotted,
                         );
                         prop_assert_eq!(found, kept);
                     }

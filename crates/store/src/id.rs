@@ -15,7 +15,11 @@ pub struct NodeId(pub u16);
 
 impl NodeId {
     /// The most people who can have a node of their own.
-    pub const MOST_PEOPLE: usize = 8;
+    pub const MAX_PEOPLE: usize = 8;
+
+    /// The former name of [`Self::MAX_PEOPLE`].
+    #[deprecated(note = "renamed to `MAX_PEOPLE`")]
+    pub const MOST_PEOPLE: usize = Self::MAX_PEOPLE;
 
     /// The number of the first person's node. It lies far above the numbers of members.
     const FIRST_PERSON: u16 = 0x3FF0;
@@ -25,7 +29,7 @@ impl NodeId {
         self.0 as usize
     }
 
-    /// Returns the node of the person with this number, which is below [`NodeId::MOST_PEOPLE`]. Such a node is never
+    /// Returns the node of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. Such a node is never
     /// a member and has no tokens: it only coordinates her requests (Dynamo, section 6.4).
     pub const fn of_person(person: usize) -> Self {
         Self(Self::FIRST_PERSON + person as u16)
@@ -34,7 +38,7 @@ impl NodeId {
     /// Returns the number of the person whose node this is, or `None` for a node of the cluster.
     pub const fn person(self) -> Option<usize> {
         let person = self.0.wrapping_sub(Self::FIRST_PERSON) as usize;
-        if person < Self::MOST_PEOPLE { Some(person) } else { None }
+        if person < Self::MAX_PEOPLE { Some(person) } else { None }
     }
 
     pub(crate) fn letters(self) -> String {

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::NodeId;
 
 /// The names of people who were given none.
-const PEOPLE: [&str; NodeId::MOST_PEOPLE] = ["Ann", "Ben", "Cy", "Dee", "Eve", "Fay", "Gus", "Hal"];
+const PEOPLE: [&str; NodeId::MAX_PEOPLE] = ["Ann", "Ben", "Cy", "Dee", "Eve", "Fay", "Gus", "Hal"];
 
 /// The names of a cluster's nodes and of its people. Nodes without a name are A, B, C and so on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,7 +99,7 @@ impl Names {
             return Some(NodeId(index as u16));
         }
         if let Some(person) = among(&self.people) {
-            return (person < NodeId::MOST_PEOPLE).then(|| NodeId::of_person(person));
+            return (person < NodeId::MAX_PEOPLE).then(|| NodeId::of_person(person));
         }
         let default = name.trim_end_matches('2');
         let person = PEOPLE.iter().position(|other| *other == default).map(NodeId::of_person);

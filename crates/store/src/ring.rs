@@ -194,9 +194,9 @@ impl Ring {
     /// ring gives 1, and so does an empty ring.
     pub fn load_balance_efficiency(&self, n: u16) -> f64 {
         let shares = self.shares(n);
-        let most = shares.iter().map(|&(_, share)| share).fold(0.0, f64::max);
+        let max_share = shares.iter().map(|&(_, share)| share).fold(0.0, f64::max);
         let sum: f64 = shares.iter().map(|&(_, share)| share).sum();
-        if most > 0.0 { sum / shares.len() as f64 / most } else { 1.0 }
+        if max_share > 0.0 { sum / shares.len() as f64 / max_share } else { 1.0 }
     }
 
     /// Returns the index of the first token at or after a position, or the number of tokens if there is no such

@@ -295,7 +295,7 @@ impl Node {
 
     /// Sends the parts that other nodes wait for, as fast as the throttle permits.
     pub(crate) fn send_ready_parts(&mut self, now: Instant) {
-        let most = usize::from(self.config.settings.streaming.keys_per_message);
+        let max_keys = usize::from(self.config.settings.streaming.keys_per_message);
         self.streams.throttled = false;
         while let Some(index) =
             self.streams.requests.iter().position(|request| self.is_ready(request))
@@ -304,11 +304,11 @@ impl Node {
             let storage = &self.replica.disk.storage;
             let keys = storage.range_after(request.range, request.after.as_ref());
             let mut items: Vec<(Key, Siblings)> = keys
-                .take(most + 1)
+                .take(max_keys + 1)
                 .map(|(key, siblings)| (key.clone(), siblings.clone()))
                 .collect();
-            let mut last = items.len() <= most;
-            items.truncate(most);
+            let mut last = items.len() <= max_keys;
+            items.truncate(max_keys);
             if !items.is_empty() {
                 let granted = self.streams.throttle.take(items.len() as u32, now) as usize;
                 if granted == 0 {

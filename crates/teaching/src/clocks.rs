@@ -17,9 +17,9 @@ use ringside_lab::story::{Look, Moment, OfOperation, Step, Story, View};
 use ringside_lab::{BuiltIn, Scenario};
 
 /// The maximum number of writes in a scenario that the calculator generates.
-const MOST_WRITES: u64 = 60;
+const MAX_WRITES: u64 = 60;
 /// The maximum number of distinct node names in the two clocks together.
-const MOST_NAMES: usize = 26;
+const MAX_NAMES: usize = 26;
 /// The time between two commands of a generated scenario.
 const GAP: Duration = Duration::from_ms(200);
 /// The key that a generated scenario reads and writes.
@@ -154,10 +154,10 @@ impl Clocks {
             let reason = text!("both clocks are empty, so there is no write to show");
             return Err(ScenarioError::new("clock", reason));
         }
-        if writes > MOST_WRITES {
+        if writes > MAX_WRITES {
             let reason = text!(
                 "these clocks need {writes} writes, but a run can show at most {most}",
-                most = MOST_WRITES
+                most = MAX_WRITES
             );
             return Err(ScenarioError::new("clock", reason));
         }
@@ -356,8 +356,8 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Str
             names.push(name.clone());
             names.len() - 1
         });
-        if node >= MOST_NAMES {
-            return Err(text!("more than {most} names", most = MOST_NAMES));
+        if node >= MAX_NAMES {
+            return Err(text!("more than {most} names", most = MAX_NAMES));
         }
         let actor = actor_of(NodeId(node as u16));
         if clock.get(actor) > 0 {

@@ -8,7 +8,7 @@ use ringside_lab::words::{Reason, capital};
 use ringside_language::text;
 
 /// The maximum number of operations that a sentence lists.
-const MOST_LISTED: usize = 40;
+const MAX_LISTED_OPERATIONS: usize = 40;
 
 /// Formats an operation as textbooks do, without its process: `W(x)a`.
 pub fn notation(history: &History<Datum, Datum>, id: OperationId) -> String {
@@ -66,9 +66,9 @@ pub fn sentences(history: &History<Datum, Datum>, verdict: &Verdict) -> Vec<Stri
 
 fn order(history: &History<Datum, Datum>, Explanation { process, order }: &Explanation) -> String {
     let mut listed: Vec<String> =
-        order.iter().take(MOST_LISTED).map(|id| named(history, *id)).collect();
-    if order.len() > MOST_LISTED {
-        listed.push(text!("and {more} more", more = order.len() - MOST_LISTED));
+        order.iter().take(MAX_LISTED_OPERATIONS).map(|id| named(history, *id)).collect();
+    if order.len() > MAX_LISTED_OPERATIONS {
+        listed.push(text!("and {more} more", more = order.len() - MAX_LISTED_OPERATIONS));
     }
     let order = listed.join(", ");
     match process {

@@ -4,7 +4,7 @@ use ringside_lab::answers::{Answer, answers_of};
 use ringside_lab::checker::ordering::{Model, Verdict, check};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::{Instant, Lab, Scenario};
-use ringside_teaching::example::{ExampleError, MOST_LINES, STARTERS, Script, TextbookHistory};
+use ringside_teaching::example::{ExampleError, MAX_LINES, STARTERS, Script, TextbookHistory};
 
 const MANUAL: &str = include_str!("../../../docs/examples.md");
 
@@ -173,9 +173,9 @@ fn an_error_names_the_line_and_the_word_and_suggests_a_line() {
 #[test]
 fn the_longest_text_runs_and_a_longer_one_is_refused() {
     let pair = "Ann writes x = 1\nBen reads x\n";
-    assert_eq!(answers(&pair.repeat(MOST_LINES / 2)).len(), MOST_LINES);
-    let error = compile(&pair.repeat(MOST_LINES)).expect_err("too long");
-    assert_eq!(error.line as usize, MOST_LINES + 1, "{error}");
+    assert_eq!(answers(&pair.repeat(MAX_LINES / 2)).len(), MAX_LINES);
+    let error = compile(&pair.repeat(MAX_LINES)).expect_err("too long");
+    assert_eq!(error.line as usize, MAX_LINES + 1, "{error}");
 }
 
 #[test]

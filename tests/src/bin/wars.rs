@@ -23,7 +23,7 @@ mod table {
     use clap::Parser;
     use ringside_lab::pbs::{Coordinator, Preset, ReadsTo};
     use ringside_tests::wars::{
-        Comparison, LEVELS, Latency, MOST_RMSE_POINTS, NODES, Predicted, SIZES, Setup, measure,
+        Comparison, LEVELS, Latency, MAX_RMSE_POINTS, NODES, Predicted, SIZES, Setup, measure,
         times_us,
     };
 
@@ -65,12 +65,12 @@ mod table {
         }
         let is_off = |(setup, _, compared): &&Row| {
             let counts = setup.coordinator == Coordinator::Apart || setup.levels.is_some();
-            counts && compared.rmse_points() > MOST_RMSE_POINTS
+            counts && compared.rmse_points() > MAX_RMSE_POINTS
         };
         let off = rows.iter().filter(is_off).count();
         if off > 0 {
             eprintln!(
-                "{off} setups under the assumptions of WARS differ by over {MOST_RMSE_POINTS} points"
+                "{off} setups under the assumptions of WARS differ by over {MAX_RMSE_POINTS} points"
             );
             return ExitCode::FAILURE;
         }

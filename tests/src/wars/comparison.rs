@@ -7,7 +7,7 @@ use super::{Measured, NODES, Setup};
 
 /// The maximum allowed root mean square error between the measured and predicted shares of fresh reads, in percentage
 /// points. The paper reports this error against Cassandra (section 5.2).
-pub const MOST_RMSE_POINTS: f64 = 0.3;
+pub const MAX_RMSE_POINTS: f64 = 0.3;
 /// The width of the predictor's buckets, relative to their values.
 const PRECISION: f64 = 1.0 / 2_048.0;
 
@@ -140,12 +140,12 @@ impl Latency {
             let (from_us, to_us) =
                 ((predicted_ms - slack_ms) * 1e3, (predicted_ms + slack_ms) * 1e3);
             let least = sorted_us.partition_point(|us| (*us as f64) < from_us);
-            let most = sorted_us.partition_point(|us| (*us as f64) <= to_us);
+            let count_up_to = sorted_us.partition_point(|us| (*us as f64) <= to_us);
             Percentile {
                 share,
                 measured_ms: quantile_ms(sorted_us, share),
                 predicted_ms,
-                within: (part(least), part(most)),
+                within: (part(least), part(count_up_to)),
             }
         };
         Self { operations: sorted_us.len(), percentiles: shares.map(percentile).collect() }

@@ -13,6 +13,6 @@ mod comparison;
 mod grid;
 mod trials;
 
-pub use comparison::{Comparison, Latency, MOST_RMSE_POINTS, Percentile, Point, Predicted};
+pub use comparison::{Comparison, Latency, MAX_RMSE_POINTS, Percentile, Point, Predicted};
 pub use grid::{LEVELS, SIZES, times_us};
 pub use trials::{Measured, NODES, Setup, measure, measure_with};

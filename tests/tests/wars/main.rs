@@ -7,7 +7,7 @@ mod as_published;
 use as_published::AsPublished;
 use ringside_lab::pbs::{Coordinator, Preset, ReadsTo};
 use ringside_tests::wars::{
-    Latency, MOST_RMSE_POINTS, NODES, Predicted, SIZES, Setup, measure, measure_with, times_us,
+    Latency, MAX_RMSE_POINTS, NODES, Predicted, SIZES, Setup, measure, measure_with, times_us,
 };
 
 /// The trials of the predictor: they leave it at most 0.1 points of sampling noise.
@@ -66,7 +66,7 @@ fn check(preset: Preset, coordinator: Coordinator, sizes: &[(u16, u16, u16)]) {
             compared.reads.rmse_percent(),
             compared.writes.rmse_percent()
         );
-        assert!(compared.rmse_points() <= MOST_RMSE_POINTS, "{setup:?}: {:#?}", compared.points);
+        assert!(compared.rmse_points() <= MAX_RMSE_POINTS, "{setup:?}: {:#?}", compared.points);
         check_latency(&compared.reads, &setup);
         check_latency(&compared.writes, &setup);
     }

@@ -193,9 +193,9 @@ impl<'problem> Constraints<'problem> {
     /// Returns a shortest cycle, or an empty list if the problem has too many steps. That loses nothing, because the
     /// caller searches again after shrinking the contradiction to a few steps.
     fn shortest_cycle(&self, budget: &mut SearchBudget) -> Result<Vec<Precedence>, Exhausted> {
-        const MOST_STEPS: usize = 200;
+        const MAX_STEPS: usize = 200;
         let mut shortest: Vec<Precedence> = Vec::new();
-        if self.later.len() > MOST_STEPS {
+        if self.later.len() > MAX_STEPS {
             return Ok(shortest);
         }
         for start in 0..self.later.len() {

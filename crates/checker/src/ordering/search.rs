@@ -82,7 +82,7 @@ impl<'search> Prefix<'search> {
         let values = steps
             .iter()
             .filter_map(|step| step.reads.max(step.writes))
-            .fold(keys, |most, value| most.max(value + 1));
+            .fold(keys, |count, value| count.max(value + 1));
         let first_value = steps.len().div_ceil(64);
         let mut prefix = Self {
             constraints,

@@ -9,7 +9,7 @@ use ringside_lab::{
 };
 
 /// The maximum number of operations that are acted out.
-const MOST: usize = 3;
+const MAX_OPERATIONS: usize = 3;
 
 /// The card of one person.
 pub(super) struct Card {
@@ -30,7 +30,9 @@ pub(super) fn roles(scenario: &Scenario) -> Result<Vec<Card>, ScenarioError> {
     let Some(timed_story) = scenario.tell()? else { return Ok(Vec::new()) };
     let mut acted: Vec<RequestId> = Vec::new();
     for request in timed_story.steps.iter().filter_map(|step| step.request) {
-        if !ClientId::of(request).is_background() && !acted.contains(&request) && acted.len() < MOST
+        if !ClientId::of(request).is_background()
+            && !acted.contains(&request)
+            && acted.len() < MAX_OPERATIONS
         {
             acted.push(request);
         }

@@ -66,11 +66,11 @@ impl Recorder {
         &mut self,
         lab: &mut Lab,
         until: Instant,
-        most: u64,
+        max_entries: u64,
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
         let stop = self.shows.front().map_or(until, |(at, ..)| until.min(*at));
-        let has_arrived = lab.advance_with(stop, most, &mut |entry| {
+        let has_arrived = lab.advance_with(stop, max_entries, &mut |entry| {
             self.observe(entry);
             sink(entry);
         });

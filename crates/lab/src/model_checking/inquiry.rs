@@ -125,9 +125,9 @@ impl Inquiry {
         &self.scope
     }
 
-    /// Explores up to `most` more states, or replays one run. Returns the result once it is known.
-    pub fn advance(&mut self, most: u32) -> Option<Answer> {
-        let next = self.outcomes.advance(most);
+    /// Explores up to `max_states` more states, or replays one run. Returns the result once it is known.
+    pub fn advance(&mut self, max_states: u32) -> Option<Answer> {
+        let next = self.outcomes.advance(max_states);
         let states = self.outcomes.states();
         match next {
             Ok(Next::Searching) => None,

@@ -95,12 +95,12 @@ impl Outcomes {
         self.given_up_at.is_none_or(|depth| moves <= depth + 1)
     }
 
-    /// Continues the search until it finds an outcome or ends, but explores at most `most` states.
+    /// Continues the search until it finds an outcome or ends, but explores at most `max_states` states.
     ///
     /// # Errors
     ///
     /// Returns the reason if the cluster can't be set up, or if a replay does not reproduce the outcome that was found.
-    pub fn advance(&mut self, most: u32) -> Result<Next, String> {
+    pub fn advance(&mut self, max_states: u32) -> Result<Next, String> {
         let Some(waiting) = &mut self.waiting else {
             let starts = Start::all(&self.setting, &self.script)?;
             self.waiting = Some(starts.into_iter().rev().collect());
@@ -128,7 +128,7 @@ impl Outcomes {
             return Ok(Next::Searching);
         }
         let Search { start, lab, explorer } = &mut self.searches[index];
-        Ok(match explorer.advance(most.min(SLICE)) {
+        Ok(match explorer.advance(max_states.min(SLICE)) {
             Progress::Searching => Next::Searching,
             Progress::Outcome(run) => {
                 Next::Outcome(Box::new(Replay::new(start, lab, &self.script, &run)?))

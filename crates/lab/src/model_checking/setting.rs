@@ -14,9 +14,9 @@ use crate::scenario::{Clock, Cluster, Command, Event, Service, Skew, Tokens};
 use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
-const MOST_REPLICAS: u16 = 5;
+const MAX_REPLICAS: u16 = 5;
 /// The maximum number of nodes in a scenario whose scheduled requests are checked.
-const MOST_NODES: u16 = 12;
+const MAX_NODES: u16 = 12;
 /// The time after which a coordinator gives up.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(3);
 /// The time by which the client has certainly given up too.
@@ -74,8 +74,11 @@ impl Setting {
     pub(super) fn of_own_nodes(lab: &Lab) -> Result<Self, String> {
         let setting = Self::of_run(lab)?;
         let own = &lab.scenario().cluster;
-        if own.nodes > MOST_NODES {
-            return Err(text!("Model checking supports up to {MOST_NODES} nodes."));
+        if own.nodes > MAX_NODES {
+            return Err(text!(
+                "Model checking supports up to {MOST_NODES} nodes.",
+                MOST_NODES = MAX_NODES
+            ));
         }
         let has_own_quorum = |event: &Event| matches!(&event.command, Command::Request(request) if request.quorum.is_some());
         if !lab.scenario().keys.is_empty() || lab.scenario().events.iter().any(has_own_quorum) {
@@ -100,8 +103,11 @@ impl Setting {
     /// Builds a setup. `skews` has the clock skew of every node, in microseconds.
     fn new(quorum: Quorum, store: &Settings, skews: &[i64]) -> Result<Self, String> {
         let n = quorum.n();
-        if n > MOST_REPLICAS {
-            return Err(text!("Model checking supports up to {MOST_REPLICAS} replicas."));
+        if n > MAX_REPLICAS {
+            return Err(text!(
+                "Model checking supports up to {MOST_REPLICAS} replicas.",
+                MOST_REPLICAS = MAX_REPLICAS
+            ));
         }
         let slowest = skews.iter().copied().min().unwrap_or(0);
         let fastest = skews.iter().copied().max().unwrap_or(0);

@@ -22,7 +22,7 @@ use crate::words::joined;
 /// The time that a message takes, unless clock skew or gossip requires a shorter run.
 const HOP: Duration = Duration::from_ms(10);
 /// A generous upper bound on the length of a shortest run, in message delays.
-const MOST_HOPS: u64 = 200;
+const MAX_MESSAGE_DELAYS: u64 = 200;
 /// The maximum time to wait for a slow clock to pass zero, in microseconds.
 const LONGEST_WAIT_US: i64 = 10_000_000;
 
@@ -226,7 +226,7 @@ impl Start {
         let gaps = skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
         let rounds = self.store.gossip.on.then(|| 2 * self.store.gossip.period.as_us());
         let span = gaps.filter(|gap| *gap > 0).chain(rounds).min().unwrap_or(u64::MAX);
-        Duration::from_us((span / MOST_HOPS).clamp(2, HOP.as_us()) & !1)
+        Duration::from_us((span / MAX_MESSAGE_DELAYS).clamp(2, HOP.as_us()) & !1)
     }
 
     /// Opens a run in this state, with the script's initial value on all replicas.

@@ -112,10 +112,10 @@ pub(crate) fn joined_words(anomalies: &[Anomaly]) -> String {
 }
 
 /// The maximum number of workload operations whose anomalies are kept. The journal holds fewer operations than this.
-const MOST: usize = 2_500;
+const MAX_WORKLOAD_OPERATIONS: usize = 2_500;
 
 /// The same limit for a checkpoint, which has a shorter journal.
-const MOST_AT_CHECKPOINTS: usize = 150;
+const MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT: usize = 150;
 
 /// The first anomaly of a kind in a run, with the time and the journal entry at which it was found.
 #[derive(Clone, Copy, Debug)]
@@ -145,7 +145,7 @@ impl Anomalies {
         anomalies.push(anomaly);
         if is_first && !ClientId::of(request).is_user() {
             self.workload_requests.push_back(request);
-            self.shorten(MOST);
+            self.shorten(MAX_WORKLOAD_OPERATIONS);
         }
     }
 
@@ -169,11 +169,11 @@ impl Anomalies {
 
     /// Drops the anomalies that are too old to appear in a checkpoint's journal.
     pub(crate) fn thin(&mut self) {
-        self.shorten(MOST_AT_CHECKPOINTS);
+        self.shorten(MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
     }
 
-    fn shorten(&mut self, most: usize) {
-        let surplus = self.workload_requests.len().saturating_sub(most);
+    fn shorten(&mut self, max_operations: usize) {
+        let surplus = self.workload_requests.len().saturating_sub(max_operations);
         for request in self.workload_requests.drain(..surplus) {
             self.found.remove(&request);
         }
@@ -214,7 +214,7 @@ mod tests {
         let own = ClientId::USER.request(0);
         anomalies.add(own, Anomaly::WentBack);
         let workload_request = |ordinal: usize| ClientId(1).request(ordinal as u64);
-        for ordinal in 0..=MOST {
+        for ordinal in 0..=MAX_WORKLOAD_OPERATIONS {
             anomalies.add(workload_request(ordinal), Anomaly::WentBack);
             anomalies.add(workload_request(ordinal), Anomaly::MissedOwnWrite);
         }
@@ -224,7 +224,7 @@ mod tests {
         );
         anomalies.thin();
         assert_eq!(anomalies.of(own), [Anomaly::WentBack]);
-        assert_eq!(anomalies.found.len(), 1 + MOST_AT_CHECKPOINTS);
-        assert_eq!(anomalies.of(workload_request(MOST)).len(), 2);
+        assert_eq!(anomalies.found.len(), 1 + MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
+        assert_eq!(anomalies.of(workload_request(MAX_WORKLOAD_OPERATIONS)).len(), 2);
     }
 }

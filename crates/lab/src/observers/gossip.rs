@@ -8,7 +8,7 @@ use ringside_store::{HeartbeatStats, Instant, NodeId};
 use super::{Anomalies, Observer};
 
 /// The maximum number of changes that are kept. A node learns of a peer's heartbeats a few times a second.
-const MOST_BEATS: usize = 4_000;
+const MAX_HEARTBEAT_CHANGES: usize = 4_000;
 
 /// Records the heartbeat statistics from which one node computes its suspicion of a peer.
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ impl PhiRecorder {
 
     fn record(&mut self, observation: &Observation) {
         if let ObservationKind::Detector(statistics) = observation.kind {
-            if self.beats.len() == MOST_BEATS {
+            if self.beats.len() == MAX_HEARTBEAT_CHANGES {
                 self.beats.pop_front();
             }
             self.beats.push_back((observation.at, statistics));

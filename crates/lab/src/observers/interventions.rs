@@ -7,7 +7,7 @@ use ringside_sim::{Cluster, Entry, EntryKind};
 use super::{Anomalies, Observer};
 
 /// The most interventions that are kept. Chaos at its highest rate causes two a second.
-const MOST: usize = 20_000;
+const MAX_INTERVENTIONS: usize = 20_000;
 
 /// The journal entries about the latest interventions, oldest first.
 #[derive(Clone, Debug, Default)]
@@ -27,7 +27,7 @@ impl Observer for Interventions {
 
     fn observe(&mut self, entry: &Entry, _: &Anomalies) {
         if matches!(entry.kind, EntryKind::Intervention(_)) {
-            if self.0.len() == MOST {
+            if self.0.len() == MAX_INTERVENTIONS {
                 self.0.pop_front();
             }
             self.0.push_back(entry.clone());

@@ -9,7 +9,7 @@ use super::Anomalies;
 use super::metrics::{FoundAnomaly, MetricsObserver};
 
 /// The number of marks that are kept until they are taken.
-const MOST: usize = 10_000;
+const MAX_MARKS: usize = 10_000;
 
 /// A notable event in a run. It happens at a journal entry or at the end of a second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -137,8 +137,8 @@ impl MarkLog {
     fn push(&mut self, mark: Mark) {
         self.0.push(mark);
         // Bound the memory, in case the caller never takes the marks.
-        if self.0.len() > 2 * MOST {
-            self.0.drain(..self.0.len() - MOST);
+        if self.0.len() > 2 * MAX_MARKS {
+            self.0.drain(..self.0.len() - MAX_MARKS);
         }
     }
 }
@@ -175,12 +175,12 @@ mod tests {
     #[test]
     fn marks_that_nobody_takes_are_bounded() {
         let mut log = MarkLog::default();
-        for number in 0..5 * MOST as u64 {
+        for number in 0..5 * MAX_MARKS as u64 {
             let (request, outcome) = (ClientId(1).request(number), Outcome::Silence);
             let (at, kind) = (Instant::from_us(number), EntryKind::Returned { request, outcome });
             log.observe(&Entry { number, at, kind });
-            assert!(log.0.len() <= 2 * MOST);
+            assert!(log.0.len() <= 2 * MAX_MARKS);
         }
-        assert_eq!(log.take().last().map(|mark| mark.number), Some(5 * MOST as u64 - 1));
+        assert_eq!(log.take().last().map(|mark| mark.number), Some(5 * MAX_MARKS as u64 - 1));
     }
 }

@@ -12,13 +12,13 @@ use ringside_store::{
 use super::{Anomalies, Observer};
 
 /// The maximum number of events in the log that all keys share.
-const MOST: usize = 4_000;
+const MAX_SHARED_EVENTS: usize = 4_000;
 /// The maximum number of events of the shared log that a checkpoint keeps.
-const MOST_AT_CHECKPOINTS: usize = 500;
+const MAX_SHARED_EVENTS_AT_CHECKPOINT: usize = 500;
 /// The maximum number of keys that have their own log because the user sent requests for them.
-const MOST_KEYS: usize = 8;
+const MAX_USER_KEYS: usize = 8;
 /// The maximum number of events in one key's own log.
-const MOST_OF_A_KEY: usize = 256;
+const MAX_EVENTS_PER_USER_KEY: usize = 256;
 
 /// An event in the history of versions, with its time.
 #[derive(Clone, Debug)]
@@ -67,21 +67,21 @@ struct Log {
 }
 
 impl Log {
-    fn push(&mut self, happened: TimedEvent, most: usize) {
+    fn push(&mut self, happened: TimedEvent, max_events: usize) {
         self.happened.push_back(happened);
-        self.shorten(most);
+        self.shorten(max_events);
     }
 
-    fn shorten(&mut self, most: usize) {
-        while self.happened.len() > most {
+    fn shorten(&mut self, max_events: usize) {
+        while self.happened.len() > max_events {
             self.happened.pop_front();
             self.since = self.happened.front().map(|it| it.at);
         }
     }
 
-    /// Returns a copy with the latest `most` events.
-    fn latest(&self, most: usize) -> Self {
-        let first = self.happened.len().saturating_sub(most);
+    /// Returns a copy with the latest `max_events` events.
+    fn latest(&self, max_events: usize) -> Self {
+        let first = self.happened.len().saturating_sub(max_events);
         let happened: VecDeque<TimedEvent> = self.happened.range(first..).cloned().collect();
         let oldest = happened.front().filter(|_| first > 0).map(|it| it.at);
         Self { since: oldest.or(self.since), happened }
@@ -156,9 +156,12 @@ impl Observer for Lineages {
             ObservationKind::Wiped(node) => {
                 let (at, what) = (observation.at, VersionEvent::Wiped(*node));
                 for (_, log) in &mut self.own {
-                    log.push(TimedEvent { key: None, at, what: what.clone() }, MOST_OF_A_KEY);
+                    log.push(
+                        TimedEvent { key: None, at, what: what.clone() },
+                        MAX_EVENTS_PER_USER_KEY,
+                    );
                 }
-                self.all.push(TimedEvent { key: None, at, what }, MOST);
+                self.all.push(TimedEvent { key: None, at, what }, MAX_SHARED_EVENTS);
             }
             _ => {}
         }
@@ -166,7 +169,7 @@ impl Observer for Lineages {
 
     /// Drops the older events of the shared log. The logs of the user's keys stay complete.
     fn thinned(&self) -> Self {
-        let all = self.all.latest(MOST_AT_CHECKPOINTS);
+        let all = self.all.latest(MAX_SHARED_EVENTS_AT_CHECKPOINT);
         Self { all, own: self.own.clone(), open: self.open.clone() }
     }
 }
@@ -175,8 +178,8 @@ impl Lineages {
     fn note(&mut self, at: Instant, key: &Key, what: VersionEvent) {
         let happened = TimedEvent { key: Some(key.clone()), at, what };
         match self.own.iter_mut().find(|(own, _)| own == key) {
-            Some((_, log)) => log.push(happened, MOST_OF_A_KEY),
-            None => self.all.push(happened, MOST),
+            Some((_, log)) => log.push(happened, MAX_EVENTS_PER_USER_KEY),
+            None => self.all.push(happened, MAX_SHARED_EVENTS),
         }
     }
 
@@ -187,14 +190,14 @@ impl Lineages {
             self.own[place..].rotate_left(1);
             return;
         }
-        if self.own.len() == MOST_KEYS {
+        if self.own.len() == MAX_USER_KEYS {
             self.own.remove(0);
             // The evicted key's events are not in the shared log, so the shared log is complete only from now on.
             self.all.since = Some(at);
         }
         let happened = self.all.of(key).cloned().collect();
         let mut log = Log { since: self.all.since, happened };
-        log.shorten(MOST_OF_A_KEY);
+        log.shorten(MAX_EVENTS_PER_USER_KEY);
         self.own.push((key.clone(), log));
     }
 

@@ -6,7 +6,7 @@ use ringside_store::Instant;
 use thiserror::Error;
 
 use super::LINK_FORMAT;
-use crate::scenario::{MOST_EVENTS, ScenarioError};
+use crate::scenario::{MAX_EVENTS, ScenarioError};
 use crate::words::{Person, Reason};
 
 /// A link that can't be opened.
@@ -100,9 +100,10 @@ impl Reason for CommandError {
             Self::NothingToRetry(person) => {
                 ("retry", text!("{who} has made no request yet", who = person.name()))
             }
-            Self::ScheduleFull => {
-                ("plan", text!("at most {MOST_EVENTS} commands can be scheduled"))
-            }
+            Self::ScheduleFull => (
+                "plan",
+                text!("at most {MOST_EVENTS} commands can be scheduled", MOST_EVENTS = MAX_EVENTS),
+            ),
             Self::NotPlanned(number) => {
                 ("cancel", text!("there is no scheduled command with the number {number}"))
             }

@@ -7,7 +7,7 @@ use super::Run;
 use crate::run::CommandError;
 use crate::scenario::ScenarioError;
 use crate::scenario::{
-    Command, LatencyModel, Legs, MOST_EVENTS, Planned, Service, UserRequest, Workload, check, legs,
+    Command, LatencyModel, Legs, MAX_EVENTS, Planned, Service, UserRequest, Workload, check, legs,
     pairs,
 };
 use crate::words::{Person, Reason};
@@ -185,7 +185,7 @@ impl Run {
         if at <= now {
             return Err(CommandError::PlanInThePast { at, now });
         }
-        if self.schedule.iter().len() >= MOST_EVENTS {
+        if self.schedule.iter().len() >= MAX_EVENTS {
             return Err(CommandError::ScheduleFull);
         }
         self.schedule.add(at, (*planned.command).clone());

@@ -25,13 +25,13 @@ pub const LONGEST_EXAMPLE: usize = 500_000;
 /// The maximum length of a title or description, in bytes.
 const LONGEST_TEXT: usize = 2_000;
 /// The maximum number of events in a schedule.
-pub const MOST_EVENTS: usize = 10_000;
+pub const MAX_EVENTS: usize = 10_000;
 /// The maximum number of messages that may wait at a node.
-const MOST_WAITING: u32 = 1_000_000;
+const MAX_MAILBOX_SIZE: u32 = 1_000_000;
 /// The maximum number of equal partitions of the ring.
-const MOST_PARTITIONS: u32 = 4_096;
+const MAX_PARTITIONS: u32 = 4_096;
 /// The maximum drift of a clock in either direction: 1.5 times as fast, or half as fast.
-const MOST_DRIFT_PPM: i32 = 500_000;
+const MAX_DRIFT_PPM: i32 = 500_000;
 
 impl Scenario {
     /// Checks every value of the scenario.
@@ -63,10 +63,11 @@ impl Scenario {
         self.workload.check().map_err(|error| error.within("load"))?;
         let slo = self.slo.check();
         slo.map_err(|error| ScenarioError::new(error.path, error.reason.reason()).within("slo"))?;
-        if self.events.len() > MOST_EVENTS {
+        if self.events.len() > MAX_EVENTS {
             let reason = text!(
                 "{count} entries, but the maximum is {MOST_EVENTS}",
-                count = self.events.len()
+                count = self.events.len(),
+                MOST_EVENTS = MAX_EVENTS
             );
             return Err(ScenarioError::new("events", reason));
         }
@@ -132,7 +133,7 @@ impl Cluster {
         between("nodes", self.nodes, 1..=MAX_NODES)?;
         self.tokens.check(self.nodes)?;
         if let Some(partitions) = self.partitions {
-            between("partitions", partitions, u32::from(self.nodes)..=MOST_PARTITIONS)?;
+            between("partitions", partitions, u32::from(self.nodes)..=MAX_PARTITIONS)?;
         }
         self.quorum()?;
         if self.n > self.nodes {
@@ -174,7 +175,7 @@ impl Clock {
     pub(crate) fn check(&self, nodes: u16) -> Check {
         known_or_person("node", self.node, nodes)?;
         not_too_long("skew", Duration::from_us(self.skew.0.unsigned_abs()))?;
-        between("drift_ppm", self.drift_ppm, -MOST_DRIFT_PPM..=MOST_DRIFT_PPM)
+        between("drift_ppm", self.drift_ppm, -MAX_DRIFT_PPM..=MAX_DRIFT_PPM)
     }
 
     /// Returns the simulator's form of the clock.
@@ -192,7 +193,7 @@ impl Service {
     pub(crate) fn to_sim(&self) -> Result<SimService, ScenarioError> {
         let time = self.time.as_ref().map(super::latency::LatencyModel::to_latency).transpose();
         let time = time.map_err(|error| error.within("time"))?;
-        between("mailbox", self.mailbox, 0..=MOST_WAITING)?;
+        between("mailbox", self.mailbox, 0..=MAX_MAILBOX_SIZE)?;
         Ok(SimService { time, mailbox: self.mailbox })
     }
 }

@@ -123,7 +123,7 @@ pub(super) fn string_length(text: &[u8]) -> usize {
 
 /// Returns warnings for the first few fields that occur twice in one object. The parser uses only the last occurrence.
 pub fn repeated_fields(text: &str) -> Vec<String> {
-    const MOST: usize = 5;
+    const MAX_WARNINGS: usize = 5;
     let text = plain_json(text);
     let bytes = text.as_bytes();
     let mut warnings = Vec::new();
@@ -132,7 +132,7 @@ pub fn repeated_fields(text: &str) -> Vec<String> {
     let mut line = 1;
     let mut string: &[u8] = &[];
     let mut at = 0;
-    while at < bytes.len() && warnings.len() < MOST {
+    while at < bytes.len() && warnings.len() < MAX_WARNINGS {
         let length = if bytes[at] == b'"' { string_length(&bytes[at..]) } else { 1 };
         match bytes[at] {
             b'\n' => line += 1,

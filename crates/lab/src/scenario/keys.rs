@@ -10,7 +10,7 @@ use super::{Command, LONGEST_KEY, Scenario, ScenarioError, Tokens};
 use crate::words::Reason;
 
 /// The maximum number of declared keys.
-const MOST: usize = 2_000;
+const MAX_DECLARED_KEYS: usize = 2_000;
 
 /// A key with a type, `{"key": "likes", "type": "counter"}`, at a position, `{"key": "x", "at": 14}`, or on given replicas, `{"key": "x", "on": ["A", "C", "E"]}`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,7 +31,7 @@ pub struct DeclaredKey {
 
 impl Scenario {
     pub(super) fn check_keys(&self) -> Check {
-        between("", self.keys.len(), 0..=MOST)?;
+        between("", self.keys.len(), 0..=MAX_DECLARED_KEYS)?;
         for (index, placed) in self.keys.iter().enumerate() {
             let within = |error: ScenarioError| error.within(format!("[{index}]"));
             self.check_key(placed).map_err(within)?;

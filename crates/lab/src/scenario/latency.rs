@@ -87,7 +87,7 @@ impl From<&PartModel> for LatencyModel {
 }
 
 /// The maximum number of parts in a mixture.
-const MOST_PARTS: usize = 16;
+const MAX_PARTS: usize = 16;
 
 impl LatencyModel {
     /// Returns the distribution of the model, from which delays can be drawn.
@@ -122,8 +122,12 @@ impl LatencyModel {
 }
 
 fn mixture(parts: &[Part]) -> Result<Latency, ScenarioError> {
-    if parts.len() > MOST_PARTS {
-        let reason = text!("{count} parts, but the maximum is {MOST_PARTS}", count = parts.len());
+    if parts.len() > MAX_PARTS {
+        let reason = text!(
+            "{count} parts, but the maximum is {MOST_PARTS}",
+            count = parts.len(),
+            MOST_PARTS = MAX_PARTS
+        );
         return Err(ScenarioError::new("", reason));
     }
     let part = |(index, part): (usize, &Part)| {

@@ -27,7 +27,7 @@ mod workload;
 
 pub use bounds::LONGEST;
 pub use built_in::{BUILT_IN, BuiltIn};
-pub use check::{LONGEST_EXAMPLE, LONGEST_KEY, LONGEST_VALUE, MOST_EVENTS};
+pub use check::{LONGEST_EXAMPLE, LONGEST_KEY, LONGEST_VALUE, MAX_EVENTS};
 pub use clock::{Clock, Skew};
 pub(crate) use command::pairs;
 pub use command::{Command, DirectedLink};
@@ -43,7 +43,7 @@ pub use planned::Planned;
 pub use read::{deserialize, set};
 pub use request::{DetailedRequest, UserRequest};
 pub use tokens::{PlacedTokens, Tokens};
-pub use workload::{Distribution, MOST_CLIENTS, MOST_RATE, Workload};
+pub use workload::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
 use std::sync::Arc;
 

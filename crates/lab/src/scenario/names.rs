@@ -30,7 +30,7 @@ pub fn check_name(name: &str, longest: usize) -> Check {
 pub(super) fn check(names: &Names) -> Check {
     let lists = [
         ("nodes", &names.nodes, usize::from(MAX_NODES), LONGEST_NODE_NAME),
-        ("people", &names.people, NodeId::MOST_PEOPLE, LONGEST_PERSON_NAME),
+        ("people", &names.people, NodeId::MAX_PEOPLE, LONGEST_PERSON_NAME),
     ];
     let mut taken: Vec<&str> = Vec::new();
     for (field, list, most, longest) in lists {

@@ -13,9 +13,9 @@ use super::bounds::{Check, between};
 use crate::scenario::ScenarioError;
 
 /// The maximum number of random tokens per node.
-const MOST_RANDOM: u16 = 256;
+const MAX_RANDOM_TOKENS: u16 = 256;
 /// The maximum number of positions on a ring with explicitly placed tokens.
-const MOST_POSITIONS: u32 = 1_000_000_000;
+const MAX_RING_POSITIONS: u32 = 1_000_000_000;
 
 /// The tokens of the nodes. In files, `8` gives each node eight random tokens, and
 /// `{"ring": 1000, "at": [100, 300, 500]}` gives each node one token at an explicit position.
@@ -42,7 +42,7 @@ impl Tokens {
     /// Checks the number or the positions of tokens in a cluster that begins with `nodes` nodes.
     pub(super) fn check(&self, nodes: u16) -> Check {
         match self {
-            Self::Random(tokens) => between("tokens", *tokens, 1..=MOST_RANDOM),
+            Self::Random(tokens) => between("tokens", *tokens, 1..=MAX_RANDOM_TOKENS),
             Self::Placed(placed) => placed.check(nodes).map_err(|error| error.within("tokens")),
         }
     }
@@ -61,7 +61,7 @@ impl Tokens {
 
 impl PlacedTokens {
     fn check(&self, nodes: u16) -> Check {
-        between("ring", self.ring, 1..=MOST_POSITIONS)?;
+        between("ring", self.ring, 1..=MAX_RING_POSITIONS)?;
         let given = self.at.len();
         if given < usize::from(nodes) || given > usize::from(MAX_NODES) {
             let reason = text!("{given} positions, but it needs {nodes} to {MAX_NODES}");

@@ -14,9 +14,9 @@ use crate::scenario::ScenarioError;
 use crate::words::Reason;
 
 /// The maximum rate of a workload, in operations per second.
-pub const MOST_RATE: f64 = 100_000.0;
+pub const MAX_RATE: f64 = 100_000.0;
 /// The maximum number of clients of a workload.
-pub const MOST_CLIENTS: u16 = 1_000;
+pub const MAX_CLIENTS: u16 = 1_000;
 
 /// An open-loop workload: operations arrive at a given rate, whether or not earlier operations have ended.
 // `remote = "Self"` turns the derived code into inherent functions, which the trait implementations below call for
@@ -106,15 +106,16 @@ impl Workload {
     ///
     /// Returns an error that names the invalid field.
     pub fn check(&self) -> Check {
-        if !(self.rate > 0.0 && self.rate <= MOST_RATE) {
+        if !(self.rate > 0.0 && self.rate <= MAX_RATE) {
             let reason = text!(
                 "{rate} is out of bounds: use a rate above 0 and up to {MOST_RATE}",
-                rate = self.rate
+                rate = self.rate,
+                MOST_RATE = MAX_RATE
             );
             return Err(ScenarioError::new("rate", reason));
         }
         between("read_share", self.read_share, 0.0..=1.0)?;
-        between("clients", self.clients, 1..=MOST_CLIENTS)?;
+        between("clients", self.clients, 1..=MAX_CLIENTS)?;
         between("delete_share", self.delete_share, 0.0..=1.0)?;
         between("blind", self.blind, 0.0..=1.0)?;
         self.ttl.map_or(Ok(()), |ttl| positive("ttl", ttl))?;
@@ -125,7 +126,7 @@ impl Workload {
             let reason = text!("together with modify_share it makes {total}, but the maximum is 1");
             return Err(ScenarioError::new("insert_share", reason));
         }
-        between("keys", self.keys, 1..=Popularity::MOST_KEYS)?;
+        between("keys", self.keys, 1..=Popularity::MAX_KEYS)?;
         // The number of keys is checked first, so that only the distribution can be at fault below.
         let (table, field) = match self.distribution {
             Distribution::Uniform => return Ok(()),

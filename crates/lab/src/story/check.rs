@@ -7,7 +7,7 @@ use crate::scenario::ScenarioError;
 use crate::scenario::bounds::{known, short};
 
 /// The most steps that a story may have.
-const MOST_STEPS: usize = 40;
+const MAX_STEPS: usize = 40;
 /// The longest caption, rule or suggestion, in bytes: three sentences at most.
 const LONGEST_CAPTION: usize = 400;
 
@@ -19,9 +19,12 @@ impl Story {
     /// The first invalid field, and the reason.
     pub(crate) fn check(&self, nodes: u16) -> Result<(), ScenarioError> {
         let error = |path: &str, reason: String| Err(ScenarioError::new(path, reason));
-        if self.steps.is_empty() || self.steps.len() > MOST_STEPS {
+        if self.steps.is_empty() || self.steps.len() > MAX_STEPS {
             let count = self.steps.len();
-            return error("steps", text!("{count} entries, but it needs 1 to {MOST_STEPS}"));
+            return error(
+                "steps",
+                text!("{count} entries, but it needs 1 to {MOST_STEPS}", MOST_STEPS = MAX_STEPS),
+            );
         }
         for (index, step) in self.steps.iter().enumerate() {
             step.check(nodes).map_err(|error| error.within(format!("steps[{index}]")))?;

@@ -100,9 +100,9 @@ impl Search {
         Ok(Some(Self { story, lab, end, steps: Vec::new(), watched: Watched::default() }))
     }
 
-    /// Continues the search for about `most` journal entries. Returns whether the search is over.
-    pub fn advance(&mut self, most: u64) -> bool {
-        let (end, stop) = (self.end, self.lab.written().saturating_add(most));
+    /// Continues the search for about `max_entries` journal entries. Returns whether the search is over.
+    pub fn advance(&mut self, max_entries: u64) -> bool {
+        let (end, stop) = (self.end, self.lab.written().saturating_add(max_entries));
         while self.steps.len() < self.story.steps.len() {
             let mut entries = Vec::new();
             let arrived =

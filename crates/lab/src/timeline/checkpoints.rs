@@ -6,7 +6,7 @@ use crate::lab::Lab;
 
 /// The maximum number of checkpoints. It is odd, so that the last checkpoint is never one of the halfway checkpoints
 /// that get dropped. Checkpoints take most of a long run's memory, but with fewer of them a seek takes longer.
-const MOST: usize = 15;
+const MAX_CHECKPOINTS: usize = 15;
 /// The first distance between two checkpoints, in journal entries. It doubles each time that there would be too
 /// many checkpoints.
 const FIRST_DISTANCE: u64 = 16_000;
@@ -40,13 +40,13 @@ impl Checkpoints {
         if lab.written() < self.next() {
             return;
         }
-        if self.labs.len() == MOST {
+        if self.labs.len() == MAX_CHECKPOINTS {
             self.thinned += 1;
             self.labs.remove(self.thinned);
-            self.thinned %= MOST / 2;
+            self.thinned %= MAX_CHECKPOINTS / 2;
         }
         self.labs.push(Arc::new(lab.checkpoint()));
-        if self.labs.len() == MOST && self.thinned == 0 {
+        if self.labs.len() == MAX_CHECKPOINTS && self.thinned == 0 {
             self.distance *= 2;
         }
     }
@@ -117,7 +117,7 @@ mod tests {
         scenario.workload.rate = 5_000.0;
         let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
         let mut most = 0;
-        while timeline.lab().written() < 9 * FIRST_DISTANCE * MOST as u64 / 8 {
+        while timeline.lab().written() < 9 * FIRST_DISTANCE * MAX_CHECKPOINTS as u64 / 8 {
             timeline.advance_to(timeline.now() + Duration::from_ms(20));
             let Checkpoints { labs, distance, .. } = &timeline.checkpoints;
             let kept = labs.iter().map(|lab| lab.written()).chain([timeline.lab().written()]);
@@ -125,10 +125,10 @@ mod tests {
             // A single step can write a few more entries.
             let gaps = kept.windows(2).map(|pair| pair[1] - pair[0]);
             assert!(gaps.max() <= Some(distance + 50), "{kept:?}");
-            assert!(kept[0] == 0 && labs.len() <= MOST);
+            assert!(kept[0] == 0 && labs.len() <= MAX_CHECKPOINTS);
             most = most.max(labs.len());
         }
-        assert_eq!(most, MOST);
+        assert_eq!(most, MAX_CHECKPOINTS);
         assert_eq!(timeline.checkpoints.distance, 2 * FIRST_DISTANCE);
     }
 }

@@ -155,9 +155,9 @@ impl Timeline {
         last.unwrap_or(nothing)
     }
 
-    /// Runs until just after the next landmark, for at most `most` steps.
-    pub fn search_forward(&mut self, landmark: Landmark, most: u32) -> SearchForward {
-        for _ in 0..most {
+    /// Runs until just after the next landmark, for at most `max_steps` steps.
+    pub fn search_forward(&mut self, landmark: Landmark, max_steps: u32) -> SearchForward {
+        for _ in 0..max_steps {
             let written = self.lab.written();
             if !self.step() {
                 return SearchForward::Nothing;

@@ -118,10 +118,10 @@ impl Timeline {
         while !self.advance(until, u64::MAX) {}
     }
 
-    /// Runs until `until`, but stops once about `most` journal entries are written. Returns `true` if it reached
+    /// Runs until `until`, but stops once about `max_entries` journal entries are written. Returns `true` if it reached
     /// `until`.
-    pub fn advance(&mut self, until: Instant, most: u64) -> bool {
-        let stop = self.lab.written().saturating_add(most);
+    pub fn advance(&mut self, until: Instant, max_entries: u64) -> bool {
+        let stop = self.lab.written().saturating_add(max_entries);
         loop {
             let left = stop.saturating_sub(self.lab.written());
             let arrived = self.lab.advance(until, left.min(self.checkpoints.distance(&self.lab)));

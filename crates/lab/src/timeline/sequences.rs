@@ -8,7 +8,7 @@ use crate::lab::Lab;
 use crate::views::messages::{MessagesData, build};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
-const MOST_AHEAD: u64 = 30_000;
+const MAX_LOOKAHEAD_ENTRIES: u64 = 30_000;
 /// The virtual time by which that copy advances in each step.
 const STEP_AHEAD: Duration = Duration::from_ms(20);
 
@@ -22,9 +22,9 @@ impl Timeline {
         let is_under_way = |lab: &Lab| requests.iter().any(|request| lab.is_under_way(*request));
         if is_under_way(self.lab()) {
             let mut ahead = self.snapshot();
-            let stop = ahead.written() + MOST_AHEAD;
+            let stop = ahead.written() + MAX_LOOKAHEAD_ENTRIES;
             while is_under_way(&ahead) && ahead.written() < stop {
-                ahead.advance_with(ahead.now() + STEP_AHEAD, MOST_AHEAD, &mut |entry| {
+                ahead.advance_with(ahead.now() + STEP_AHEAD, MAX_LOOKAHEAD_ENTRIES, &mut |entry| {
                     let request = entry.kind.request();
                     if let Some(index) = requests.iter().position(|own| Some(*own) == request) {
                         entries[index].push(entry.clone());

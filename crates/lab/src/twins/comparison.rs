@@ -13,7 +13,7 @@ use crate::words::{capital, client_name, operation_name, read_result};
 
 /// The maximum number of ended operations of one run that wait for the other run. A limit is needed because an
 /// operation that only one run has, for example after a user's command, waits forever.
-const MOST_WAITING: usize = 10_000;
+const MAX_UNPAIRED: usize = 10_000;
 
 /// Pairs up the operations of two runs, and compares them. Each array has one element per run.
 ///
@@ -188,7 +188,7 @@ impl Comparison {
 
     fn pair(&mut self, side: usize, request: RequestId, end: End) {
         let Some(other) = self.waiting[1 - side].remove(&request) else {
-            if self.waiting[side].len() < MOST_WAITING {
+            if self.waiting[side].len() < MAX_UNPAIRED {
                 self.waiting[side].insert(request, end);
             }
             return;

@@ -52,18 +52,18 @@ pub enum TwinSetting {
 /// The selectable shares of lost messages.
 const LOSSES: [f64; 5] = [0.0, 0.01, 0.05, 0.1, 0.2];
 /// The highest N that can be selected.
-const MOST_REPLICAS: u16 = 7;
+const MAX_REPLICAS: u16 = 7;
 
 impl TwinSetting {
     /// Lists the alternatives for a run: for each setting, all selectable values except the current value. A setting
     /// without alternatives is left out.
     pub fn others(lab: &Lab) -> Vec<Vec<Self>> {
         let quorum = lab.cluster().quorum();
-        let most = lab.cluster().nodes().count().min(usize::from(MOST_REPLICAS)) as u16;
+        let max_n = lab.cluster().nodes().count().min(usize::from(MAX_REPLICAS)) as u16;
         let least = quorum.r().max(quorum.w());
         // With data centres, N is the sum of their replicas.
         let is_fixed = |it: &Self| matches!(it, Self::N(_)) && lab.cluster().placement().is_some();
-        let others = choices(least..=most, 1..=quorum.n()).into_iter().map(|values| {
+        let others = choices(least..=max_n, 1..=quorum.n()).into_iter().map(|values| {
             let is_other = |it: &Self| it.in_force(lab) != Some(*it) && !is_fixed(it);
             values.into_iter().filter(is_other).collect()
         });
@@ -79,7 +79,7 @@ impl TwinSetting {
     /// Finds a setting by its [name](Self::name) and its [value](Self::value), or returns `None` if there is no such
     /// setting or selectable value. A particular run may still not allow the value.
     pub fn find(name: &str, value: &str) -> Option<Self> {
-        let all = choices(1..=MOST_REPLICAS, 1..=MAX_NODES);
+        let all = choices(1..=MAX_REPLICAS, 1..=MAX_NODES);
         all.into_iter().flatten().find(|it| it.name() == name && it.value() == value)
     }
 

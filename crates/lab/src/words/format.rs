@@ -88,13 +88,13 @@ pub fn percent(share: f64) -> String {
     text!("{number}%", number = rounded(number, decimals))
 }
 
-/// Shortens a text to `most` characters by cutting out its middle, because values often share a prefix.
-pub fn shortened(text: &str, most: usize) -> String {
+/// Shortens a text to `max_chars` characters by cutting out its middle, because values often share a prefix.
+pub fn shortened(text: &str, max_chars: usize) -> String {
     let letters = text.chars().count();
-    if letters <= most {
+    if letters <= max_chars {
         return text.to_owned();
     }
-    let (head, tail) = (most / 2, most.saturating_sub(1) / 2);
+    let (head, tail) = (max_chars / 2, max_chars.saturating_sub(1) / 2);
     text.chars().take(head).chain(['\u{2026}']).chain(text.chars().skip(letters - tail)).collect()
 }
 
@@ -174,13 +174,13 @@ pub fn joined<T: Display>(items: &[T]) -> String {
     items.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// Joins items with commas. If there are more than `most`, lists only the first few and counts the others:
+/// Joins items with commas. If there are more than `max_items`, lists only the first few and counts the others:
 /// `A, B and 98 more`.
-pub fn first_few<T: Display>(items: &[T], most: usize) -> String {
-    if items.len() <= most {
+pub fn first_few<T: Display>(items: &[T], max_items: usize) -> String {
+    if items.len() <= max_items {
         return joined(items);
     }
-    let shown = most.saturating_sub(1);
+    let shown = max_items.saturating_sub(1);
     text!(
         "{shown} and {others} more",
         shown = joined(&items[..shown]),

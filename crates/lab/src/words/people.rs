@@ -65,7 +65,7 @@ impl<'de> Deserialize<'de> for Person {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if !deserializer.is_human_readable() {
             let number = u8::deserialize(deserializer)?;
-            let is_known = usize::from(number) < NodeId::MOST_PEOPLE;
+            let is_known = usize::from(number) < NodeId::MAX_PEOPLE;
             return is_known
                 .then_some(Self(number))
                 .ok_or_else(|| de::Error::custom("too many people"));

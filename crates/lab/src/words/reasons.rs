@@ -145,7 +145,7 @@ impl Reason for LatencyError {
 
 impl Reason for PopularityError {
     fn reason(&self) -> String {
-        const MAX_KEYS: u32 = Popularity::MOST_KEYS;
+        const MAX_KEYS: u32 = Popularity::MAX_KEYS;
         match self {
             Self::Keys(keys) => text!("{keys} keys, but it needs 1 to {MAX_KEYS}"),
             Self::Exponent(value) => text!("exponent is {value}, but must be from 0 to 10"),
@@ -185,7 +185,7 @@ impl Reason for TimesError {
         match self {
             Self::NotATime(ms) => text!("t is {ms} ms, but must be from zero to 1,000 days"),
             Self::TooMany => {
-                text!("there are more than {most} times", most = Prediction::MOST_TIMES)
+                text!("there are more than {most} times", most = Prediction::MAX_TIMES)
             }
         }
     }

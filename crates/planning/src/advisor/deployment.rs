@@ -17,12 +17,12 @@ use ringside_lab::{BuiltIn, Scenario};
 
 /// The shortest mean time between two writes of a key.
 const SHORTEST_BETWEEN_WRITES: Duration = Duration::from_ms(1);
-/// The write rate that a scenario aims for. It is lower if [`MOST_KEYS`] limits the number of keys.
+/// The write rate that a scenario aims for. It is lower if [`MAX_KEYS`] limits the number of keys.
 const WRITES: f64 = 40.0;
 /// The minimum number of operations per second in a scenario.
 const OPERATIONS: f64 = 400.0;
 /// The maximum number of keys in a scenario.
-const MOST_KEYS: f64 = 10_000.0;
+const MAX_KEYS: f64 = 10_000.0;
 /// The number of nodes that a scenario has in addition to N, if the cluster size is unknown. They act as coordinators.
 const OTHERS: u16 = 3;
 /// The minimum request timeout of a scenario, in seconds.
@@ -74,7 +74,7 @@ impl Deployment {
     }
 
     /// Returns the maximum number of replicas of a key: the number of nodes, or `u16::MAX` if that is unknown.
-    pub fn most_replicas(&self) -> u16 {
+    pub fn max_replicas(&self) -> u16 {
         let layouts = self.models.iter().flat_map(|it| &it.legs.layouts);
         let nodes = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
         nodes.min().unwrap_or(u16::MAX)
@@ -132,7 +132,7 @@ impl Deployment {
         network.client_latency = LatencyModel::Constant(Duration::ZERO);
         network.client_timeout = Duration::from_secs(2 * timeout_s as u64);
         let between_s = self.write_every.as_ms() / 1e3;
-        let keys = (WRITES * between_s).round().clamp(1.0, MOST_KEYS);
+        let keys = (WRITES * between_s).round().clamp(1.0, MAX_KEYS);
         let writes = keys / between_s;
         let workload = &mut scenario.workload;
         workload.keys = keys as u32;

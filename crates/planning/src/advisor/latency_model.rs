@@ -80,11 +80,11 @@ fn cut(delay: &Delay) -> Vec<Part> {
 /// Returns a quantile of a delay, for a share from 0 to 1. A share of 0 gives the shortest delay.
 fn quantile(delay: &Delay, share: f64) -> Duration {
     // The small margins allow for rounding errors in the chance.
-    let most = if share > 0.0 { 1.0 - share + 1e-12 } else { 1.0 - 1e-9 };
+    let max_chance_above = if share > 0.0 { 1.0 - share + 1e-12 } else { 1.0 - 1e-9 };
     let (mut low, mut high) = (0, LONGEST.as_us());
     while low < high {
         let middle = low + (high - low) / 2;
-        if delay.chance_above(middle as f64 / 1e3) <= most {
+        if delay.chance_above(middle as f64 / 1e3) <= max_chance_above {
             high = middle;
         } else {
             low = middle + 1;

@@ -55,7 +55,7 @@ pub use row::{Band, Failure, Figures, FreshAfter, PerOperation, Percentiles, Row
 pub use slo::{AdvisorSlo, AdvisorSloError, Part};
 
 /// The largest N that the advisor considers. The work grows with the square of N.
-const MOST_REPLICAS: u16 = 12;
+const MAX_REPLICAS: u16 = 12;
 
 /// An incremental Monte Carlo prediction for every choice of N, R and W.
 ///
@@ -114,9 +114,9 @@ impl Advisor {
         seed: u64,
     ) -> Result<Self, ScenarioError> {
         deployment.check()?;
-        between("n", *n.start(), 1..=MOST_REPLICAS)?;
-        between("n", *n.end(), *n.start()..=MOST_REPLICAS)?;
-        let nodes = deployment.most_replicas();
+        between("n", *n.start(), 1..=MAX_REPLICAS)?;
+        between("n", *n.end(), *n.start()..=MAX_REPLICAS)?;
+        let nodes = deployment.max_replicas();
         if *n.end() > nodes {
             let reason = text!("n is {n}, but there are only {nodes} nodes", n = n.end());
             return Err(ScenarioError::new("n", reason));

@@ -10,7 +10,7 @@ use super::slo::{AdvisorSlo, AdvisorSloError, Part, percent_of};
 use crate::latencies::{Unit, percentile_share};
 
 /// The highest latency percentile that an SLO may name. A prediction has too few trials for higher percentiles.
-const MOST_PERCENTILE: f64 = 99.99;
+const MAX_PERCENTILE: f64 = 99.99;
 /// Words that are ignored in a requirement.
 const FILLERS: [&str; 22] = [
     "of",
@@ -125,7 +125,7 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
         [&["fresh", "consistent"][..], &["stale"], &["replicas", "replica", "copies", "copy"]]
             .map(&mut take);
     let [of_reads, of_writes] = [["read", "reads"], ["write", "writes"]].map(|it| take(&it));
-    let (is_most, is_least, is_at_once) =
+    let (is_upper_limit, is_least, is_at_once) =
         (take(&AT_MOST), take(&AT_LEAST), take(&["once", "immediately"]));
     take(&FILLERS);
     if is_at_once {
@@ -145,14 +145,14 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
             vec![Part::Stale { percent: percent(share)? }]
         }
         ([false, false, true], [least])
-            if !is_most && (text.contains(">=") || !text.contains('>')) =>
+            if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
             vec![Part::Replicas {
                 least: least.parse().ok().filter(|it| *it > 0).ok_or_else(forms)?,
             }]
         }
         ([false, false, false], [name, within])
-            if !is_least && (is_most || of_reads || of_writes) =>
+            if !is_least && (is_upper_limit || of_reads || of_writes) =>
         {
             let (percentile, within) = (percentile(name)?, duration(within)?);
             let both = [
@@ -179,10 +179,10 @@ fn percent(text: &str) -> Result<f64, String> {
 fn percentile(text: &str) -> Result<f64, String> {
     percentile_share(text)
         .map(percent_of)
-        .filter(|it| *it > 0.0 && *it <= MOST_PERCENTILE)
+        .filter(|it| *it > 0.0 && *it <= MAX_PERCENTILE)
         .ok_or_else(|| {
             text!(
-                "\"{text}\" is not a percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}"
+                "\"{text}\" is not a percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}", MOST_PERCENTILE = MAX_PERCENTILE
             )
         })
 }

@@ -168,10 +168,10 @@ impl Distribution {
     /// Returns a lower and an upper bound for each sample of [`Self::table`]: the bounds of the sample's bucket. Above
     /// the highest known quantile, the upper bound is [`UNMEASURED_MS`].
     pub(super) fn ends(&self) -> [Vec<f64>; 2] {
-        let most = |bucket: &Bucket, _, quantile: f64| {
+        let upper_bound = |bucket: &Bucket, _, quantile: f64| {
             if quantile > self.known_to { UNMEASURED_MS } else { bucket.to_ms.min(UNMEASURED_MS) }
         };
-        [self.draws(|bucket, _, _| bucket.from_ms), self.draws(most)]
+        [self.draws(|bucket, _, _| bucket.from_ms), self.draws(upper_bound)]
     }
 
     /// Returns equally likely samples in ascending order. `time_ms` computes a sample from its bucket, its position in

@@ -30,7 +30,7 @@ const V2: u32 = 0x1c84_9303;
 /// The cookies of a `DoubleHistogram`, which records floating-point values.
 const DOUBLE: [u32; 2] = [0x0c72_124e, 0x0c72_124f];
 /// The maximum number of buckets that one decoder allocates, over all of its histograms.
-const MOST_BUCKETS: usize = 1 << 25;
+const MAX_BUCKETS: usize = 1 << 25;
 
 /// A decoder, which reuses its memory.
 pub(super) struct Decoder {
@@ -42,7 +42,7 @@ pub(super) struct Decoder {
 
 impl Decoder {
     pub(super) fn new() -> Self {
-        Self { inflater: Inflater::new(), packed: Vec::new(), room: MOST_BUCKETS }
+        Self { inflater: Inflater::new(), packed: Vec::new(), room: MAX_BUCKETS }
     }
 
     /// Decodes a histogram, and adds it to the entry of `sums` that has the same bucket layout.
@@ -205,12 +205,12 @@ impl Counts {
     /// Adds `times` to a bucket's count. Returns `None` if there is no such bucket, or if `room` is exhausted.
     #[inline]
     fn count(&mut self, index: usize, times: u64, room: &mut usize) -> Option<()> {
-        let most = self.layout.buckets();
-        if index >= most {
+        let bucket_count = self.layout.buckets();
+        if index >= bucket_count {
             return None;
         }
         if times > 0 && index >= self.counts.len() {
-            let length = (index + 1).next_power_of_two().min(most);
+            let length = (index + 1).next_power_of_two().min(bucket_count);
             *room = room.checked_sub(length - self.counts.len())?;
             self.counts.resize(length, 0);
         }

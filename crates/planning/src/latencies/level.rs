@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 /// The number of replicas that is assumed if a level does not give one.
 const USUAL_REPLICAS: u16 = 3;
-const MOST_REPLICAS: u16 = 64;
+const MAX_REPLICAS: u16 = 64;
 
 /// The consistency level of the measured reads and writes: `QUORUM`, `2/5`, `read=ONE,write=QUORUM`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,7 +59,7 @@ impl Waiting {
             "all" => asked,
             number => number.parse().ok()?,
         };
-        ((1..=asked).contains(&needed) && asked <= MOST_REPLICAS).then_some(Self { needed, asked })
+        ((1..=asked).contains(&needed) && asked <= MAX_REPLICAS).then_some(Self { needed, asked })
     }
 }
 

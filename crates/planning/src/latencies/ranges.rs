@@ -97,8 +97,8 @@ impl Ranges {
                 slow_ratios: ratios,
             };
         };
-        let ([least_read, most_read], [least_write, most_write]) = (reads.ends(), writes.ends());
-        let ends = [round_trips(least_read, least_write), round_trips(most_read, most_write)];
+        let ([least_read, read_upper], [least_write, write_upper]) = (reads.ends(), writes.ends());
+        let ends = [round_trips(least_read, least_write), round_trips(read_upper, write_upper)];
         let (of_reads, of_writes) =
             (ratios(reads, &REFERENCE_QUANTILES), ratios(writes, &REFERENCE_QUANTILES));
         ModelRanges {
@@ -200,7 +200,7 @@ impl ModelRanges {
         time: Time,
         quantile: f64,
     ) -> Option<Span> {
-        let Some([least, most]) = self.round_trips else {
+        let Some([least, upper_index]) = self.round_trips else {
             let exact = outcomes[self.tails[0]].time(time, quantile)?;
             return Some(Span {
                 low: exact.low_ms,
@@ -214,7 +214,7 @@ impl ModelRanges {
         let (ends, [shorter, longer]) = match time {
             Time::Visibility if quantile > 0.5 => (self.tails, self.slow_ratios),
             Time::Visibility => (self.tails, self.ratios),
-            Time::Read | Time::Write => ([least, most], [1.0; 2]),
+            Time::Read | Time::Write => ([least, upper_index], [1.0; 2]),
         };
         let (low, high) = (at(ends[0], slack)?, at(ends[1], -slack)?);
         Some(if quantile > self.known_to + 1e-9 || high > UNMEASURED_MS / 2.0 {

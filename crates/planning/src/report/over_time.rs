@@ -44,28 +44,28 @@ const QUANTITIES: [Quantity; 4] = [
             let (stale, reads) = (sum(|it| it.stale), sum(|it| it.reads));
             (reads > 0).then(|| stale as f64 / reads as f64)
         },
-        axis: |most| Axis::shares("share of stale reads", most),
+        axis: |max| Axis::shares("share of stale reads", max),
         write: percent,
     },
     Quantity {
         title: "Staleness age over time",
         name: "staleness age",
         value: |windows| highest(windows, |it| it.age_ms.max),
-        axis: |most| Axis::ms("age of the stalest read", most),
+        axis: |max| Axis::ms("age of the stalest read", max),
         write: |ms| time(Some(ms)),
     },
     Quantity {
         title: "Hints over time",
         name: "hints",
         value: |windows| highest(windows, |it| Some(it.hints as f64)),
-        axis: |most| Axis::counts("hints that nodes keep for others", most),
+        axis: |max| Axis::counts("hints that nodes keep for others", max),
         write: |count| thousands(count as u64),
     },
     Quantity {
         title: "Repair backlog over time",
         name: "repair backlog",
         value: |windows| highest(windows, |it| Some(it.debt as f64)),
-        axis: |most| Axis::counts("replicas that lack an acknowledged write", most),
+        axis: |max| Axis::counts("replicas that lack an acknowledged write", max),
         write: |count| thousands(count as u64),
     },
 ];
@@ -119,7 +119,7 @@ fn chart(
     end_ms: f64,
 ) -> Option<Chart> {
     let length_ms = step(end_ms / PARTS).max(WINDOW_MS);
-    let (mut lines, mut description, mut most) = (Vec::new(), Vec::new(), 0.0);
+    let (mut lines, mut description, mut max) = (Vec::new(), Vec::new(), 0.0);
     for ((side, windows), stroke) in sides.iter().zip(runs).zip(STROKES) {
         let values = parts(windows, length_ms, quantity.value);
         let peak = values.iter().filter_map(|(at, value)| Some((*at, (*value)?)));
@@ -130,15 +130,15 @@ fn chart(
             (quantity.write)(peak.1),
             span(duration(peak.0))
         ));
-        most = peak.1.max(most);
+        max = peak.1.max(max);
         lines.push(Line::new(side.name, stroke, values));
     }
-    (most > 0.0).then(|| Chart {
+    (max > 0.0).then(|| Chart {
         title: quantity.title.to_owned(),
         description: description.join(" "),
         plot: Box::new(Plot::of_lines(
             Axis::virtual_time(0.0, end_ms),
-            (quantity.axis)(most),
+            (quantity.axis)(max),
             lines,
         )),
     })

@@ -15,9 +15,9 @@ use ringside_lab::words::{
 };
 
 /// The maximum number of differing scenario fields that are listed.
-const MOST_FIELDS: usize = 40;
+const MAX_FIELDS: usize = 40;
 /// The maximum number of events that are listed for a run.
-const MOST_EVENTS: usize = 25;
+const MAX_EVENTS: usize = 25;
 /// A value with more characters than this is truncated.
 const LONG: usize = 120;
 /// The fields of a scenario that do not affect the run, or are in the table of the settings.
@@ -33,7 +33,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     if let [first, second] = sides {
         blocks.extend(differing(first.lab, second.lab));
     }
-    let events = listed(sides, &["at", "event"], MOST_EVENTS, events);
+    let events = listed(sides, &["at", "event"], MAX_EVENTS, events);
     if let Some((table, note)) = events {
         blocks.extend([Block::Heading("Events"), Block::Table(table)]);
         blocks.extend(note.map(Block::Text));
@@ -138,8 +138,8 @@ fn differing(first: &Lab, second: &Lab) -> Vec<Block> {
             format!("The scenarios differ in {}, named as in --set:", count(number as u64, "field"))
         }
     };
-    let left_out = rows.len().saturating_sub(MOST_FIELDS) as u64;
-    rows.truncate(MOST_FIELDS);
+    let left_out = rows.len().saturating_sub(MAX_FIELDS) as u64;
+    rows.truncate(MAX_FIELDS);
     let mut blocks = vec![Block::Text(text)];
     if !rows.is_empty() {
         let heads = ["field", "Run 1", "Run 2"].map(str::to_owned).into();

@@ -54,13 +54,13 @@ pub(super) fn columns<N: Into<String>>(
     Table { heads: heads.map(str::to_owned).collect(), rows: rows.into_iter().map(row).collect() }
 }
 
-/// Makes a table of items that each belong to one run, such as alerts, with at most `most` rows per run. If there are
+/// Makes a table of items that each belong to one run, such as alerts, with at most `max_rows` rows per run. If there are
 /// several runs, the first column names the run. Returns the table and a sentence about any rows that were left out, or
 /// `None` if there are no rows.
 pub(super) fn listed(
     sides: &[Side<'_>],
     heads: &[&str],
-    most: usize,
+    max_rows: usize,
     rows: impl Fn(&Side<'_>) -> Vec<Vec<String>>,
 ) -> Option<(Table, Option<String>)> {
     let names_runs = sides.len() > 1;
@@ -70,8 +70,8 @@ pub(super) fn listed(
     let mut left_out = 0;
     for side in sides {
         let rows = rows(side);
-        left_out += rows.len().saturating_sub(most);
-        for row in rows.into_iter().take(most) {
+        left_out += rows.len().saturating_sub(max_rows);
+        for row in rows.into_iter().take(max_rows) {
             let name = names_runs.then(|| side.name.to_owned());
             table.rows.push(name.into_iter().chain(row).collect());
         }

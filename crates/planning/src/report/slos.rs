@@ -12,7 +12,7 @@ use ringside_lab::words::{
 };
 
 /// The maximum number of alerts that are listed for a run.
-const MOST_ALERTS: usize = 20;
+const MAX_ALERTS: usize = 20;
 
 /// Returns the section about the SLOs.
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
@@ -23,7 +23,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
         Some((table, _)) => {
             blocks.extend([Block::Table(table), Block::List(sides.iter().map(window).collect())]);
             let heads = ["alert", "objective", "from", "to", "limit", "worst value"];
-            match listed(sides, &heads, MOST_ALERTS, alerts) {
+            match listed(sides, &heads, MAX_ALERTS, alerts) {
                 None => blocks.push(Block::Text("There was no alert.".to_owned())),
                 Some((table, note)) => {
                     blocks.push(Block::Table(table));

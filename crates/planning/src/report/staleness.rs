@@ -217,12 +217,12 @@ fn last_ms(side: &Side<'_>) -> f64 {
     let settled = side.forecast.as_ref().ok().and_then(|it| it.figures.t_visibility_ms.last());
     let all: u64 = side.curve.iter().map(|point| point.reads).sum();
     let mut reads = 0;
-    let most = side.curve.iter().find(|point| {
+    let p90_point = side.curve.iter().find(|point| {
         reads += point.reads;
         reads * 10 >= all * 9
     });
     let settled_ms = settled.map_or(0.0, |it| it.value_ms * 1.5);
-    settled_ms.max(most.map_or(0.0, |point| point.to_ms)).min(10_000.0)
+    settled_ms.max(p90_point.map_or(0.0, |point| point.to_ms)).min(10_000.0)
 }
 
 /// Returns the time in milliseconds up to which the time axis is nearly linear. It is a quarter of the time that the

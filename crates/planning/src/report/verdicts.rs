@@ -9,7 +9,7 @@ use ringside_lab::verdict::Verdict;
 use ringside_lab::words::{client_text, count, joined, moment, thousands};
 
 /// The maximum number of keys that are listed for a run.
-const MOST_KEYS: usize = 20;
+const MAX_KEYS: usize = 20;
 
 /// Returns the section with the verdicts.
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
@@ -32,7 +32,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
         Block::List(sides.iter().map(summary).collect()),
     ];
     let heads = ["key", "operations", "linearizable", "session guarantees"];
-    if let Some((table, note)) = listed(sides, &heads, MOST_KEYS, |side| keys(&side.verdicts)) {
+    if let Some((table, note)) = listed(sides, &heads, MAX_KEYS, |side| keys(&side.verdicts)) {
         blocks.push(Block::Table(table));
         blocks.extend(note.map(Block::Text));
     }

@@ -20,12 +20,12 @@ pub(super) fn joined(first: &str, second: &str) -> String {
     format!("{}-{second}", shortened(first, room))
 }
 
-/// Truncates a name to at most `most` bytes, at a word boundary if possible.
-fn shortened(name: &str, most: usize) -> &str {
-    if name.len() <= most {
+/// Truncates a name to at most `max_length` bytes, at a word boundary if possible.
+fn shortened(name: &str, max_length: usize) -> &str {
+    if name.len() <= max_length {
         return name;
     }
-    let beginning = &name[..most];
+    let beginning = &name[..max_length];
     beginning.rfind('-').map_or(beginning, |end| &beginning[..end])
 }
 

@@ -71,15 +71,15 @@ impl RulesTest {
         test
     }
 
-    /// Continues the replay for about `most` journal entries, and at most one second. Returns whether the test is
+    /// Continues the replay for about `max_entries` journal entries, and at most one second. Returns whether the test is
     /// complete.
-    pub fn go_on(&mut self, most: u64) -> bool {
+    pub fn go_on(&mut self, max_entries: u64) -> bool {
         let sampled = self.samples.len() as u64 - 1;
         let end = Instant::from_us(sampled.saturating_add(1).min(self.seconds) * SECOND_US);
         if sampled < self.seconds {
             // Events exactly at the end of a second belong to the next second.
             let last = Instant::from_us(end.as_us() - 1);
-            if !self.lab.advance(last, most) {
+            if !self.lab.advance(last, max_entries) {
                 return false;
             }
             if sampled > 0 {
@@ -89,7 +89,7 @@ impl RulesTest {
             return false;
         }
         if (self.active.len() as u64) < self.seconds {
-            if !self.lab.advance(end, most) {
+            if !self.lab.advance(end, max_entries) {
                 return false;
             }
             self.note_alerts();

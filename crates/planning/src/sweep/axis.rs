@@ -5,7 +5,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of values for one field.
-const MOST_VALUES: usize = 100_000;
+const MAX_VALUES: usize = 100_000;
 
 /// A field of the scenario that a sweep varies, and the values that it takes, in order.
 ///
@@ -53,7 +53,7 @@ impl FromStr for Axis {
         }
         let mut values: Vec<String> = Vec::new();
         for item in items_of(items)? {
-            let room = MOST_VALUES - values.len();
+            let room = MAX_VALUES - values.len();
             match range(item)? {
                 None => values.push(item.to_owned()),
                 Some((first, last, step)) => {
@@ -61,8 +61,8 @@ impl FromStr for Axis {
                     values.extend(numbers.take(room.saturating_add(1)).map(|it| it.to_string()));
                 }
             }
-            if values.len() > MOST_VALUES {
-                return error(format!("more than {MOST_VALUES} values"));
+            if values.len() > MAX_VALUES {
+                return error(format!("more than {MAX_VALUES} values"));
             }
         }
         let mut sorted: Vec<&String> = values.iter().collect();

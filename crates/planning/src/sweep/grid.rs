@@ -7,7 +7,7 @@ use ringside_lab::ScenarioError;
 use ringside_lab::scenario::set;
 
 /// The maximum number of combinations in a sweep.
-const MOST: u32 = 100_000;
+const MAX_COMBINATIONS: u32 = 100_000;
 
 /// All combinations of the values of some fields.
 ///
@@ -29,7 +29,7 @@ pub enum GridError {
     #[error("{0} has no values")]
     Empty(String),
     /// There are more than 100,000 combinations.
-    #[error("there are more than {MOST} combinations")]
+    #[error("there are more than {MAX_COMBINATIONS} combinations")]
     TooMany,
 }
 
@@ -50,7 +50,8 @@ impl Grid {
             }
             let values = u32::try_from(axis.values.len()).ok();
             let product = values.and_then(|values| combinations.checked_mul(values));
-            combinations = product.filter(|it| *it <= MOST).ok_or(GridError::TooMany)?;
+            combinations =
+                product.filter(|it| *it <= MAX_COMBINATIONS).ok_or(GridError::TooMany)?;
         }
         Ok(Self { axes, combinations })
     }

@@ -18,7 +18,7 @@ const HEADER: &str = "{\"sweep_format\"";
 /// How error messages refer to the inputs that define a sweep's scenario.
 const SCENARIO: &str = "the scenario or its --set";
 /// The maximum number of cells in a sweep.
-const MOST_CELLS: u64 = 1_000_000;
+const MAX_CELLS: u64 = 1_000_000;
 
 /// The plan of a sweep.
 #[derive(Clone, Debug)]
@@ -132,7 +132,7 @@ impl fmt::Display for PlanError {
                 "there must be at least one seed, and the last seed must fit in 64 bits",
             ),
             Self::TooMany => {
-                write!(f, "the combinations and seeds make more than {MOST_CELLS} runs")
+                write!(f, "the combinations and seeds make more than {MAX_CELLS} runs")
             }
         }
     }
@@ -238,7 +238,7 @@ impl Sweep {
             let (first, all) = (first.clone(), sweep.rows.is_empty());
             return Err(PlanError::Impossible { first, count, all });
         }
-        if sweep.cells() > MOST_CELLS {
+        if sweep.cells() > MAX_CELLS {
             return Err(PlanError::TooMany);
         }
         Ok(sweep)

@@ -9,7 +9,7 @@ use ringside_random::Popularity;
 use ringside_sorted::SortedMap;
 
 use super::{Given, Workload, WorkloadError, limited};
-use ringside_lab::scenario::{Distribution, MOST_CLIENTS, MOST_RATE, Workload};
+use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
 /// The beginning of a command.
 const COMMAND: &str = "cassandra-stress";
@@ -248,13 +248,13 @@ fn options(
         match name {
             "threads" => {
                 let clients = number(value)?.max(1.0);
-                workload.clients = limited(name, clients, MOST_CLIENTS.into(), notes) as u16;
+                workload.clients = limited(name, clients, MAX_CLIENTS.into(), notes) as u16;
                 given.clients = true;
             }
             "throttle" | "fixed" => {
                 let rate = number(value.trim_end_matches("/s"))?;
                 if rate > 0.0 {
-                    workload.rate = limited(name, rate, MOST_RATE, notes);
+                    workload.rate = limited(name, rate, MAX_RATE, notes);
                     given.rate = true;
                 }
             }
@@ -265,7 +265,7 @@ fn options(
                 let only = if name == "seq" { "1" } else { range };
                 let (first, last) = range.split_once("..").unwrap_or((only, range));
                 let keys = (number(last)? - number(first)? + 1.0).max(1.0);
-                workload.keys = limited(name, keys, Popularity::MOST_KEYS.into(), notes) as u32;
+                workload.keys = limited(name, keys, Popularity::MAX_KEYS.into(), notes) as u32;
                 given.keys = true;
                 if name == "dist" && keys > 1.0 && !value.to_lowercase().starts_with("uniform") {
                     notes.push(text!("All keys are equally popular here, instead of {value}."));

@@ -6,7 +6,7 @@ use ringside_language::text;
 use ringside_random::Popularity;
 
 use super::{Given, Workload, WorkloadError, limited};
-use ringside_lab::scenario::{Distribution, MOST_CLIENTS, MOST_RATE, Workload};
+use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 use ringside_lab::words::percent;
 
 /// The exponent of YCSB's Zipf distributions.
@@ -193,13 +193,13 @@ pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
     };
     if given.keys {
         workload.keys =
-            limited("recordcount", keys, Popularity::MOST_KEYS.into(), &mut notes) as u32;
+            limited("recordcount", keys, Popularity::MAX_KEYS.into(), &mut notes) as u32;
     }
     if given.rate {
-        workload.rate = limited("target", rate, MOST_RATE, &mut notes);
+        workload.rate = limited("target", rate, MAX_RATE, &mut notes);
     }
     if given.clients {
-        workload.clients = limited("threadcount", clients, MOST_CLIENTS.into(), &mut notes) as u16;
+        workload.clients = limited("threadcount", clients, MAX_CLIENTS.into(), &mut notes) as u16;
     }
     notes.extend(differences(&workload, given));
     if !without_effect.is_empty() {

@@ -213,7 +213,7 @@ impl Cluster {
                 held.merge(&siblings.context());
             }
         }
-        for client in (0..NodeId::MOST_PEOPLE).map(ClientId::of_person) {
+        for client in (0..NodeId::MAX_PEOPLE).map(ClientId::of_person) {
             self.clients.hear(client, key, &held);
             self.inform_client(client, key);
         }

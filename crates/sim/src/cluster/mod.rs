@@ -228,11 +228,11 @@ impl Cluster {
         self.step_within(until, u64::MAX)
     }
 
-    /// Like [`Cluster::step`], but gives up after `most_events` events. Periodic timers, such as the check for hints
+    /// Like [`Cluster::step`], but gives up after `max_events` events. Periodic timers, such as the check for hints
     /// to deliver, can fire forever without writing an entry.
-    pub fn step_within(&mut self, until: Instant, most_events: u64) -> bool {
+    pub fn step_within(&mut self, until: Instant, max_events: u64) -> bool {
         let before = self.journal.written();
-        for _ in 0..most_events {
+        for _ in 0..max_events {
             let Some((at, due)) = self.queue.pop_until(until) else { return false };
             self.handle(at, due);
             if self.journal.written() > before {

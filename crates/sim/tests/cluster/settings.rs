@@ -200,14 +200,14 @@ fn a_workload_has_deletes_and_puts_with_a_time_to_live() {
 
 #[test]
 fn blind_puts_create_siblings() {
-    let most_siblings = |workload: Workload| {
+    let max_siblings = |workload: Workload| {
         let mut cluster = start(Config { load: Some(workload), ..config() });
         run_for(&mut cluster, 2_000);
         cluster.nodes().flat_map(|n| n.disk.iter().map(|(_, s)| s.len()).collect::<Vec<_>>()).max()
     };
     let sparse = Workload { read_share: 0.1, ..workload(20.0) };
-    assert!(most_siblings(sparse.clone()) <= Some(2));
-    assert!(most_siblings(Workload { blind: 1.0, ..sparse }) > Some(3));
+    assert!(max_siblings(sparse.clone()) <= Some(2));
+    assert!(max_siblings(Workload { blind: 1.0, ..sparse }) > Some(3));
 }
 
 #[test]

@@ -171,13 +171,13 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Raises every replica's count to the highest count.
     pub(super) fn level(&mut self) {
-        let most = self.had.iter().max().copied().unwrap_or(0);
-        self.had.fill(most);
+        let max_len = self.had.iter().max().copied().unwrap_or(0);
+        self.had.fill(max_len);
     }
 
     /// Whether there are writes that no intended replica has.
     pub(super) fn has_unheld(&self) -> bool {
-        self.had.iter().max().is_some_and(|most| (*most as usize) < self.writes.len())
+        self.had.iter().max().is_some_and(|max_len| (*max_len as usize) < self.writes.len())
     }
 
     /// Removes and returns the newest write that no intended replica has and that satisfies `is_lost`.
@@ -185,7 +185,7 @@ impl<S: StoreModel> WriteChain<S> {
         &mut self,
         mut is_lost: impl FnMut(&PendingWrite<S::Write>) -> bool,
     ) -> Option<PendingWrite<S::Write>> {
-        let held = self.had.iter().max().map_or(0, |most| *most as usize);
+        let held = self.had.iter().max().map_or(0, |len| *len as usize);
         let index = (held..self.writes.len()).rev().find(|index| is_lost(&self.writes[*index]))?;
         self.writes.remove(index)
     }

@@ -21,7 +21,7 @@ pub enum TimesError {
 
 /// Checks the times of a prediction.
 pub(super) fn check_times(times_ms: &[f64]) -> Result<(), TimesError> {
-    if times_ms.len() > Prediction::MOST_TIMES {
+    if times_ms.len() > Prediction::MAX_TIMES {
         return Err(TimesError::TooMany);
     }
     let wrong = times_ms.iter().find(|ms| !(0.0..=LONGEST_MS).contains(*ms));
@@ -102,7 +102,11 @@ impl Times {
 
 impl Prediction {
     /// The maximum number of times in one prediction.
-    pub const MOST_TIMES: usize = 4_096;
+    pub const MAX_TIMES: usize = 4_096;
+
+    /// The former name of [`Self::MAX_TIMES`].
+    #[deprecated(note = "renamed to `MAX_TIMES`")]
+    pub const MOST_TIMES: usize = Self::MAX_TIMES;
 
     /// Creates a prediction of `P(consistent)` at some times, in milliseconds after the write's
     /// acknowledgement. No trial has run yet: call [`Prediction::run`].

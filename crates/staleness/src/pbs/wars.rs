@@ -132,9 +132,9 @@ impl Wars {
     /// than N nodes.
     pub fn new(n: u16, r: u16, w: u16, reads_to: ReadsTo, legs: Legs) -> Result<Self, WarsError> {
         let sizes = [('n', n, REPLICAS_MAX), ('r', r, n), ('w', w, n)];
-        for (field, value, most) in sizes {
-            if value == 0 || value > most {
-                return Err(WarsError::Size { field, value, most });
+        for (field, value, max) in sizes {
+            if value == 0 || value > max {
+                return Err(WarsError::Size { field, value, most: max });
             }
         }
         legs.check().map_err(|(field, error)| WarsError::Leg { field, error })?;

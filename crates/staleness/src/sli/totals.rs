@@ -34,7 +34,7 @@ pub(super) struct Totals {
     paid: u64,
     written_off: u64,
     peak_backlog: u64,
-    most_hints: u64,
+    peak_hints: u64,
     repairs: Repairs,
     /// For each recent second, the number of pairs that entered the backlog and the number that were repaired.
     flow: VecDeque<(u64, u64)>,
@@ -139,7 +139,7 @@ impl Totals {
     /// Updates the peak backlog and the peak number of hints after an event.
     pub(super) fn note_levels(&mut self, backlog: u64, hints: u64) {
         self.peak_backlog = self.peak_backlog.max(backlog);
-        self.most_hints = self.most_hints.max(hints);
+        self.peak_hints = self.peak_hints.max(hints);
     }
 
     /// Closes a second that was followed by `idle_s` seconds without findings.
@@ -196,7 +196,7 @@ impl Totals {
                 held: gauges.hints,
                 bytes: gauges.hint_bytes,
                 oldest_ms: gauges.oldest_hint.map(since),
-                most: self.most_hints.max(gauges.hints),
+                most: self.peak_hints.max(gauges.hints),
             },
             repairs: self.repairs.clone(),
             sessions,

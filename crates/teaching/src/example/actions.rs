@@ -19,12 +19,12 @@ pub(super) struct Actions<'script> {
     cast: &'script Cast,
     sizes: Sizes,
     /// The coordinator of each person's last request.
-    coordinators: [Option<NodeId>; NodeId::MOST_PEOPLE],
+    coordinators: [Option<NodeId>; NodeId::MAX_PEOPLE],
 }
 
 impl<'script> Actions<'script> {
     pub(super) const fn new(cast: &'script Cast, sizes: Sizes) -> Self {
-        Self { cast, sizes, coordinators: [None; NodeId::MOST_PEOPLE] }
+        Self { cast, sizes, coordinators: [None; NodeId::MAX_PEOPLE] }
     }
 
     /// Waits until no node that the lines in `group` will use has an outdated view of which peers are up.

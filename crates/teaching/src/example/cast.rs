@@ -126,10 +126,10 @@ impl Cast {
                 );
                 return Err(line.correct(name, reason, &first));
             }
-            None if self.names.people.len() == NodeId::MOST_PEOPLE => {
+            None if self.names.people.len() == NodeId::MAX_PEOPLE => {
                 return Err(line.correct(
                     name,
-                    text!("An example can have up to {most} people.", most = NodeId::MOST_PEOPLE),
+                    text!("An example can have up to {most} people.", most = NodeId::MAX_PEOPLE),
                     &first,
                 ));
             }

@@ -64,13 +64,13 @@ impl std::error::Error for ExampleError {}
 /// Returns the candidate that `word` is most likely a misspelling of, or `None` if no candidate is similar enough.
 pub(super) fn nearest<'word>(word: &str, candidates: &[&'word str]) -> Option<&'word str> {
     let word = word.to_lowercase();
-    let most = if word.chars().count() > 4 { 2 } else { 1 };
+    let max_distance = if word.chars().count() > 4 { 2 } else { 1 };
     let distances = candidates
         .iter()
         .map(|candidate| (strsim::osa_distance(&word, &candidate.to_lowercase()), *candidate));
     distances
         .min_by_key(|(distance, _)| *distance)
-        .filter(|(distance, _)| *distance <= most)
+        .filter(|(distance, _)| *distance <= max_distance)
         .map(|(_, candidate)| candidate)
 }
 

@@ -7,7 +7,7 @@ use super::error::{ExampleError, Suggestion};
 use super::line::{check_size, normalized, without_marks};
 
 /// The maximum number of operations in a history.
-const MOST_OPERATIONS: usize = 10_000;
+const MAX_OPERATIONS: usize = 10_000;
 /// The keyword of the line that gives the keys an initial value other than `NIL`.
 const INITIALLY: &str = "initially";
 
@@ -42,7 +42,7 @@ impl TextbookHistory {
     /// process name, a colon and an operation.
     pub fn is_one(text: &str) -> bool {
         let mut lines =
-            text.lines().take(super::MOST_LINES).map(statement).filter(|line| !line.is_empty());
+            text.lines().take(super::MAX_LINES).map(statement).filter(|line| !line.is_empty());
         let first = lines.find(|line| after_word(line, "title").or(initial_values(line)).is_none());
         first.and_then(|line| line.split_once(':')).is_some_and(|(name, rest)| {
             !name.trim().contains([' ', '{', '"']) && opening(rest.trim_start()).is_some()
@@ -94,13 +94,16 @@ impl TextbookHistory {
             while let rest_of_line = rest.trim_start_matches(is_separator)
                 && !rest_of_line.is_empty()
             {
-                if lines.len() == MOST_OPERATIONS {
+                if lines.len() == MAX_OPERATIONS {
                     return Err(ExampleError {
                         suggestion: Suggestion::Nothing,
                         ..error(
                             number,
                             rest_of_line,
-                            &text!("A typed history can have up to {MOST_OPERATIONS} operations."),
+                            &text!(
+                                "A typed history can have up to {MOST_OPERATIONS} operations.",
+                                MOST_OPERATIONS = MAX_OPERATIONS
+                            ),
                             "",
                         )
                     });

@@ -6,7 +6,7 @@ use ringside_language::text;
 use super::error::{ExampleError, Suggestion};
 
 /// The maximum number of lines in an example.
-pub const MOST_LINES: usize = 2_000;
+pub const MAX_LINES: usize = 2_000;
 /// The maximum length of a line, in bytes.
 const LONGEST_LINE: usize = 5_000;
 
@@ -87,8 +87,8 @@ pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
     let mut bytes = 0;
     for (line, number) in text.lines().zip(1..) {
         bytes += line.len() + 1;
-        let reason = if number as usize > MOST_LINES {
-            text!("An example can have up to {MOST_LINES} lines.")
+        let reason = if number as usize > MAX_LINES {
+            text!("An example can have up to {MOST_LINES} lines.", MOST_LINES = MAX_LINES)
         } else if line.len() > LONGEST_LINE {
             text!("A line can have up to {LONGEST_LINE} bytes.")
         } else if bytes > LONGEST_EXAMPLE {

@@ -29,7 +29,7 @@ mod words;
 
 pub use error::{ExampleError, Suggestion};
 pub use history::TextbookHistory;
-pub use line::{MOST_LINES, normalized};
+pub use line::{MAX_LINES, normalized};
 pub use starters::{STARTERS, Starter};
 
 use ringside_lab::scenario::ExampleText;

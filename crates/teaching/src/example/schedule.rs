@@ -1,7 +1,7 @@
 //! Assigns times to an example's lines. Each line starts after the previous line has ended, so the lines are run to
 //! find their times.
 
-use ringside_lab::scenario::{Event, ExampleText, MOST_EVENTS};
+use ringside_lab::scenario::{Event, ExampleText, MAX_EVENTS};
 use ringside_lab::settings::Order;
 use ringside_lab::words::capital;
 use ringside_lab::{
@@ -23,7 +23,7 @@ const LOOK: Duration = Duration::from_ms(100);
 /// The time after which `wait_until` gives up.
 const PATIENCE: Duration = Duration::from_secs(120);
 /// The maximum number of journal entries in an example's run. Only gossip during long waits comes near this limit.
-const MOST_ENTRIES: u64 = 3_000_000;
+const MAX_ENTRIES: u64 = 3_000_000;
 
 /// A run that records each command with its time and its source line.
 pub(super) struct Scheduler<'script> {
@@ -130,10 +130,13 @@ fn failure(parsed: Option<&Parsed>, reason: &str) -> ExampleError {
 impl Scheduler<'_> {
     /// Issues a command now, and records it as part of the current line.
     pub(super) fn command(&mut self, command: Command) -> Result<(), ExampleError> {
-        if self.events.len() == MOST_EVENTS {
+        if self.events.len() == MAX_EVENTS {
             return Err(failure(
                 self.current,
-                &text!("an example can have up to {MOST_EVENTS} commands"),
+                &text!(
+                    "an example can have up to {MOST_EVENTS} commands",
+                    MOST_EVENTS = MAX_EVENTS
+                ),
             ));
         }
         let request = self
@@ -151,7 +154,7 @@ impl Scheduler<'_> {
     }
 
     fn run_to(&mut self, until: Instant) -> Result<(), ExampleError> {
-        if self.lab.advance(until, MOST_ENTRIES.saturating_sub(self.lab.written())) {
+        if self.lab.advance(until, MAX_ENTRIES.saturating_sub(self.lab.written())) {
             return Ok(());
         }
         Err(failure(

@@ -18,7 +18,7 @@ use super::words::Number;
 const LATENCY: Duration = Duration::from_us(200);
 /// The distance between neighbouring tokens if the example does not give their positions.
 const SPACING: u32 = 100;
-const MOST_POSITIONS: u32 = 1_000_000_000;
+const MAX_POSITIONS: u32 = 1_000_000_000;
 
 /// The quorum sizes N, R and W.
 #[derive(Clone, Copy, Debug)]
@@ -264,10 +264,13 @@ impl Ring {
         let mut nodes = Vec::new();
         for parsed in lines {
             match &parsed.statement {
-                Statement::Ring(number) if !(1..=MOST_POSITIONS).contains(&number.value) => {
+                Statement::Ring(number) if !(1..=MAX_POSITIONS).contains(&number.value) => {
                     return Err(parsed.line.correct(
                         &number.token,
-                        text!("A ring has 1 to {MOST_POSITIONS} positions."),
+                        text!(
+                            "A ring has 1 to {MOST_POSITIONS} positions.",
+                            MOST_POSITIONS = MAX_POSITIONS
+                        ),
                         "64",
                     ));
                 }

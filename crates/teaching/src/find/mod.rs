@@ -119,13 +119,17 @@ impl Query {
         Ok(SeedSearch { seed, search })
     }
 
-    /// Continues the search of a run for about `most` journal entries.
+    /// Continues the search of a run for about `max_entries` journal entries.
     ///
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn advance(&self, run: &mut SeedSearch, most: u64) -> Result<Progress, ScenarioError> {
-        if !run.search.advance(most) {
+    pub fn advance(
+        &self,
+        run: &mut SeedSearch,
+        max_entries: u64,
+    ) -> Result<Progress, ScenarioError> {
+        if !run.search.advance(max_entries) {
             return Ok(Progress::Searching);
         }
         let Some(step) = run.search.steps().first() else { return Ok(Progress::Nothing) };
@@ -181,13 +185,13 @@ impl Scan {
         self.searched
     }
 
-    /// Continues the search for about `most` journal entries, or until the current run ends. Returns
+    /// Continues the search for about `max_entries` journal entries, or until the current run ends. Returns
     /// [`Progress::Nothing`] once no seed is left.
     ///
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn advance(&mut self, most: u64) -> Result<Progress, ScenarioError> {
+    pub fn advance(&mut self, max_entries: u64) -> Result<Progress, ScenarioError> {
         if self.searched >= self.seeds {
             return Ok(Progress::Nothing);
         }
@@ -195,7 +199,7 @@ impl Scan {
             Some(run) => run,
             None => self.query.begin(self.next)?,
         };
-        match self.query.advance(&mut run, most)? {
+        match self.query.advance(&mut run, max_entries)? {
             Progress::Searching => self.run = Some(run),
             Progress::Nothing => {
                 self.searched += 1;

@@ -16,7 +16,7 @@ use ringside_lab::scenario::bounds::{between, short};
 use ringside_lab::scenario::read_json;
 
 /// The maximum number of runs in a lesson, and of questions in a run.
-const MOST: usize = 20;
+const MAX_LIST_LENGTH: usize = 20;
 /// The maximum length of a text, in bytes.
 const LONGEST: usize = 2_000;
 /// The maximum length of a lesson's name, in bytes.
@@ -73,9 +73,12 @@ impl Lesson {
             );
         }
         between("minutes", self.minutes, 1..=60)?;
-        if self.runs.is_empty() || self.runs.len() > MOST {
+        if self.runs.is_empty() || self.runs.len() > MAX_LIST_LENGTH {
             let number = self.runs.len();
-            return error("runs", text!("{number} entries, but it needs 1 to {most}", most = MOST));
+            return error(
+                "runs",
+                text!("{number} entries, but it needs 1 to {most}", most = MAX_LIST_LENGTH),
+            );
         }
         for (index, run) in self.runs.iter().enumerate() {
             let within = |error: ScenarioError| error.within(format!("runs[{index}]"));
@@ -227,9 +230,10 @@ impl Text {
 
 impl super::Run {
     fn check(&self) -> Result<(), ScenarioError> {
-        if self.questions.len() > MOST {
+        if self.questions.len() > MAX_LIST_LENGTH {
             let number = self.questions.len();
-            let reason = text!("{number} entries, but the maximum is {most}", most = MOST);
+            let reason =
+                text!("{number} entries, but the maximum is {most}", most = MAX_LIST_LENGTH);
             return Err(ScenarioError::new("questions", reason));
         }
         for (index, question) in self.questions.iter().enumerate() {

@@ -161,9 +161,9 @@ impl Grader {
         Ok(Self { lesson, moment, trial })
     }
 
-    /// Continues the replay for about `most` journal entries. Returns whether the run is over.
-    pub fn advance(&mut self, most: u64) -> bool {
-        self.trial.advance(most)
+    /// Continues the replay for about `max_entries` journal entries. Returns whether the run is over.
+    pub fn advance(&mut self, max_entries: u64) -> bool {
+        self.trial.advance(max_entries)
     }
 
     /// Returns the grade. Call this after [`Self::advance`] has returned `true`.

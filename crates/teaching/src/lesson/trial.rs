@@ -80,9 +80,9 @@ impl Trial {
         self.until
     }
 
-    /// Continues the run for about `most` journal entries. Returns whether the trial is over.
-    pub fn advance(&mut self, most: u64) -> bool {
-        let stop = self.lab.written().saturating_add(most);
+    /// Continues the run for about `max_entries` journal entries. Returns whether the trial is over.
+    pub fn advance(&mut self, max_entries: u64) -> bool {
+        let stop = self.lab.written().saturating_add(max_entries);
         loop {
             let target = match (&self.before, self.look) {
                 (None, _) => self.from,

@@ -15,7 +15,7 @@ use crate::workers::{WorkerKind, decode, encode};
 use crate::{Effect, Feature, Message, Session, Snapshot, format};
 
 /// The number of seeds that a search tries.
-pub const MOST_SEEDS: u32 = SEEDS;
+pub const MAX_SEEDS: u32 = SEEDS;
 
 /// The state of the Find dialog.
 #[derive(Clone, Debug, PartialEq)]
@@ -98,7 +98,7 @@ impl Find {
         self.state.phase = match session.run.timeline.link() {
             Ok(link) => {
                 let (condition, _) = self.state.condition(&session.selection.key);
-                let job = FindJob { link, condition: written(&condition), seeds: MOST_SEEDS };
+                let job = FindJob { link, condition: written(&condition), seeds: MAX_SEEDS };
                 self.number += 1;
                 session.emit(Effect::SendToWorker(WorkerKind::Finder, encode(&(self.number, job))));
                 FindPhase::Searching(0)

@@ -15,7 +15,7 @@ use crate::state::view::ViewKind;
 use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame, format};
 
 /// The maximum number of keys that are marked on the ring.
-const MOST_KEYS: usize = 150;
+const MAX_KEYS: usize = 150;
 
 /// An action in the Hash ring view.
 #[derive(Clone, Copy, Debug)]
@@ -141,7 +141,7 @@ impl Feature for HashRing {
         }
         let cluster = &lab.scenario().cluster;
         let frame = HashRingFrame {
-            ring: lab.hash_ring_data(MOST_KEYS),
+            ring: lab.hash_ring_data(MAX_KEYS),
             walk: key.map(|key| walk(&ranges, key)).unwrap_or_default(),
             ranges,
             last_change,

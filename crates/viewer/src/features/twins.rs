@@ -28,7 +28,7 @@ const FOLLOW_BUDGET_MS: f64 = 12.0;
 /// The maximum virtual time that is searched for the next difference.
 const SEARCHED: Duration = Duration::from_ms(30_000);
 /// The maximum number of journal entries of the shown run that are searched for the next difference.
-const MOST_SEARCHED_ENTRIES: u64 = 100_000;
+const MAX_SEARCHED_ENTRIES: u64 = 100_000;
 
 /// The run to compare with.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -240,7 +240,7 @@ impl Twins {
         while !companion.follow(&session.run.timeline) {}
         let mut pair = Pair::of(session.run.timeline.snapshot(), companion.snapshot());
         let until = session.lab().now() + SEARCHED;
-        let stop = session.lab().written() + MOST_SEARCHED_ENTRIES;
+        let stop = session.lab().written() + MAX_SEARCHED_ENTRIES;
         // Both runs advance in short steps, so that neither gets far ahead of the other.
         let mut moment = session.lab().now();
         while pair.first_answer().is_none() && moment < until && pair.sides()[0].written() < stop {

@@ -10,7 +10,7 @@ use crate::state::view_params::ViewParams;
 use crate::{Effect, Feature, HistoryEffect, Message, Session};
 
 /// The maximum number of URL changes within [`WINDOW_MS`]. Safari refuses the hundredth change within that time.
-const MOST_WRITES: usize = 80;
+const MAX_WRITES: usize = 80;
 
 /// The real time within which URLs are counted, in milliseconds.
 const WINDOW_MS: f64 = 30_000.0;
@@ -98,7 +98,7 @@ impl Session {
         let now_ms = self.now_ms();
         let written_ms = &mut self.url_state.written_ms;
         written_ms.retain(|at_ms| now_ms - at_ms < WINDOW_MS);
-        let has_room = written_ms.len() < MOST_WRITES;
+        let has_room = written_ms.len() < MAX_WRITES;
         if has_room {
             written_ms.push(now_ms);
         }

@@ -12,7 +12,7 @@ use crate::features::gossip::{GossipFrame, Opinion};
 /// The number of nodes from which only those that disagree with the majority are labelled.
 const MANY_NODES: usize = 10;
 /// The most gossip messages that are drawn.
-const MOST_MESSAGES: usize = 24;
+const MAX_MESSAGES: usize = 24;
 const BAR_WIDTH: f64 = 104.0;
 
 pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Size) -> Scene {
@@ -29,7 +29,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
         (size.width.min(size.height) / 2.0 - if size.is_narrow() { 26.0 } else { 2.0 }).min(270.0);
     let ring = InnerRing::new(plan, size.centre(), reach);
     ring.draw_track(&mut scene, is_partitioned);
-    for (from, to) in frame.recent.iter().take(MOST_MESSAGES) {
+    for (from, to) in frame.recent.iter().take(MAX_MESSAGES) {
         if let (Some(from), Some(to)) = (ring.node(*from), ring.node(*to)) {
             scene.line(Paint::Rule, from, to);
         }
@@ -63,7 +63,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
     let gossip = lab
         .in_flight()
         .filter(|flight| matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer));
-    for flight in gossip.take(MOST_MESSAGES) {
+    for flight in gossip.take(MAX_MESSAGES) {
         if let Some(at) = ring.between(flight.from, flight.to, flight.progress(lab.now())) {
             scene.rect(Paint::Ink, Rect::square(at, 10.0), 5.0);
         }

@@ -17,9 +17,9 @@ use crate::{Snapshot, format};
 
 const BAND_WIDTH: f64 = 28.0;
 /// The maximum number of ranges for which the band has gaps between the ranges.
-const MOST_RANGES: usize = 300;
+const MAX_SEPARATED_RANGES: usize = 300;
 /// The maximum number of moved ranges that are labelled with their previous owner.
-const MOST_SOURCES: usize = 16;
+const MAX_SOURCE_LABELS: usize = 16;
 /// The minimum arc length of a range that is labelled with its owner.
 const LEAST_NAMED: f64 = 13.0;
 
@@ -95,7 +95,7 @@ impl Band {
             .iter()
             .map(|range| self.arc(range.start, range.end.max(range.start + least), 0.0));
         scene.path(Paint::MarkedBand, arcs.collect());
-        if frame.ranges.len() <= MOST_RANGES {
+        if frame.ranges.len() <= MAX_SEPARATED_RANGES {
             let mut gaps = String::new();
             for range in frame.ranges.iter().chain(marked) {
                 let [inner, outer] =
@@ -320,7 +320,7 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         scene.try_text(Text::word(band.centre, words));
     }
     if handover.change.joins {
-        for range in handover.transfers.iter().take(MOST_SOURCES) {
+        for range in handover.transfers.iter().take(MAX_SOURCE_LABELS) {
             let words = text!("from {node}", node = range.from);
             band.try_label(
                 scene,

@@ -8,8 +8,8 @@ use super::values::ValueMarks;
 use crate::features::versions::{Cell, StatesFrame, StatesRow};
 
 /// The most states that are drawn above the result.
-const MOST_INPUTS: usize = 3;
-const MOST_COLUMNS: usize = 6;
+const MAX_INPUTS: usize = 3;
+const MAX_COLUMNS: usize = 6;
 /// The room for the names of the columns.
 const HEAD: f64 = 34.0;
 /// The room above a row for its label.
@@ -29,7 +29,7 @@ struct Table<'frame> {
 pub(super) fn draw(frame: &StatesFrame, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
     let room = size.height - HEAD - 24.0;
-    let inputs = frame.inputs.len().min(MOST_INPUTS).min(((room / LEAST_STEP) as usize).max(2) - 1);
+    let inputs = frame.inputs.len().min(MAX_INPUTS).min(((room / LEAST_STEP) as usize).max(2) - 1);
     let step = (room / (inputs + 1) as f64).min(130.0);
     let table = Table::new(frame, size, (step - LABEL - 6.0).min(80.0));
     let left = (size.width - table.width()) / 2.0;
@@ -68,7 +68,7 @@ impl<'frame> Table<'frame> {
         let (least_cell, value_width) =
             if size.is_narrow() { (112.0, 110.0) } else { (140.0, 220.0) };
         let room = size.width - 16.0 - value_width;
-        let most = ((room / least_cell) as usize).clamp(1, MOST_COLUMNS);
+        let most = ((room / least_cell) as usize).clamp(1, MAX_COLUMNS);
         let rows = || frame.inputs.iter().chain(&frame.result);
         let differs = |column: &usize| {
             rows().zip(rows().skip(1)).any(|(one, next)| one.cells[*column] != next.cells[*column])

@@ -18,12 +18,12 @@ const CARD_HEIGHT: f64 = 74.0;
 const ENTRY: f64 = 58.0;
 const TIMESTAMP: f64 = 150.0;
 /// The maximum number of clock entries that are drawn.
-const MOST_ENTRIES: usize = 4;
+const MAX_ENTRIES: usize = 4;
 /// The minimum gap between two generations.
 const GAP: f64 = 44.0;
 const BUTTON_WIDTH: f64 = 210.0;
 /// The maximum number of rows, for cards and the button together, in a narrow picture.
-const MOST_ROWS: usize = 4;
+const MAX_ROWS: usize = 4;
 
 /// The versions that fit into the picture, with their positions.
 struct Cards<'frame> {
@@ -122,8 +122,8 @@ impl<'frame> Cards<'frame> {
     fn place_in_rows(&mut self, size: Size) {
         self.value_width = self.value_width.min(size.width - 80.0 - self.clock_width);
         let versions: Vec<usize> = self.frame.generations.concat();
-        let most = MOST_ROWS - usize::from(self.frame.can_merge);
-        let versions = &versions[versions.len().saturating_sub(most)..];
+        let max_cards = MAX_ROWS - usize::from(self.frame.can_merge);
+        let versions = &versions[versions.len().saturating_sub(max_cards)..];
         let rows = (versions.len() + usize::from(self.frame.can_merge)) as f64;
         let step = ((size.height - 130.0) / (rows - 1.0).max(1.0)).min(150.0);
         let centre =
@@ -332,7 +332,7 @@ fn entries(frame: &VersionsFrame) -> Vec<usize> {
             drawn().zip(drawn().skip(1)).any(|(one, next)| one.cells[*entry] != next.cells[*entry]);
         (is_own, differs)
     };
-    while entries.len() > MOST_ENTRIES {
+    while entries.len() > MAX_ENTRIES {
         let least = entries.iter().copied().rev().min_by_key(rank);
         entries.retain(|entry| Some(*entry) != least);
     }

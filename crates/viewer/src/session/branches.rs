@@ -8,7 +8,7 @@ use ringside_lab::timeline::Timeline;
 use crate::state::timeline_position::RunName;
 
 /// The maximum number of runs: each keeps its checkpoints.
-const MOST_RUNS: usize = 6;
+const MAX_RUNS: usize = 6;
 
 /// The run that was opened and its branches. The shown one is in the [`Run`](super::Run); the others are kept here, each at
 /// the moment at which it was left.
@@ -49,14 +49,14 @@ impl Branches {
     /// The run that one more branch would discard: the oldest kept one.
     pub(crate) fn next_to_drop(&self) -> Option<RunName> {
         let oldest = (0..self.names.len()).find(|place| *place != self.shown);
-        oldest.filter(|_| self.names.len() >= MOST_RUNS).map(|place| self.names[place])
+        oldest.filter(|_| self.names.len() >= MAX_RUNS).map(|place| self.names[place])
     }
 
     /// Keeps the run as it was before a branch; the new branch is shown from now on.
     pub(crate) fn branch(&mut self, left: Timeline, at: Instant) {
         self.kept[self.shown] = Some(left);
         let names = Rc::make_mut(&mut self.names);
-        if names.len() >= MOST_RUNS {
+        if names.len() >= MAX_RUNS {
             let oldest = usize::from(self.shown == 0);
             names.remove(oldest);
             self.kept.remove(oldest);
@@ -132,7 +132,7 @@ mod tests {
             runs.branch(timeline(0), Instant::ZERO);
             assert_eq!(dropped.is_some(), number >= 5);
             assert!(dropped.is_none_or(|gone| !runs.names().contains(&gone) && gone != left));
-            assert!(runs.names().contains(&left) && runs.names().len() <= MOST_RUNS);
+            assert!(runs.names().contains(&left) && runs.names().len() <= MAX_RUNS);
             assert_eq!(runs.name().number, number + 2);
             if number == 6 {
                 let shown = runs.switch(0, timeline(0));

@@ -132,12 +132,12 @@ impl ValueField {
     }
 }
 
-/// Limits an edited text to `most` characters by dropping the end of the inserted part. Returns the new text, the
+/// Limits an edited text to `max_chars` characters by dropping the end of the inserted part. Returns the new text, the
 /// cursor position after the inserted part, and the number of characters that were dropped.
-pub fn fitted(before: &str, after: &str, most: usize) -> (String, usize, usize) {
+pub fn fitted(before: &str, after: &str, max_chars: usize) -> (String, usize, usize) {
     let before: Vec<char> = before.chars().collect();
     let mut after: Vec<char> = after.chars().collect();
-    let surplus = after.len().saturating_sub(most);
+    let surplus = after.len().saturating_sub(max_chars);
     let same = |pairs: &mut dyn Iterator<Item = (&char, &char)>| {
         pairs.take_while(|(one, other)| one == other).count()
     };
@@ -148,8 +148,8 @@ pub fn fitted(before: &str, after: &str, most: usize) -> (String, usize, usize) 
     let kept = end.saturating_sub(surplus).max(head);
     after.drain(kept..end);
     // A text that was already too long, such as a text from a link, is cut off at the end.
-    after.truncate(most);
-    (after.iter().collect(), kept.min(most), surplus)
+    after.truncate(max_chars);
+    (after.iter().collect(), kept.min(max_chars), surplus)
 }
 
 #[cfg(test)]

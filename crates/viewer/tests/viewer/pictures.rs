@@ -15,7 +15,7 @@ const SIZES: [Size; 3] = [
     Size { width: 480.0, height: 508.0 },
 ];
 /// The maximum number of words in a picture. Its buttons may add ten.
-const MOST_WORDS: usize = 50;
+const MAX_WORDS: usize = 50;
 const VIEWS: [ViewKind; 6] = [
     ViewKind::Messages,
     ViewKind::Versions,
@@ -49,7 +49,7 @@ pub(crate) fn assert_readable(tab: &Tab, place: &str) {
         };
         let count =
             texts.iter().flat_map(|(text, _)| text.words.split(' ')).filter(is_word).count();
-        assert!(count <= MOST_WORDS, "{place}: {count} words");
+        assert!(count <= MAX_WORDS, "{place}: {count} words");
     }
 }
 

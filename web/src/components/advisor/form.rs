@@ -10,9 +10,9 @@ use crate::components::widgets::{Choice, Select};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The most replicas of a key that can be chosen.
-const MOST_REPLICAS: u16 = 7;
+const MAX_REPLICAS: u16 = 7;
 /// The most replicas that may be down.
-const MOST_DOWN: u16 = 3;
+const MAX_DOWN: u16 = 3;
 
 /// The props of `Form`.
 #[derive(PartialEq, Properties)]
@@ -65,9 +65,9 @@ pub(super) fn Form(props: &Props) -> Html {
         <div class="advisor-form" role="group" aria-label={text!("SLO")}>
             { text_field(state, Field::Slo, text!("SLO"),
                 text!("Separate the parts with commas: 95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p99 <= 50ms, replicas >= 2")) }
-            { number(Field::Least, text!("N from"), 1, MOST_REPLICAS) }
-            { number(Field::Greatest, text!("N to"), 1, MOST_REPLICAS) }
-            { number(Field::Down, text!("Replicas down"), 0, MOST_DOWN) }
+            { number(Field::Least, text!("N from"), 1, MAX_REPLICAS) }
+            { number(Field::Greatest, text!("N to"), 1, MAX_REPLICAS) }
+            { number(Field::Down, text!("Replicas down"), 0, MAX_DOWN) }
             { text_field(state, Field::WriteEvery, text!("Key written every"), text!("on average")) }
             { text_field(state, Field::Nodes, text!("Nodes"), text!("if you know it")) }
             { select_field(&runtime, state, Field::ReadsTo, text!("A read asks"), asked.map(|(id, name)| Choice::new(id, name)).into()) }

@@ -72,12 +72,12 @@ pub(crate) fn KeyForm(props: &Props) -> Html {
             <form onsubmit={on_submit} autocomplete="off">
                 <div class="key-field">
                     <TextField label={text!("Key")} term={Term::SelectedKey} text={key.clone()}
-                        most={LONGEST_KEY} placeholder={text!("a key")} on_text={typed(&runtime, SelectionMessage::SetKey)} />
+                        max_length={LONGEST_KEY} placeholder={text!("a key")} on_text={typed(&runtime, SelectionMessage::SetKey)} />
                     if let Some(before) = &props.key_before {
                         { back_to(&runtime, before) }
                     }
                 </div>
-                <TextField label={text!("Value")} mark=true text={value.clone()} most={LONGEST_VALUE}
+                <TextField label={text!("Value")} mark=true text={value.clone()} max_length={LONGEST_VALUE}
                     placeholder={text!("empty")} on_text={typed(&runtime, FormMessage::SetValue)} />
                 if props.form.data_type.is_none() {
                     { expiry(&runtime, props) }

@@ -24,7 +24,7 @@ pub(super) struct Props {
     pub(super) mark: bool,
     pub(super) text: String,
     /// The number of characters that it can have.
-    pub(super) most: usize,
+    pub(super) max_length: usize,
     /// The text in an empty field.
     pub(super) placeholder: AttrValue,
     /// Receives another text.
@@ -35,20 +35,21 @@ pub(super) struct Props {
 #[component]
 pub(super) fn TextField(props: &Props) -> Html {
     let runtime = use_runtime();
-    let Props { label, term, mark, text, most, placeholder, on_text } = props;
+    let Props { label, term, mark, text, max_length, placeholder, on_text } = props;
     let on_input = {
-        let (label, before, most, on_text) = (label.clone(), text.clone(), *most, on_text.clone());
+        let (label, before, max_length, on_text) =
+            (label.clone(), text.clone(), *max_length, on_text.clone());
         Callback::from(move |event: InputEvent| {
             let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
             let Some(input) = input else { return };
-            let (text, place, left_out) = fitted(&before, &input.value(), most);
+            let (text, place, left_out) = fitted(&before, &input.value(), max_length);
             if left_out > 0 {
                 input.set_value(&text);
                 // The browser counts in units of UTF-16.
                 let place: usize = text.chars().take(place).map(char::len_utf16).sum();
                 let _ = input.set_selection_range(place as u32, place as u32);
                 runtime.send(Notice::refused(text!(
-                    "{label}: the maximum is {most} characters, so the last {left_out} were left out."
+                    "{label}: the maximum is {most} characters, so the last {left_out} were left out.", most = max_length
                 )));
             }
             on_text.emit(text);

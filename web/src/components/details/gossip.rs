@@ -11,7 +11,7 @@ use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
 use super::select;
-use crate::components::staleness::{Chart, most_rows};
+use crate::components::staleness::{Chart, max_rows};
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::text_table;
 use crate::graphics::charts::{Table, phi_plot, phi_summary, phi_table};
@@ -19,7 +19,7 @@ use crate::runtime::Runtime;
 
 /// The maximum number of nodes in the matrix. In a larger cluster, the matrix shows the nodes that are involved in the
 /// most wrong peer views.
-const MOST_NODES: usize = 16;
+const MAX_NODES: usize = 16;
 
 pub(super) fn details(runtime: &Runtime, model: &ViewModel, frame: &GossipFrame) -> Html {
     let members = &model.snapshot.members;
@@ -52,14 +52,14 @@ fn matrix(peer_views: &PeerViews) -> Html {
     };
     let all = 0..peer_views.truths.len();
     let mut listed: Vec<usize> = all.clone().collect();
-    if listed.len() > MOST_NODES {
+    if listed.len() > MAX_NODES {
         let errors = |node: usize| {
             all.clone().filter(|other| is_wrong(node, *other) || is_wrong(*other, node)).count()
         };
         let mut ranked: Vec<(usize, usize)> =
             listed.iter().map(|node| (all.end * 2 - errors(*node), *node)).collect();
         ringside_lab::sorted::sort_by(&mut ranked, Ord::cmp);
-        listed = ranked.into_iter().take(MOST_NODES).map(|(_, node)| node).collect();
+        listed = ranked.into_iter().take(MAX_NODES).map(|(_, node)| node).collect();
     }
     let names: Vec<String> =
         listed.iter().map(|node| peer_views.truths[*node].node.to_string()).collect();
@@ -96,7 +96,7 @@ struct Props {
 #[component]
 fn PhiChart(Props { trace, theme, playing }: &Props) -> Html {
     let is_table = use_state(|| false);
-    let contents = if *is_table { phi_table(trace, most_rows(*playing)) } else { Table::default() };
+    let contents = if *is_table { phi_table(trace, max_rows(*playing)) } else { Table::default() };
     let PhiTrace { observer, subject, .. } = trace;
     let is_phi = matches!(trace.detection, Detection::PhiAccrual { .. });
     let title = if is_phi {

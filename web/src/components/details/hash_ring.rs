@@ -11,7 +11,7 @@ use crate::components::ring::node_state;
 use crate::components::widgets::text_table;
 
 /// The most rows of the tables of ranges and of keys.
-const MOST_ROWS: usize = 40;
+const MAX_ROWS: usize = 40;
 
 pub(super) fn details(ring: &HashRingData, frame: &Frame) -> Html {
     let node_heads = [
@@ -26,14 +26,14 @@ pub(super) fn details(ring: &HashRingData, frame: &Frame) -> Html {
     let fetch_heads = [text!("To"), text!("From"), text!("Share of the ring"), text!("Done")];
     let mut keys: Vec<&KeyPoint> = ring.keys.iter().collect();
     sort_by_key(&mut keys, |key| std::cmp::Reverse((key.agreement, key.asked)));
-    keys.truncate(MOST_ROWS);
+    keys.truncate(MAX_ROWS);
     let title =
         text!("Keys: {shown} of {held}", shown = keys.len(), held = format::thousands(ring.held));
     html! {
         <>
             { text_table(text!("Nodes"), &node_heads, nodes.collect()) }
             if !ring.fetches.is_empty() {
-                { text_table(text!("Ranges being handed over"), &fetch_heads, ring.fetches.iter().take(MOST_ROWS).map(fetch_row).collect()) }
+                { text_table(text!("Ranges being handed over"), &fetch_heads, ring.fetches.iter().take(MAX_ROWS).map(fetch_row).collect()) }
             }
             { text_table(&title, &[text!("Key"), text!("Position"), text!("Replicas")], keys.into_iter().map(key_row).collect()) }
         </>

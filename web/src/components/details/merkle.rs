@@ -15,7 +15,7 @@ use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
 /// The selector lists this many ranges. Later ranges are listed only if they differ or are selected.
-const MOST_RANGES: usize = 60;
+const MAX_RANGES: usize = 60;
 
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
@@ -40,9 +40,8 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
 fn exchange(runtime: &Runtime, shown: &ExchangeFrame) -> Html {
     let here = shown.trees.as_ref().map_or(0, |trees| trees.index);
     let name = |index: usize| range_name(index, &shown.ranges[index], shown.ranges.len());
-    let is_offered = |index: &usize| {
-        *index < MOST_RANGES || *index == here || shown.ranges[*index].differing > 0
-    };
+    let is_offered =
+        |index: &usize| *index < MAX_RANGES || *index == here || shown.ranges[*index].differing > 0;
     let ranges = (0..shown.ranges.len())
         .filter(is_offered)
         .map(|index| (name(index), MerkleMessage::SetRange(index).into()));

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_teaching::example::{MOST_LINES, statement_of};
+use ringside_teaching::example::{MAX_LINES, statement_of};
 use ringside_viewer::features::example::{ExampleFrame, ExampleMessage, LineAnswer};
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -15,7 +15,7 @@ use crate::components::widgets::value_text;
 use crate::runtime::{Runtime, use_runtime};
 
 /// The most lines that the list has. A longer text is refused anyway.
-const MOST_ROWS: usize = MOST_LINES + 1;
+const MAX_ROWS: usize = MAX_LINES + 1;
 
 /// The props of `ExampleText`.
 #[derive(PartialEq, Properties)]
@@ -68,7 +68,7 @@ pub(super) fn ExampleText(Props { frame }: &Props) -> Html {
                         oninput={on_edit.reform(|_| ())} onkeyup={on_move.reform(|_| ())} onclick={on_move.reform(|_| ())} />
                 }
                 <ol aria-label={text!("Lines and answers")}>
-                    { for frame.text.split('\n').take(MOST_ROWS).zip(1..).map(|(line, number)| row(frame, line, number)) }
+                    { for frame.text.split('\n').take(MAX_ROWS).zip(1..).map(|(line, number)| row(frame, line, number)) }
                 </ol>
             </div>
         </div>

@@ -2,7 +2,7 @@
 
 use ringside_lab::story::Moment;
 use ringside_language::{count, text};
-use ringside_viewer::features::find::{FindMessage, FindPhase, FindState, MOST_SEEDS};
+use ringside_viewer::features::find::{FindMessage, FindPhase, FindState, MAX_SEEDS};
 use ringside_viewer::{LayoutMessage, format};
 use yew::prelude::*;
 
@@ -97,7 +97,7 @@ fn progress(state: &FindState) -> Html {
     html! {
         <div class="find-progress">
             if let FindPhase::Searching(seeds) = state.phase {
-                <progress aria-label={text!("Seeds searched")} max={MOST_SEEDS.to_string()} value={seeds.to_string()} />
+                <progress aria-label={text!("Seeds searched")} max={MAX_SEEDS.to_string()} value={seeds.to_string()} />
             }
             <p role="status">{ words }</p>
         </div>
@@ -105,5 +105,5 @@ fn progress(state: &FindState) -> Html {
 }
 
 fn seeds_words() -> String {
-    count!(MOST_SEEDS, "# seed", "# seeds")
+    count!(MAX_SEEDS, "# seed", "# seeds")
 }

@@ -55,7 +55,7 @@ const APART_MS: u32 = 24;
 const ROWS_WHILE_PLAYING: usize = 40;
 
 /// Returns the maximum number of rows in a chart's table.
-pub(crate) const fn most_rows(playing: bool) -> usize {
+pub(crate) const fn max_rows(playing: bool) -> usize {
     if playing { ROWS_WHILE_PLAYING } else { usize::MAX }
 }
 

@@ -6,7 +6,7 @@ use ringside_viewer::features::staleness::StalenessReadings;
 use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
-use super::chart::{Chart, most_rows};
+use super::chart::{Chart, max_rows};
 use crate::graphics::charts::{CHARTS, OverTime, Source, Table, closed};
 
 /// The props of `Charts`.
@@ -30,7 +30,7 @@ pub(super) fn Charts(props: &Props) -> Html {
         slo_status: &close.slo_status,
         measured: &close.measured,
     };
-    let rows = most_rows(props.playing);
+    let rows = max_rows(props.playing);
     let chart = |(place, chart): (usize, &OverTime)| {
         let plot = Rc::new((chart.plot)(&source));
         let bit = 1 << place;

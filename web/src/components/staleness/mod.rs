@@ -11,7 +11,7 @@ mod slo_panel;
 mod verdict;
 mod view;
 
-pub(crate) use chart::{Chart, ChartCanvas, most_rows};
+pub(crate) use chart::{Chart, ChartCanvas, max_rows};
 pub(crate) use slo_panel::SloPanel;
 pub(crate) use verdict::VerdictPanel;
 pub(crate) use view::{measurements_panel, staleness_view};

@@ -183,8 +183,8 @@ fn stale_reads(source: &Source<'_>) -> Plot {
     });
     let alerts = |standing: &TargetStatus| alerts(standing, format::percent);
     let limits = limits(source, |it| matches!(it, Indicator::StaleReadRate), alerts);
-    let most = highest(values(std::slice::from_ref(&rate)), &limits);
-    over_time(source, Axis::shares(text!("share of reads"), most), vec![rate], limits)
+    let max_value = highest(values(std::slice::from_ref(&rate)), &limits);
+    over_time(source, Axis::shares(text!("share of reads"), max_value), vec![rate], limits)
 }
 
 fn staleness_age(source: &Source<'_>) -> Plot {
@@ -200,8 +200,8 @@ fn staleness_age(source: &Source<'_>) -> Plot {
         vec![Limit { name, value }]
     };
     let limits = limits(source, |it| matches!(it, Indicator::StalenessAge { .. }), target);
-    let most = highest(values(&lines[..3]), &limits);
-    over_time(source, Axis::ms(text!("age of the returned value"), most), lines, limits)
+    let max_value = highest(values(&lines[..3]), &limits);
+    over_time(source, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
 }
 
 fn convergence(source: &Source<'_>) -> Plot {
@@ -223,8 +223,9 @@ fn backlog(source: &Source<'_>) -> Plot {
         line(source, text!("added"), Stroke::Dashed, |it| Some(it.accrued as f64)),
         line(source, text!("repaired"), Stroke::Dotted, |it| Some(it.paid as f64)),
     ];
-    let most = values(&lines).fold(0.0, f64::max);
-    let plot = over_time(source, Axis::counts(text!("stale replicas"), most), lines, Vec::new());
+    let max_value = values(&lines).fold(0.0, f64::max);
+    let plot =
+        over_time(source, Axis::counts(text!("stale replicas"), max_value), lines, Vec::new());
     only_after(plot, source.windows.iter().any(|it| it.writes > 0 || it.debt > 0))
 }
 
@@ -233,9 +234,9 @@ fn hints(source: &Source<'_>) -> Plot {
         line(source, text!("held" in "hints"), Stroke::Solid, |it| Some(it.hints as f64)),
         line(source, text!("bytes"), Stroke::TableOnly, |it| Some(it.hint_bytes as f64)),
     ];
-    let most = values(&lines[..1]).fold(0.0, f64::max);
-    let plot = over_time(source, Axis::counts(text!("hints held"), most), lines, Vec::new());
-    only_after(plot, most > 0.0 || source.measured.hint_queue.most > 0)
+    let max_value = values(&lines[..1]).fold(0.0, f64::max);
+    let plot = over_time(source, Axis::counts(text!("hints held"), max_value), lines, Vec::new());
+    only_after(plot, max_value > 0.0 || source.measured.hint_queue.most > 0)
 }
 
 fn conflicts(source: &Source<'_>) -> Plot {
@@ -243,10 +244,10 @@ fn conflicts(source: &Source<'_>) -> Plot {
         line(source, text!("reads"), Stroke::Solid, |it| Some(it.conflicts as f64)),
         line(source, text!("merges"), Stroke::Dashed, |it| Some(it.conflict_merges as f64)),
     ];
-    let most = values(&lines).fold(0.0, f64::max);
+    let max_value = values(&lines).fold(0.0, f64::max);
     let plot = over_time(
         source,
-        Axis::counts(text!("with siblings, in a window"), most),
+        Axis::counts(text!("with siblings, in a window"), max_value),
         lines,
         Vec::new(),
     );
@@ -304,8 +305,8 @@ fn alerts(standing: &TargetStatus, written: fn(f64) -> String) -> Vec<Limit> {
 /// the axis downwards.
 fn decades(name: &str, lines: &[Line], limits: &[Limit]) -> Axis {
     let least = values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
-    let most = values(lines).chain(limits.iter().map(|limit| limit.value)).fold(1.0, f64::max);
-    Axis::decades(name, least.clamp(0.1, most), most)
+    let max_value = values(lines).chain(limits.iter().map(|limit| limit.value)).fold(1.0, f64::max);
+    Axis::decades(name, least.clamp(0.1, max_value), max_value)
 }
 
 fn over_time(source: &Source<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Limit>) -> Plot {

@@ -87,8 +87,8 @@ impl Painter<'_> {
 
     /// Converts a data point to chart coordinates, clamped to the vertical axis.
     fn place(&self, at: f64, value: f64) -> (f64, f64) {
-        let (least, most) = self.plot.up.ends();
-        (self.plot.across.scale.place(at), self.plot.up.scale.place(value).clamp(least, most))
+        let (least, top) = self.plot.up.ends();
+        (self.plot.across.scale.place(at), self.plot.up.scale.place(value).clamp(least, top))
     }
 
     /// Converts CSS pixels to device pixels. The result is at least 1.
@@ -237,11 +237,11 @@ impl Painter<'_> {
     fn names(&self, chart: &Chart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;
-        let (first, most) = (plot.across.ends().0, plot.up.ends().1);
+        let (first, y_max) = (plot.across.ends().0, plot.up.ends().1);
         let (mut x, mut last_y) = (0.0, f64::NEG_INFINITY);
         for limit in &plot.limits {
             let shown = limit.value <= plot.up.to;
-            let height = if shown { self.place(0.0, limit.value).1 } else { most };
+            let height = if shown { self.place(0.0, limit.value).1 } else { y_max };
             let (left, y) = pixels(chart, (first, height));
             let (text, y) = if shown {
                 (limit.name.clone(), y - self.words.height() * 0.5)
@@ -289,10 +289,10 @@ fn apart(heights: impl Iterator<Item = f64>, line: f64, bottom: f64) -> Vec<f64>
         let least = apart.last().map_or(f64::NEG_INFINITY, |last| last + line);
         apart.push(height.max(least));
     }
-    let mut most = bottom;
+    let mut max_height = bottom;
     for height in apart.iter_mut().rev() {
-        *height = height.min(most);
-        most = *height - line;
+        *height = height.min(max_height);
+        max_height = *height - line;
     }
     apart
 }

@@ -13,7 +13,7 @@ const WINDOW_MS: f64 = 30_000.0;
 
 /// The most that the chart shows, in multiples of the threshold. Without this limit a node that never
 /// returns would flatten the rest of the line.
-const MOST_THRESHOLDS: f64 = 3.0;
+const MAX_THRESHOLDS: f64 = 3.0;
 
 /// Plots the last half minute of a pair's phi trace.
 pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
@@ -24,7 +24,7 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
         corners.into_iter().map(|(at, value)| (at.as_ms(), value)).unzip();
     let threshold = phi_trace.threshold();
     let highest = values.iter().flatten().fold(threshold * 1.1, |most, value| most.max(*value));
-    let most = highest.min(threshold * MOST_THRESHOLDS);
+    let most = highest.min(threshold * MAX_THRESHOLDS);
     let (up, name, limit) = match phi_trace.detection {
         Detection::PhiAccrual { .. } => {
             (Axis::counts("phi", most), "phi", number(&threshold.to_string()))

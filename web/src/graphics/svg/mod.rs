@@ -247,7 +247,7 @@ fn is_clear(colour: &str) -> bool {
 
 /// Breaks a text into at most `count` lines of about the same length.
 fn lines(words: &str, count: usize) -> Vec<String> {
-    let most = words.chars().count().div_ceil(count.max(1)).max(1);
+    let target_length = words.chars().count().div_ceil(count.max(1)).max(1);
     let mut lines: Vec<String> = vec![String::new()];
     for word in words.split(' ') {
         let is_last = lines.len() >= count;
@@ -255,7 +255,7 @@ fn lines(words: &str, count: usize) -> Vec<String> {
         let length = line.chars().count() + 1 + word.chars().count();
         if line.is_empty() {
             line.push_str(word);
-        } else if is_last || length <= most + word.chars().count() / 2 {
+        } else if is_last || length <= target_length + word.chars().count() / 2 {
             line.push(' ');
             line.push_str(word);
         } else {

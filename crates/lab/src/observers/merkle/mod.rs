@@ -23,9 +23,9 @@ use super::{Anomalies, Observer};
 use record::Bucket;
 
 /// The maximum number of ended exchanges that are kept. It applies separately to those with and without differences.
-const MOST_ENDED: usize = 24;
+const MAX_ENDED_EXCHANGES: usize = 24;
 /// The maximum number of running exchanges that are tracked. A cluster of a hundred nodes runs fewer than this.
-const MOST_RUNNING: usize = 512;
+const MAX_RUNNING_EXCHANGES: usize = 512;
 
 /// The latest exchanges of a run.
 #[derive(Clone, Debug, Default)]
@@ -49,7 +49,7 @@ impl Observer for Exchanges {
         let at = observation.at;
         match &observation.kind {
             ObservationKind::ExchangeBegun(begun) => {
-                if self.running.len() == MOST_RUNNING {
+                if self.running.len() == MAX_RUNNING_EXCHANGES {
                     self.running.pop_first();
                 }
                 let record = Record::new(at, (**begun).clone());
@@ -144,7 +144,7 @@ impl Exchanges {
         Arc::make_mut(&mut record).ended = Some((at, ending));
         let found = record.differing > 0;
         let ended = if found { &mut self.differing } else { &mut self.equal };
-        if ended.len() == MOST_ENDED {
+        if ended.len() == MAX_ENDED_EXCHANGES {
             ended.pop_front();
         }
         ended.push_back(record);

@@ -5,12 +5,12 @@ use ringside_store::version::Siblings;
 use ringside_store::{HashPair, Instant, Key, NodeId, PayloadSize, RequestId};
 
 /// The most compared hashes of one exchange that are kept.
-const MOST_PAIRS: usize = 4_096;
+const MAX_PAIRS: usize = 4_096;
 /// The most differing keys of one exchange that are kept, with the versions of both sides.
-const MOST_KEYS: usize = 128;
+const MAX_KEYS: usize = 128;
 /// The most messages of one exchange that are kept. An exchange on trees of the greatest depth has about
 /// twenty.
-const MOST_MESSAGES: usize = 64;
+const MAX_MESSAGES: usize = 64;
 
 /// The record of an exchange.
 #[derive(Clone, Debug)]
@@ -129,7 +129,7 @@ impl Record {
     ) {
         let ExchangeSent { message, size: payload } = *message;
         self.bytes += payload.bytes;
-        if self.messages.len() < MOST_MESSAGES {
+        if self.messages.len() < MAX_MESSAGES {
             let (id, kind, fate) = (message.id, message.kind, Fate::UnderWay);
             self.messages.push(SentMessage { id, kind, from, to, sent: at, fate, payload });
         }
@@ -142,7 +142,7 @@ impl Record {
     }
 
     pub(crate) fn compare(&mut self, at: Instant, by: NodeId, hashes: &[HashPair]) {
-        let kept = hashes.len().min(MOST_PAIRS - self.pairs);
+        let kept = hashes.len().min(MAX_PAIRS - self.pairs);
         self.pairs += kept;
         let different = hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
         let (pairs, all) = (hashes[..kept].to_vec(), hashes.len() as u32);
@@ -151,7 +151,7 @@ impl Record {
 
     pub(crate) fn differ(&mut self, at: Instant, found: DifferingKey) {
         self.differing += 1;
-        if self.keys.len() < MOST_KEYS {
+        if self.keys.len() < MAX_KEYS {
             let DifferingKey { ends: [by, _], key, held, .. } = found;
             self.keys.push(Differing { at, by, key, held, brought: Vec::new() });
         }

@@ -9,7 +9,7 @@ use ringside_store::{Key, Operation, RequestId, Response};
 use serde::Serialize;
 
 /// The number of replaced versions that are kept, the latest ones of all keys.
-const MOST_REPLACED: usize = 2_000;
+const MAX_REPLACED: usize = 2_000;
 
 /// The read-modify-writes of a run so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -113,7 +113,7 @@ impl UpdateMeter {
                 self.order.push_back(version);
             }
         }
-        while self.order.len() > MOST_REPLACED {
+        while self.order.len() > MAX_REPLACED {
             let oldest = self.order.pop_front()?;
             self.replaced.remove(&oldest);
         }

@@ -22,15 +22,15 @@ use log::Log;
 use record::{Record, RecordKind};
 
 /// The maximum number of operations that are kept for one key.
-const MOST_OF_KEY: u32 = 10_000;
+const MAX_OPERATIONS_PER_KEY: u32 = 10_000;
 /// The maximum number of operations that are kept for all keys together. An answer with many siblings or long clocks
 /// counts as several operations. A packed operation of the default workload takes 30 bytes, or up to three times as
 /// many if it shares nothing with earlier operations.
-const MOST: u32 = 100_000;
+const MAX_OPERATIONS: u32 = 100_000;
 /// The extra allowance for the user's own operations, so that the user still gets verdicts after a long workload.
-const MOST_BY_HAND: u32 = 10_000;
+const MAX_EXTRA_USER_OPERATIONS: u32 = 10_000;
 /// The number of recorded keys at which new keys of the workload are no longer recorded.
-const MOST_KEYS: usize = 20_000;
+const MAX_KEYS: usize = 20_000;
 
 /// The histories of all keys from the beginning of the run on.
 ///
@@ -183,10 +183,11 @@ impl Histories {
     /// Counts one more operation on a key. Returns the key's index, or `None` if a limit excludes the operation.
     fn admit(&mut self, key: &Key, client: ClientId) -> Option<u32> {
         let by_hand = client.is_user();
-        let is_full = self.weight >= if by_hand { MOST + MOST_BY_HAND } else { MOST };
+        let is_full = self.weight
+            >= if by_hand { MAX_OPERATIONS + MAX_EXTRA_USER_OPERATIONS } else { MAX_OPERATIONS };
         let slot = match self.slots.get(key) {
             Some(slot) => *slot,
-            None if self.slots.len() >= MOST_KEYS && (is_full || !by_hand) => {
+            None if self.slots.len() >= MAX_KEYS && (is_full || !by_hand) => {
                 self.overlooked = true;
                 return None;
             }
@@ -198,7 +199,7 @@ impl Histories {
             }
         };
         let kept = &mut self.kept[slot as usize];
-        if is_full || kept.left_out > 0 || kept.operations >= MOST_OF_KEY {
+        if is_full || kept.left_out > 0 || kept.operations >= MAX_OPERATIONS_PER_KEY {
             kept.left_out += 1;
             return None;
         }
@@ -340,13 +341,13 @@ mod tests {
     #[test]
     fn the_beginning_of_each_history_is_kept() {
         let mut histories = Histories::new(&Settings::default());
-        let most = MOST_OF_KEY as usize;
+        let most = MAX_OPERATIONS_PER_KEY as usize;
         ask(&mut histories, ClientId(1), (0..).map(|it| it % 2).take(2 * most + 14));
         assert_eq!([kept(&histories, 0), kept(&histories, 1)], [(most, 7), (most, 7)]);
         let last = histories.show(&key_of(0), |it| it.operations.last().map(|it| it.request));
         let last = last.flatten().expect("operations are kept");
-        assert_eq!(ClientId::ordinal(last), 2 * u64::from(MOST_OF_KEY) - 2);
-        assert_eq!(histories.length(&key_of(0)), 2 * u64::from(MOST_OF_KEY) + 7);
+        assert_eq!(ClientId::ordinal(last), 2 * u64::from(MAX_OPERATIONS_PER_KEY) - 2);
+        assert_eq!(histories.length(&key_of(0)), 2 * u64::from(MAX_OPERATIONS_PER_KEY) + 7);
         assert!(histories.open.is_empty());
     }
 
@@ -354,26 +355,34 @@ mod tests {
     fn user_operations_are_kept_after_a_long_workload() {
         let mut histories = Histories::new(&Settings::default());
         let keys = 50;
-        ask(&mut histories, ClientId(1), (0..).map(|it| it % keys).take(MOST as usize + 500));
-        assert_eq!(kept(&histories, 7), ((MOST / keys) as usize, 10));
+        ask(
+            &mut histories,
+            ClientId(1),
+            (0..).map(|it| it % keys).take(MAX_OPERATIONS as usize + 500),
+        );
+        assert_eq!(kept(&histories, 7), ((MAX_OPERATIONS / keys) as usize, 10));
         // Some operations of this key were left out, so all later ones are as well.
         ask(&mut histories, ClientId::USER, std::iter::repeat_n(7, 3));
-        assert_eq!(kept(&histories, 7), ((MOST / keys) as usize, 13));
+        assert_eq!(kept(&histories, 7), ((MAX_OPERATIONS / keys) as usize, 13));
         ask(&mut histories, ClientId(1), std::iter::once(1_000));
         ask(&mut histories, ClientId::USER, std::iter::repeat_n(1_001, 5));
         assert_eq!([kept(&histories, 1_000), kept(&histories, 1_001)], [(0, 1), (5, 0)]);
-        ask(&mut histories, ClientId::USER, (2_000..).take(MOST_BY_HAND as usize));
-        assert_eq!(histories.weight, MOST + MOST_BY_HAND, "operations by hand are bounded as well");
+        ask(&mut histories, ClientId::USER, (2_000..).take(MAX_EXTRA_USER_OPERATIONS as usize));
+        assert_eq!(
+            histories.weight,
+            MAX_OPERATIONS + MAX_EXTRA_USER_OPERATIONS,
+            "operations by hand are bounded as well"
+        );
     }
 
     #[test]
     fn the_number_of_known_keys_is_bounded() {
         let mut histories = Histories::new(&Settings::default());
-        ask(&mut histories, ClientId(1), (0..).take(MOST_KEYS));
+        ask(&mut histories, ClientId(1), (0..).take(MAX_KEYS));
         assert!(!histories.overlooked());
         ask(&mut histories, ClientId(1), (1_000_000..).take(5));
         assert!(histories.overlooked());
-        assert_eq!((histories.slots.len(), histories.kept.len()), (MOST_KEYS, MOST_KEYS));
+        assert_eq!((histories.slots.len(), histories.kept.len()), (MAX_KEYS, MAX_KEYS));
         assert!(histories.show(&key_of(1_000_000), |_| ()).is_none());
         ask(&mut histories, ClientId::USER, std::iter::once(1_000_000));
         assert_eq!(kept(&histories, 1_000_000), (1, 0));

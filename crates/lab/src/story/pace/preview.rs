@@ -12,7 +12,7 @@ use crate::observers::{Mark, MarkKind};
 /// The number of journal entries that are examined at once.
 const SLICE: u64 = 500;
 /// The maximum number of journal entries that a preview writes. Under a heavy workload the preview ends early.
-const MOST: u64 = 40_000;
+const MAX_PREVIEW_ENTRIES: u64 = 40_000;
 /// The time after the pause in which an anomaly is preferred to an ordinary operation.
 const PREFERENCE: Duration = Duration::from_ms(500);
 /// The time in which something is looked for if nothing at all is worth following before.
@@ -54,7 +54,7 @@ pub struct Preview {
 impl Preview {
     /// Begins the search in a copy of the run at the present moment.
     pub(super) fn new(lab: Lab, pause: Duration, shown: Shown) -> Self {
-        let (now, stop) = (lab.now(), lab.written().saturating_add(MOST));
+        let (now, stop) = (lab.now(), lab.written().saturating_add(MAX_PREVIEW_ENTRIES));
         let (ordinary, background, found) = (None, None, None);
         let (rest, begun) = (now + pause, SortedMap::new());
         Self { lab, now, rest, stop, shown, begun, ordinary, background, found }

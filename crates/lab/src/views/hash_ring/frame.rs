@@ -100,7 +100,7 @@ impl Lab {
     /// Returns the data for the Hash ring view, with at most the given number of keys.
     ///
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
-    pub fn hash_ring_data(&self, most: usize) -> HashRingData {
+    pub fn hash_ring_data(&self, max_keys: usize) -> HashRingData {
         let (mut held, mut disagreeing) = (0, 0);
         let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut keys = Vec::new();
@@ -120,9 +120,9 @@ impl Lab {
         }
         let rank =
             |it: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| (it.0, it.1, it.2);
-        if most < keys.len() {
-            keys.select_nth_unstable_by_key(most, rank);
-            keys.truncate(most);
+        if max_keys < keys.len() {
+            keys.select_nth_unstable_by_key(max_keys, rank);
+            keys.truncate(max_keys);
         }
         sort_by_key(&mut keys, |it| it.2);
         let node = |id: NodeId| {

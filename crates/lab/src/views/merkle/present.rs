@@ -14,7 +14,7 @@ use crate::observers::merkle::Record;
 use crate::views::frame::{VersionFrame, versions};
 
 /// The maximum number of differing keys that are listed.
-const MOST_KEYS: usize = 128;
+const MAX_KEYS: usize = 128;
 
 impl Lab {
     /// Returns the present trees of two nodes, or `None` if they share no range. `range` selects a range as for
@@ -138,7 +138,7 @@ impl Lab {
             sort_few_by_key(&mut keys, |key| *key);
             keys.dedup();
             for key in keys {
-                if disks[0].get(key) != disks[1].get(key) && found.len() < MOST_KEYS {
+                if disks[0].get(key) != disks[1].get(key) && found.len() < MAX_KEYS {
                     let held = self.held_at(ends, key);
                     found.push(DifferingFrame {
                         key: key.name().to_owned(),

@@ -9,7 +9,7 @@ use crate::observers::Anomaly;
 use crate::views::frame::OperationFrame;
 
 /// The maximum number of operations that are shown together.
-const MOST: usize = 3;
+const MAX_OPERATIONS: usize = 3;
 
 /// An operation on the key.
 struct OnKey {
@@ -71,7 +71,7 @@ impl Lab {
 
         let mut distinct = Vec::new();
         for request in related {
-            if distinct.len() < MOST && !distinct.contains(&request) {
+            if distinct.len() < MAX_OPERATIONS && !distinct.contains(&request) {
                 distinct.push(request);
             }
         }

@@ -19,7 +19,7 @@ const FAR_BETWEEN: f64 = 20.0;
 /// A layout keeps the ring order of at least this many nodes after a key.
 const PLACES: usize = 8;
 /// The maximum number of workload keys that are considered individually.
-const MOST_RANKS: u32 = 1_000;
+const MAX_RANKED_KEYS: u32 = 1_000;
 
 /// The parameters of a run for the PBS model, with the caveats of a prediction.
 #[derive(Clone, Debug, PartialEq)]
@@ -113,7 +113,7 @@ impl Lab {
     fn around_keys(&self) -> Vec<(f64, PreferenceList)> {
         let (ring, workload) = (self.run.cluster.ring(), &self.run.workload);
         let nodes = ring.nodes().len() as u16;
-        if workload.on && workload.keys <= MOST_RANKS {
+        if workload.on && workload.keys <= MAX_RANKED_KEYS {
             let around = |number| ring.preference_list(SimLoad::key(number).position(), nodes);
             return shares(workload).into_iter().zip((0..).map(around)).collect();
         }
@@ -269,9 +269,9 @@ fn store(settings: &Settings) -> Vec<String> {
 }
 
 /// Returns the share of a workload's operations that goes to each of its most popular keys. If a skewed workload has
-/// more than [`MOST_RANKS`] keys, the shares are upper bounds.
+/// more than [`MAX_RANKED_KEYS`] keys, the shares are upper bounds.
 fn shares(workload: &Workload) -> Vec<f64> {
-    let keys = workload.keys.clamp(1, MOST_RANKS);
+    let keys = workload.keys.clamp(1, MAX_RANKED_KEYS);
     let popularity = match workload.distribution {
         Distribution::Uniform => Popularity::uniform(workload.keys.max(1)),
         // With `Latest`, the most popular key keeps changing, but the shares by rank stay the same.

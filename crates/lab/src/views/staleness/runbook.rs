@@ -41,7 +41,7 @@ pub fn figures(look: RunbookEntry, frame: &Frame, measured: &Measured) -> String
 fn clocks(frame: &Frame) -> String {
     let skews =
         || frame.nodes.iter().filter(|node| !node.status.is_gone()).map(|node| node.skew_us);
-    match skews().max().zip(skews().min()).map_or(0, |(most, least)| most.abs_diff(least)) {
+    match skews().max().zip(skews().min()).map_or(0, |(max_skew, least)| max_skew.abs_diff(least)) {
         0 => text!("all clocks agree").to_owned(),
         us => text!("clocks differ by up to {time}", time = length(Duration::from_us(us))),
     }
@@ -102,8 +102,9 @@ fn load(frame: &Frame) -> String {
     let longest = frame.nodes.iter().max_by_key(|node| node.waiting);
     match longest.filter(|node| node.waiting > 0) {
         Some(node) => {
-            let most = text!("{most} of them at {node}", most = node.waiting, node = node.id);
-            format!("{offered}; {waiting}, {most}")
+            let longest_queue =
+                text!("{most} of them at {node}", most = node.waiting, node = node.id);
+            format!("{offered}; {waiting}, {longest_queue}")
         }
         None => format!("{offered}; {waiting}"),
     }

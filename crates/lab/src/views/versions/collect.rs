@@ -17,7 +17,7 @@ use crate::observers::versions::{TimedEvent, VersionEvent};
 use ringside_sorted::sort_by_key;
 
 /// The maximum number of versions that are listed.
-const MOST: usize = 40;
+const MAX_LISTED_VERSIONS: usize = 40;
 
 /// Everything that is known about one version.
 #[derive(Clone, Debug, Default)]
@@ -196,8 +196,8 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
 fn choose(all: &All) -> (Vec<Dot>, usize) {
     let mut dots: Vec<(&Dot, &Known)> = all.known.iter().collect();
     sort_by_key(&mut dots, |(_, known)| (!known.held, usize::MAX - known.ordinal));
-    let left_out = dots.len().saturating_sub(MOST);
-    dots.truncate(MOST);
+    let left_out = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
+    dots.truncate(MAX_LISTED_VERSIONS);
     sort_by_key(&mut dots, |(_, known)| known.ordinal);
     (dots.into_iter().map(|(dot, _)| *dot).collect(), left_out)
 }

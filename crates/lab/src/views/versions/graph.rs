@@ -4,7 +4,7 @@ use ringside_sorted::sort_by_key;
 use ringside_store::version::{Context, Dot};
 
 /// The maximum number of versions in a graph, because a set of versions is one `u64`.
-pub(super) const MOST: usize = 64;
+pub(super) const MAX_VERSIONS: usize = 64;
 
 /// The data of a version that determines its edges in the graph.
 #[derive(Clone, Debug)]
@@ -25,9 +25,9 @@ pub(super) struct Graph {
 }
 
 impl Graph {
-    /// Finds the ancestors of each version. Versions beyond the first [`MOST`] are left out.
+    /// Finds the ancestors of each version. Versions beyond the first [`MAX_VERSIONS`] are left out.
     pub(super) fn new(nodes: &[Node]) -> Self {
-        let nodes = &nodes[..nodes.len().min(MOST)];
+        let nodes = &nodes[..nodes.len().min(MAX_VERSIONS)];
         let mut below: Vec<u64> = nodes.iter().map(|node| knows(node, nodes)).collect();
         close(&mut below);
         // The clocks of sibling sets that were seen at different times may each claim to contain the other.
@@ -48,7 +48,7 @@ impl Graph {
 
     /// Whether a version descends from another.
     pub(super) fn descends(&self, newer: usize, older: usize) -> bool {
-        self.below.get(newer).is_some_and(|set| older < MOST && set & bit(older) != 0)
+        self.below.get(newer).is_some_and(|set| older < MAX_VERSIONS && set & bit(older) != 0)
     }
 
     /// Lists the pairs of an older and a newer version without another version between them: the transitive
@@ -110,7 +110,7 @@ pub(super) const fn bit(place: usize) -> u64 {
 }
 
 fn bits(set: u64) -> impl Iterator<Item = usize> {
-    (0..MOST).filter(move |&place| set & bit(place) != 0)
+    (0..MAX_VERSIONS).filter(move |&place| set & bit(place) != 0)
 }
 
 #[cfg(test)]

@@ -80,7 +80,7 @@ impl<'text> Interval<'text> {
             number.ok().filter(|it: &f64| it.is_finite())
         };
         let time_s = number(if tag.is_some() { field()? } else { first })?;
-        let (length_s, _most) = (number(field()?)?, number(field()?)?);
+        let (length_s, _max) = (number(field()?)?, number(field()?)?);
         let histogram = rest.trim().trim_matches('"');
         Some(Self { tag: tag.unwrap_or(UNTAGGED), time_s, length_s, histogram })
     }

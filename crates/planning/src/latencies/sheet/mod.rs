@@ -43,11 +43,11 @@ pub(super) struct Header {
 }
 
 impl Sheet {
-    /// Prepares up to `most_lines` lines of a text. Cells may be separated by commas, semicolons, tabs, bars or spaces.
-    pub(super) fn new(text: &str, most_lines: usize) -> Self {
+    /// Prepares up to `max_lines` lines of a text. Cells may be separated by commas, semicolons, tabs, bars or spaces.
+    pub(super) fn new(text: &str, max_lines: usize) -> Self {
         let mut filled = (1..)
             .zip(text.lines())
-            .take(most_lines)
+            .take(max_lines)
             .filter_map(|(number, line)| {
                 let line = line.trim_matches([' ', '\u{a0}']);
                 let is_rule = line.len() > 2 && line.chars().all(|it| "-=+|: ".contains(it));
@@ -70,7 +70,7 @@ impl Sheet {
             lines.push(number);
         }
         let separator = if separator == b' ' { b'\t' } else { separator };
-        Self { table, lines, separator, last: text.lines().take(most_lines).count().max(1) as u32 }
+        Self { table, lines, separator, last: text.lines().take(max_lines).count().max(1) as u32 }
     }
 
     /// Reads the rows one by one.

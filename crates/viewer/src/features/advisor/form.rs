@@ -220,8 +220,9 @@ impl AdvisorState {
         let deployment = self.deployment()?;
         let number = |field: Field| self.text(field).parse::<u16>().ok();
         // N cannot exceed the number of nodes.
-        let most = deployment.most_replicas();
-        let [one, other] = [number(Field::Least)?.min(most), number(Field::Greatest)?.min(most)];
+        let max_replicas = deployment.max_replicas();
+        let [one, other] =
+            [number(Field::Least)?.min(max_replicas), number(Field::Greatest)?.min(max_replicas)];
         let n = [one.min(other), one.max(other)];
         let down = number(Field::Down)?;
         Some(AdviceJob { deployment, slo: self.slo().ok()?, n, down })

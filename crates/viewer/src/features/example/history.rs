@@ -18,9 +18,9 @@ use crate::{Session, Snapshot, ViewFrame};
 const LIMITS: SearchLimits = SearchLimits { steps: 500_000, memory_bytes: 32 << 20 };
 const MODELS: [Model; 2] = [Model::Sequential, Model::Causal];
 /// The maximum number of operations in the picture.
-const MOST_CARDS: usize = 200;
+const MAX_CARDS: usize = 200;
 /// The maximum number of sentences that explain a verdict.
-const MOST_NOTES: usize = 12;
+const MAX_NOTES: usize = 12;
 
 /// The picture of a history.
 #[derive(Debug, PartialEq, Eq)]
@@ -100,7 +100,7 @@ impl History {
         });
         frame.notes =
             verdict.map(|verdict| sentences(&self.record.history, verdict)).unwrap_or_default();
-        frame.notes.truncate(MOST_NOTES);
+        frame.notes.truncate(MAX_NOTES);
         frame.notes.extend(self.remark.map(str::to_owned));
         if session.layout.view == ViewKind::Messages {
             snapshot.view_frame = ViewFrame::History(Rc::new(self.picture(verdict, frame.line)));
@@ -174,7 +174,7 @@ impl History {
             operations.iter().map(|operation| operation.process + 1).max().unwrap_or_default();
         HistoryFrame {
             processes: (0..processes).map(|process| history.process_name(process)).collect(),
-            cards: shown.iter().take(MOST_CARDS).enumerate().map(card).collect(),
+            cards: shown.iter().take(MAX_CARDS).enumerate().map(card).collect(),
             is_ordered: order.is_some(),
             legend,
         }

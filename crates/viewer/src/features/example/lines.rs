@@ -13,7 +13,7 @@ use crate::state::view::ViewKind;
 use crate::{Deadline, Session, Snapshot, format};
 
 /// The maximum number of requests that the picture shows together.
-const MOST_SHOWN: usize = 3;
+const MAX_SHOWN: usize = 3;
 /// The virtual microseconds that pass in each real millisecond while a message is in flight. A message then takes two
 /// thirds of a second.
 const US_PER_MS: f64 = 0.3;
@@ -114,8 +114,8 @@ impl Lines {
         // A write stays in the picture for longer than the reads after it.
         let mut requests: Vec<RequestId> = Vec::new();
         for requested in on_key.filter_map(Answer::request) {
-            let is_last_place = requests.len() + 1 == MOST_SHOWN;
-            if requests.len() < MOST_SHOWN
+            let is_last_place = requests.len() + 1 == MAX_SHOWN;
+            if requests.len() < MAX_SHOWN
                 && (!is_last_place || requested.operation != Operation::Get)
             {
                 requests.insert(0, requested.request);

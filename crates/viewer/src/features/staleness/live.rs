@@ -21,7 +21,7 @@ const SETTLING_MS: f64 = 250.0;
 const ONE_CHANGE_MS: f64 = 4_000.0;
 
 /// The maximum number of SLOs that get a strip in the chart.
-const MOST_SLOS: usize = 4;
+const MAX_SLOS: usize = 4;
 
 /// Builds the chart "Over time".
 pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
@@ -42,9 +42,9 @@ pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let latency = Strip::new(axis, values(&seconds, |second| second.read_ms[1]), false);
 
     // With three replicas, at most two replicas of each key can be stale.
-    let most_behind = 2.0 * lab.workload().keys as f64;
-    let scale = Scale::FromZero(most_behind.min(100.0));
-    let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, most_behind);
+    let max_stale_replicas = 2.0 * lab.workload().keys as f64;
+    let scale = Scale::FromZero(max_stale_replicas.min(100.0));
+    let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, max_stale_replicas);
     let behind = Strip::new(axis, values(&seconds, |second| Some(second.debt as f64)), false);
     chart(lab, vec![stale_reads, failed, latency, behind])
 }
@@ -60,7 +60,7 @@ pub(super) fn slos(lab: &Lab, slo_status: &SloStatus) -> Strips {
             .map(|alert| Band { from_ms: alert.since_ms, to_ms: alert.until_ms.unwrap_or(now_ms) });
         Some(Strip { alerts: bands.collect(), ..slo_strip(status, &seconds)? })
     });
-    chart(lab, strips.take(MOST_SLOS).collect())
+    chart(lab, strips.take(MAX_SLOS).collect())
 }
 
 /// Returns the strip of an SLO, or `None` if its indicator has no per-second value.

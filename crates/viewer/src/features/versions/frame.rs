@@ -4,7 +4,7 @@ use ringside_lab::versions::Lineage;
 use ringside_language::text;
 
 /// The maximum number of versions of one generation that are drawn.
-const MOST_SIDE_BY_SIDE: usize = 3;
+const MAX_SIDE_BY_SIDE: usize = 3;
 
 /// The data that the Versions view draws. Indices refer to the versions of the lineage.
 #[derive(Clone, Debug, PartialEq)]
@@ -66,7 +66,7 @@ impl VersionsFrame {
 }
 
 fn latest(versions: &[usize]) -> Vec<usize> {
-    versions[versions.len().saturating_sub(MOST_SIDE_BY_SIDE)..].to_vec()
+    versions[versions.len().saturating_sub(MAX_SIDE_BY_SIDE)..].to_vec()
 }
 
 /// Names a version by its value.

@@ -16,7 +16,7 @@ use crate::pictures::values::ValueMark;
 
 /// The greatest number of lines that are drawn one by one. Above it, lines that lie close together are
 /// bundled.
-pub(super) const MOST_LINES: usize = 1_200;
+pub(super) const MAX_LINES: usize = 1_200;
 /// The distance, in pixels, within which lines are bundled at first.
 const CLOSE_PX: f64 = 4.0;
 /// The factor by which that distance grows until few enough lines are left.
@@ -24,10 +24,10 @@ const CLOSER: f64 = 4.0;
 /// The greatest distance, in pixels, within which lines are bundled.
 const FAR_PX: f64 = 64.0;
 /// The greatest number of lines of which each has its kind's mark.
-const MOST_MARKS: usize = 120;
+const MAX_MARKS: usize = 120;
 /// The greatest number of lines of which each has an arrowhead and a width of its own. Above it, all but the
 /// highlighted lines are as thin as possible, which a browser draws in a tenth of the time.
-const MOST_HEADS: usize = 300;
+const MAX_HEADS: usize = 300;
 /// The width of the thinnest lines, in quarters of a pixel.
 const THINNEST: u8 = 4;
 
@@ -72,17 +72,17 @@ pub(super) fn in_view(subject: &Subject<'_>) -> Vec<Line> {
 /// the emphasis; whether the messages were lost; and the cells in time where the lines begin and end.
 type Bundle = (u64, [u16; 2], u8, Emphasis, bool, [i64; 2]);
 
-/// Bundles lines that lie close together if there are more than [`MOST_LINES`], and returns a note about it.
+/// Bundles lines that lie close together if there are more than [`MAX_LINES`], and returns a note about it.
 /// Otherwise returns the lines as they are, and `None`.
 pub(super) fn thin(subject: &Subject<'_>, lines: Vec<Line>) -> (Vec<Line>, Option<String>) {
     let shown = lines.len();
-    if shown <= MOST_LINES {
+    if shown <= MAX_LINES {
         return (lines, None);
     }
     let mut close = CLOSE_PX;
     loop {
         let bundles = bundle(subject, &lines, close);
-        if bundles.len() <= MOST_LINES || close >= FAR_PX {
+        if bundles.len() <= MAX_LINES || close >= FAR_PX {
             return finish(bundles, shown, close);
         }
         close *= CLOSER;
@@ -92,7 +92,7 @@ pub(super) fn thin(subject: &Subject<'_>, lines: Vec<Line>) -> (Vec<Line>, Optio
 fn finish(mut lines: Vec<Line>, shown: usize, close: f64) -> (Vec<Line>, Option<String>) {
     let all = lines.len();
     let messages = count!(shown as u64, "# message", "# messages");
-    if all <= MOST_LINES {
+    if all <= MAX_LINES {
         let note = text!(
             "{messages}: lines within {close} pixels of each other are merged into a thicker line. \
              Zoom in to see each message."
@@ -101,9 +101,9 @@ fn finish(mut lines: Vec<Line>, shown: usize, close: f64) -> (Vec<Line>, Option<
     }
     // Highlighted lines are kept first, then the fullest bundles.
     sort_by_key(&mut lines, |line| (std::cmp::Reverse((line.emphasis, line.count)), line.place));
-    lines.truncate(MOST_LINES);
+    lines.truncate(MAX_LINES);
     sort_by_key(&mut lines, |line| line.place);
-    let [few, all] = [MOST_LINES, all].map(|lines| format::thousands(lines as u64));
+    let [few, all] = [MAX_LINES, all].map(|lines| format::thousands(lines as u64));
     let note = text!(
         "{messages}: lines within {close} pixels of each other are merged into a thicker line. Only \
          the thickest {few} of {all} lines are drawn. Zoom in to see each message."
@@ -189,7 +189,7 @@ pub(super) fn draw(picture: &mut Picture, subject: &Subject<'_>, lines: &[Line])
     let known = to.min(subject.diagram.now).since(from.max(subject.diagram.begins)).as_us() as f64;
     let part = known / to.since(from).as_us().max(1) as f64;
     let few = |most: usize| lines.len() as f64 <= most as f64 * part;
-    let detail = (few(MOST_MARKS), few(MOST_HEADS));
+    let detail = (few(MAX_MARKS), few(MAX_HEADS));
     for line in lines {
         let path = path(subject, line, &mut spots);
         gathered.take(subject, line, &path, detail);

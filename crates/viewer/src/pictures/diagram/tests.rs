@@ -4,7 +4,7 @@ use ringside_lab::diagram::Diagram;
 use ringside_lab::{BuiltIn, Command, Instant, Lab};
 
 use super::lanes::Lanes;
-use super::lines::{MOST_LINES, in_view, path, thin};
+use super::lines::{MAX_LINES, in_view, path, thin};
 use super::palette::Palette;
 use super::picture::{Item, Words};
 use super::scale::{Room, Scale};
@@ -39,9 +39,9 @@ fn too_many_lines_are_bundled_and_every_message_is_counted() {
     let subject = Subject::new(&diagram, &lanes, scale, FamilySet::default());
     let shown = in_view(&subject);
     let all = shown.len();
-    assert!(all > 2 * MOST_LINES, "{all}");
+    assert!(all > 2 * MAX_LINES, "{all}");
     let (drawn, note) = thin(&subject, shown);
-    assert!(drawn.len() <= MOST_LINES);
+    assert!(drawn.len() <= MAX_LINES);
     let note = note.expect("a note on the bundles");
     assert!(note.contains("merged into a thicker line"), "{note}");
     let stand_for: u32 = drawn.iter().map(|line| line.count).sum();

@@ -8,7 +8,7 @@ use crate::pictures::Point;
 pub(super) const BOX_WIDTH: f64 = 58.0;
 pub(super) const BOX_HEIGHT: f64 = 30.0;
 /// The most paths that are open.
-const MOST_PATHS: usize = 2;
+const MAX_PATHS: usize = 2;
 /// The least width in which a path can go on.
 const LEAST_LANE: f64 = 2.0 * BOX_WIDTH + 30.0;
 
@@ -116,7 +116,7 @@ impl Layout<'_> {
         let [left, right] = lane;
         let middle = f64::midpoint(left, right);
         if children.iter().all(TreeNode::differs)
-            && self.paths < MOST_PATHS
+            && self.paths < MAX_PATHS
             && middle - left >= LEAST_LANE
         {
             self.paths += 1;

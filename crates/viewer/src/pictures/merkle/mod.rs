@@ -261,13 +261,13 @@ fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
     let Size { width, height } = scene.size;
     let longest = (width - 260.0).min(380.0);
     let left = (width - longest) / 2.0 - 10.0;
-    let most = exchange.bytes.moved.max(exchange.bytes.full).max(1) as f64;
+    let max_bytes = exchange.bytes.moved.max(exchange.bytes.full).max(1) as f64;
     let bars = [
         (text!("sent" in "bytes"), exchange.bytes.moved, Paint::Ink, height - 36.0),
         (text!("all keys"), exchange.bytes.full, Paint::Shade, height - 12.0),
     ];
     for (name, bytes, paint, y) in bars {
-        let length = (bytes as f64 / most * longest).max(3.0);
+        let length = (bytes as f64 / max_bytes * longest).max(3.0);
         let start = Point::new(left, y);
         scene.text(Text::note(start.moved(-12.0, 0.0), name).aligned(Align::End));
         scene.rect(paint, Rect::from_left(start, length, 14.0), 3.0);

@@ -6,7 +6,7 @@ use ringside_sorted::sort_by;
 
 /// The least and the most room between two events, in typical flight times of a message.
 const LEAST_ROOM: f64 = 0.35;
-const MOST_ROOM: f64 = 1.6;
+const MAX_ROOM: f64 = 1.6;
 /// The length of a wait from which the picture names it, in typical flight times.
 const LONG_WAIT: f64 = 6.0;
 
@@ -35,7 +35,7 @@ impl Axis {
         let typical_ms = flights.get(flights.len() / 2).copied().unwrap_or(1.0);
 
         let waits = || moments.windows(2).map(|pair| pair[1].since(pair[0]));
-        let room = |wait: Duration| (wait.as_ms() / typical_ms).clamp(LEAST_ROOM, MOST_ROOM);
+        let room = |wait: Duration| (wait.as_ms() / typical_ms).clamp(LEAST_ROOM, MAX_ROOM);
         let scale = (right - left) / waits().map(room).sum::<f64>().max(LEAST_ROOM);
         let mut axis = Self { stops: Vec::new(), long_waits: Vec::new() };
         let mut x = left;

@@ -26,7 +26,7 @@ const LOST_AT: f64 = 0.72;
 /// The fraction of the distance to the receiver's lane at which the arrow of a stalled message ends.
 const STALLED_AT: f64 = 0.5;
 /// The maximum number of messages in the description for screen readers.
-const MOST_DESCRIBED: usize = 30;
+const MAX_DESCRIBED_MESSAGES: usize = 30;
 
 /// The layout of a sequence diagram.
 struct Diagram<'frame> {
@@ -73,7 +73,7 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
     for operation in frame.sequence.operations.iter().filter(|operation| operation.invoked <= now) {
         diagram.draw_outcome(&mut scene, operation);
     }
-    for arrow in begun().take(MOST_DESCRIBED) {
+    for arrow in begun().take(MAX_DESCRIBED_MESSAGES) {
         scene.describe(&describe(arrow, now));
     }
     if frame.sequence.operations.is_empty() {
