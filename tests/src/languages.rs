@@ -46,8 +46,8 @@ impl Texts {
             }
         }
         // Numbers are the same in all languages.
-        let has_words = |text: &String| text.contains(char::is_alphabetic);
-        texts.0.extend(texts_of_data().into_iter().filter(has_words));
+        let has_letters = |text: &String| text.contains(char::is_alphabetic);
+        texts.0.extend(texts_of_data().into_iter().filter(has_letters));
         texts
     }
 

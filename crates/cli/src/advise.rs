@@ -7,8 +7,8 @@ use std::process::ExitCode;
 use std::thread;
 
 use clap::Args;
+use ringside_lab::format::{count, indicator_name};
 use ringside_lab::pbs::ReadsTo;
-use ringside_lab::words::{count, indicator_name};
 use ringside_lab::{BuiltIn, Duration, Scenario};
 use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Deployment, Row};
 

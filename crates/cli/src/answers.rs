@@ -1,7 +1,7 @@
 //! The answers of a run's requests, as lines for people and as JSON for programs.
 
 use ringside_lab::answers::{Answer, Holdings, Status, Subject};
-use ringside_lab::words::{client_name, moment};
+use ringside_lab::format::{client_name, moment};
 use ringside_lab::{ClientId, Operation};
 use ringside_teaching::example::statement_of;
 use serde::Serialize;
@@ -72,7 +72,7 @@ impl<'answer> Entry<'answer> {
             at_ms: answer.at.as_ms(),
             key: &answer.key,
             result,
-            answer: &answer.words,
+            answer: &answer.summary,
             reason: &answer.reason,
         }
     }
@@ -121,7 +121,7 @@ fn table(rows: &[Row<'_>]) -> Vec<String> {
             lines.push(format!("{place:>place_width$}  {question}"));
             continue;
         };
-        lines.push(format!("{place:>place_width$}  {question:<width$}  -> {}", answer.words));
+        lines.push(format!("{place:>place_width$}  {question:<width$}  -> {}", answer.summary));
         if !answer.reason.is_empty() {
             lines.push(format!("{:place_width$}      {}", "", answer.reason));
         }

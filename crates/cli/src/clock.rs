@@ -51,5 +51,5 @@ pub(crate) fn clock(arguments: &Clock) -> Result<(), Problem> {
     let merged: Vec<String> =
         merged.iter().map(|(name, counter)| format!("{name}:{counter}")).collect();
     let merged = if merged.is_empty() { "{}".to_owned() } else { merged.join(",") };
-    print_wrapped(&format!("{}\n{}\n\nmerged  {merged}", relation.name(), clocks.words()))
+    print_wrapped(&format!("{}\n{}\n\nmerged  {merged}", relation.name(), clocks.describe()))
 }

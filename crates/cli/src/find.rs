@@ -8,9 +8,9 @@ use std::thread;
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use ringside_lab::format::client_text;
 use ringside_lab::model_checking::{Answer as Orders, Faults, Inquiry, Question};
 use ringside_lab::story::Moment;
-use ringside_lab::words::client_text;
 use ringside_lab::{Duration, Instant, Lab, Scenario, ScenarioError};
 use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
 use serde::Serialize;
@@ -132,7 +132,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
     let stop = Stop::on_signals()?;
     let seeds = u64::from(arguments.seeds);
     let result = search(&query, from, seeds, threads, &stop);
-    let condition = query.condition().words();
+    let condition = query.condition().describe();
     let (found, searched) = match result.map_err(|error| source.problem(&error))? {
         SearchResult::Found(found) => {
             let searched = found.seed.wrapping_sub(from) + 1;
@@ -195,17 +195,17 @@ fn find_by_model_checking(
         _ if arguments.json => {
             let summary = Summary::from(&answer);
             print_json(
-                &serde_json::json!({ "condition": condition.words(), "operations": tried, "orders": summary }),
+                &serde_json::json!({ "condition": condition.describe(), "operations": tried, "orders": summary }),
             )?;
         }
-        Orders::Unsupported(_) => note(&answer.words()),
+        Orders::Unsupported(_) => note(&answer.describe()),
         Orders::Possible { run, .. } => {
-            let moves = run.moves.iter().map(|(_, words)| words);
+            let moves = run.moves.iter().map(|(_, description)| description);
             let steps: Vec<&str> = run.start.iter().chain(moves).map(String::as_str).collect();
             print_wrapped(&format!(
                 "{}\n{}.\n{}",
                 steps.join("\n"),
-                question.words(),
+                question.describe(),
                 run.url_fragment()
             ))?;
             explain_link();
@@ -213,8 +213,8 @@ fn find_by_model_checking(
         Orders::Never { scope, .. } => {
             note(&format!(
                 "there is no interleaving of {tried} in which {}. {}\nThis holds only within this scope:\n{}",
-                condition.words(),
-                answer.words(),
+                condition.describe(),
+                answer.describe(),
                 scope_lines(scope, |_| true).join("\n")
             ));
         }
@@ -224,7 +224,7 @@ fn find_by_model_checking(
             } else {
                 "More states would need too much memory."
             };
-            note(&format!("{} {cure}", answer.words()));
+            note(&format!("{} {cure}", answer.describe()));
         }
     }
     Ok(ExitCode::from(answer.is_possible().map_or(UNDECIDED, |it| if it { 0 } else { NOTHING })))

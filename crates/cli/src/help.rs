@@ -271,9 +271,9 @@ fn after_options(topic: &Topic) -> String {
 }
 
 /// Returns a hint for a common mistake, such as a misspelt subcommand, or `None` if no hint applies.
-pub(crate) fn hint(words: &[String]) -> Option<String> {
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    match words[..] {
+pub(crate) fn hint(arguments: &[String]) -> Option<String> {
+    let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    match arguments[..] {
         ["serve", ..] => {
             Some("to serve the app, run `cargo xtask serve` in the repository".to_owned())
         }

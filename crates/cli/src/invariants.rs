@@ -72,8 +72,8 @@ fn row(status: &InvariantStatus) -> Row<'_> {
         Finding::Broken(evidence) => {
             (Some(false), Some(evidence.at.as_ms()), Some(evidence.why.clone()))
         }
-        Finding::Differs { .. } => (Some(false), None, Some(status.finding_words())),
-        Finding::Unknown(_) => (None, None, Some(status.finding_words())),
+        Finding::Differs { .. } => (Some(false), None, Some(status.describe_finding())),
+        Finding::Unknown(_) => (None, None, Some(status.describe_finding())),
     };
     let (id, name) = (status.invariant.id(), status.invariant.name());
     let (guaranteed, exception) = (status.exception.is_none(), status.exception.as_deref());
@@ -88,7 +88,7 @@ fn text(status: &InvariantStatus) -> String {
         Outcome::Unpromised => "-     ".to_owned(),
         Outcome::Open => "?     ".to_owned(),
     };
-    let lines = [Some(status.finding_words()), Some(status.describe_guarantee())];
+    let lines = [Some(status.describe_finding()), Some(status.describe_guarantee())];
     let lines = lines.into_iter().flatten().map(|line| format!("\n          {line}"));
     format!("  {sign}  {}{}", status.invariant.name(), lines.collect::<String>())
 }

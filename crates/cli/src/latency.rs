@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use clap::{Args, ValueEnum};
+use ringside_lab::format::brief;
 use ringside_lab::pbs::{self, Preset};
-use ringside_lab::words::brief;
 use ringside_lab::{BuiltIn, Duration};
 use ringside_planning::latencies::{
     self, Content, Format, Latencies, MeasuredLevel, Models, Note, Options, Place, Setting, Setup,
@@ -124,15 +124,16 @@ impl Chosen {
         for option in &self.unused_options {
             warn(&format!("{option} has no effect on a preset"));
         }
-        for words in &self.notes {
-            note(&brief(words));
+        for text in &self.notes {
+            note(&brief(text));
         }
     }
 
     /// Prefixes the assumption of each model with the data centre's tag.
     fn of_centre(mut self, tag: &str) -> Self {
-        for words in self.models.all.iter_mut().map(|it| &mut it.assumption) {
-            *words = if words.is_empty() { tag.to_owned() } else { format!("{tag}, {words}") };
+        for assumption in self.models.all.iter_mut().map(|it| &mut it.assumption) {
+            *assumption =
+                if assumption.is_empty() { tag.to_owned() } else { format!("{tag}, {assumption}") };
         }
         self
     }
@@ -203,9 +204,9 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
         reads_to,
     };
     let models = latencies.models(&setup).map_err(|error| refusal(&name, &error))?;
-    let with_option = |Note { words, setting, .. }: &Note| match setting {
-        Some(setting) => format!("{name}: {words} ({})", option(*setting)),
-        None => format!("{name}: {words}"),
+    let with_option = |Note { message: text, setting, .. }: &Note| match setting {
+        Some(setting) => format!("{name}: {text} ({})", option(*setting)),
+        None => format!("{name}: {text}"),
     };
     notes.extend(latencies.notes.iter().chain(&models.notes).map(with_option));
     if matches!(latencies.content, Content::Legs(_)) {
@@ -323,14 +324,14 @@ mod tests {
         let both = Interval { from_s: Some(60.0), to_s: Some(90.5) };
         assert_eq!(interval("60..90.5"), Ok(both));
         assert_eq!(interval("60.."), Ok(Interval { to_s: None, ..both }));
-        for (text, words) in [
+        for (text, expected) in [
             ("60", "write it as 60..120"),
             ("a..2", "\"a\" is not a number of seconds"),
             ("-1..2", "\"-1\" is not a number"),
             ("3..2", "the range ends before it begins"),
         ] {
             let error = interval(text).expect_err(text);
-            assert!(error.starts_with(words), "{error}");
+            assert!(error.starts_with(expected), "{error}");
         }
     }
 }

@@ -46,7 +46,7 @@ use std::process::ExitCode;
 
 use clap::FromArgMatches;
 use clap::error::ErrorKind;
-use ringside_lab::words::brief;
+use ringside_lab::format::brief;
 
 use arguments::{Arguments, Task};
 
@@ -95,12 +95,12 @@ fn parse() -> Arguments {
     let parsed =
         help::command().try_get_matches().and_then(|matches| Arguments::from_arg_matches(&matches));
     parsed.unwrap_or_else(|error| {
-        let words: Vec<String> =
+        let arguments: Vec<String> =
             std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
         if let Some(hint) =
-            help::hint(&words).filter(|_| error.kind() == ErrorKind::InvalidSubcommand)
+            help::hint(&arguments).filter(|_| error.kind() == ErrorKind::InvalidSubcommand)
         {
-            terminal::error(&format!("there is no command `{}`; {hint}", words.join(" ")));
+            terminal::error(&format!("there is no command `{}`; {hint}", arguments.join(" ")));
             std::process::exit(BAD_INPUT.into());
         }
         error.exit()

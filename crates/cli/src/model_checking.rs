@@ -47,7 +47,8 @@ pub(crate) struct Summary {
     states: Option<u32>,
     link: Option<String>,
     /// The steps of the shortest run, or an explanation of the answer if there is no such run.
-    words: Vec<String>,
+    #[serde(rename = "words")]
+    descriptions: Vec<String>,
     /// The starting state of the shortest run in sentences, if it is unusual.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     start: Vec<String>,
@@ -96,13 +97,23 @@ impl From<&Answer> for Summary {
             Answer::Undecided { states, moves } => (Some(*moves), Some(*states), None),
             Answer::Unsupported(_) => (None, None, None),
         };
-        let steps = run.map(|run| run.moves.iter().map(|(_, words)| words.clone()).collect());
-        let (link, words) =
-            (run.map(|it| it.url_fragment()), steps.unwrap_or_else(|| vec![answer.words()]));
+        let steps =
+            run.map(|run| run.moves.iter().map(|(_, description)| description.clone()).collect());
+        let (link, descriptions) =
+            (run.map(|it| it.url_fragment()), steps.unwrap_or_else(|| vec![answer.describe()]));
         let start = run.map(|run| run.start.clone()).unwrap_or_default();
         let shortest = run.map(|run| run.is_shortest);
         let scope = answer.scope().cloned();
-        Self { possible: answer.is_possible(), moves, states, link, words, start, shortest, scope }
+        Self {
+            possible: answer.is_possible(),
+            moves,
+            states,
+            link,
+            descriptions,
+            start,
+            shortest,
+            scope,
+        }
     }
 }
 
@@ -124,7 +135,7 @@ pub(crate) fn lines(answers: &[(Question, Answer)]) -> Vec<String> {
             Some(false) => "Never. ",
             None => "",
         };
-        lines.push(format!("{:<48}{verdict}{}", question.words(), answer.words()));
+        lines.push(format!("{:<48}{verdict}{}", question.describe(), answer.describe()));
         if let Some(scope) = answer.scope() {
             lines.extend(scope_lines(scope, |clause| !is_shared(clause)));
         }

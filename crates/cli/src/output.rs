@@ -1,11 +1,11 @@
 //! The summary of a run, as a table for people and as JSON for programs.
 
 use ringside_lab::answers::{Answer, Recorder};
-use ringside_lab::slo::{Alert, SloStatus, TargetStatus, Timescale};
-use ringside_lab::staleness::{Measured, Operations, Report, RingReport, Updates};
-use ringside_lab::words::{
+use ringside_lab::format::{
     alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
 };
+use ringside_lab::slo::{Alert, SloStatus, TargetStatus, Timescale};
+use ringside_lab::staleness::{Measured, Operations, Report, RingReport, Updates};
 use ringside_lab::{Duration, Lab, Refusal, Scenario};
 use serde::Serialize;
 use serde_json::Value;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
+use ringside_lab::format::{Reason, count, percent};
 use ringside_lab::guarantees::{QuorumFacts, p_stale_at_once};
 use ringside_lab::model_checking::Setting;
 use ringside_lab::pbs::Wars;
-use ringside_lab::words::{Reason, count, percent};
 use ringside_lab::{Lab, MAX_NODES, Scenario, Settings};
 use ringside_planning::latencies::Model;
 use serde::Serialize;
@@ -93,7 +93,9 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     if arguments.link {
         let base = facts.scenario().map_err(|error| error.to_string())?;
         let scenario = changed(&base, &arguments.settings)?;
-        warnings::of_settings(&scenario, &arguments.settings).iter().for_each(|words| warn(words));
+        warnings::of_settings(&scenario, &arguments.settings)
+            .iter()
+            .for_each(|warning| warn(warning));
         return print_link(scenario);
     }
     let chances = p_stale(&facts, arguments)?;
@@ -176,7 +178,7 @@ fn checked_scenario(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario,
     let scenario = changed(&base, &arguments.settings)?;
     warnings::of_model_checking(&scenario, &arguments.settings)
         .iter()
-        .for_each(|words| warn(words));
+        .for_each(|warning| warn(warning));
     Ok(scenario)
 }
 

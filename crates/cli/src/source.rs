@@ -73,8 +73,8 @@ impl Source<'_> {
             Err(error) if is_json => return Err(self.problem(&error)),
             Err(_) => self.typed_example()?,
         };
-        for words in repeated_fields(&self.text) {
-            warn(&format!("{}: {words}", self.name));
+        for warning in repeated_fields(&self.text) {
+            warn(&format!("{}: {warning}", self.name));
         }
         if let Some(workload) = self.workload {
             replace_workload(&mut scenario, workload)?;
@@ -121,8 +121,8 @@ impl Source<'_> {
     pub(crate) fn checked(&self) -> Result<Scenario, Problem> {
         let scenario =
             Scenario::from_value(self.scenario()?).map_err(|error| self.problem(&error))?;
-        for words in warnings::of_settings(&scenario, &self.settings) {
-            warn(&words);
+        for warning in warnings::of_settings(&scenario, &self.settings) {
+            warn(&warning);
         }
         scenario.names.display();
         Ok(scenario)
@@ -184,10 +184,10 @@ impl ChosenRun {
         let mut scenario = source.checked()?;
         scenario.seed = self.seed.unwrap_or(scenario.seed);
         let end = Instant::ZERO + scenario.duration;
-        if let Some(words) =
+        if let Some(warning) =
             warnings::of_late_events(&scenario, until.map_or(end, |until| until.max(end)))
         {
-            warn(&format!("{}: {words}", source.name));
+            warn(&format!("{}: {warning}", source.name));
         }
         let lab = Lab::open(scenario).map_err(|error| source.problem(&error))?;
         Ok((lab, until.unwrap_or(end)))

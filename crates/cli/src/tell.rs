@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use clap::Args;
 use ringside_lab::answers::answers_of;
+use ringside_lab::format::capital;
 use ringside_lab::scenario::Event;
 use ringside_lab::story::{TimedStory, View};
-use ringside_lab::words::capital;
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, Scenario};
 use serde::Serialize;
 
@@ -119,7 +119,11 @@ fn tell_events(
         if command.request().is_none()
             && !matches!(command, Command::Retry(_) | Command::Show(_) | Command::ShowClocks(_))
         {
-            captions.push((Instant::ZERO + *at, format!("{}.", capital(&command.words())), None));
+            captions.push((
+                Instant::ZERO + *at,
+                format!("{}.", capital(&command.describe())),
+                None,
+            ));
         }
     }
     for answer in answers_of(scenario.clone()).map_err(|error| source.problem(&error))? {

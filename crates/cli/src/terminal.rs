@@ -53,22 +53,22 @@ pub(crate) fn coloured(word: &str, is_good: bool) -> String {
 }
 
 /// Reports why the command has failed.
-pub(crate) fn error(words: &str) {
-    report(BAD, "error", words);
+pub(crate) fn error(message: &str) {
+    report(BAD, "error", message);
 }
 
 /// Reports something that is probably a mistake.
-pub(crate) fn warn(words: &str) {
-    report(AnsiColor::Yellow.on_default().bold(), "warning", words);
+pub(crate) fn warn(message: &str) {
+    report(AnsiColor::Yellow.on_default().bold(), "warning", message);
 }
 
 /// Reports something that is not a part of the result, such as an assumption.
-pub(crate) fn note(words: &str) {
-    report(AnsiColor::Cyan.on_default().bold(), "note", words);
+pub(crate) fn note(message: &str) {
+    report(AnsiColor::Cyan.on_default().bold(), "note", message);
 }
 
-fn report(style: Style, kind: &str, words: &str) {
-    anstream::eprintln!("{style}{kind}:{style:#} {words}");
+fn report(style: Style, kind: &str, message: &str) {
+    anstream::eprintln!("{style}{kind}:{style:#} {message}");
 }
 
 #[cfg(test)]

@@ -111,11 +111,11 @@ mod tests {
     fn a_run_ends_after_a_thousand_days_at_most() {
         assert_eq!(until("1000d"), Ok(LONGEST));
         assert_eq!(until("1001d"), Err("the maximum duration is 1000d".to_owned()));
-        for (text, words) in
+        for (text, expected) in
             [("-5s", "is negative"), ("99999999999999999999s", "too long"), ("5", "unit")]
         {
             let error = until(text).expect_err(text);
-            assert!(error.contains(words), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
     }
 }

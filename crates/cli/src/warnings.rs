@@ -1,8 +1,8 @@
 //! Warnings about settings and events that have no effect.
 
+use ringside_lab::format::{count, moment};
 use ringside_lab::guarantees::{Dependent, needs};
 use ringside_lab::settings::Order;
-use ringside_lab::words::{count, moment};
 use ringside_lab::{Command, Instant, Scenario};
 
 /// The fields that model checking uses. A field inside one of them is used too.
@@ -100,7 +100,7 @@ fn idle_mechanisms(scenario: &Scenario) -> Vec<String> {
             Dependent::Truncation => ("versions.truncation", "versions.order=dotted"),
             Dependent::Sloppy | Dependent::Register | Dependent::Membership => return None,
         };
-        Some(format!("store.{field}: {} Add --set store.{cure}.", need.words))
+        Some(format!("store.{field}: {} Add --set store.{cure}.", need.reason))
     });
     warnings.collect()
 }

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use ringside_lab::format::brief;
 use ringside_lab::scenario::Workload;
-use ringside_lab::words::brief;
 use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Workload};
 use serde_json::Value;
@@ -23,8 +23,8 @@ pub(crate) fn replace_workload(scenario: &mut Value, name: &str) -> Result<(), P
     let workload_json =
         serde_json::to_value(workload.over(&present)).map_err(|error| error.to_string())?;
     fields.insert("load".to_owned(), workload_json);
-    for words in &workload.notes {
-        note(&format!("{}: {}", workload.name, brief(words)));
+    for text in &workload.notes {
+        note(&format!("{}: {}", workload.name, brief(text)));
     }
     Ok(())
 }

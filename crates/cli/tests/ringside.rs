@@ -304,7 +304,7 @@ fn bad_input_exits_with_2_and_names_the_place() {
         (&["fly"], "fly"),
     ];
     for (arguments, place) in cases {
-        let words = refused(arguments);
-        assert!(words.contains(place), "{arguments:?}: {words}");
+        let message = refused(arguments);
+        assert!(message.contains(place), "{arguments:?}: {message}");
     }
 }

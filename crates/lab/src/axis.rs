@@ -2,7 +2,7 @@
 
 use ringside_language::{number, text};
 
-use crate::words::{length_ms, moment_ms, percent, span_ms};
+use crate::format::{length_ms, moment_ms, percent, span_ms};
 
 /// The mapping from values to positions along an axis.
 #[derive(Clone, Copy, Debug, PartialEq)]

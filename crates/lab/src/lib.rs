@@ -8,7 +8,7 @@
 //! stale the reads are ([`instruments`]).
 //!
 //! A run depends only on its scenario, its seed and its commands. The crate reads no clock, entropy, file or network,
-//! starts no thread, and draws no pictures. Its results are plain data and sentences ([`words`]). An invalid scenario,
+//! starts no thread, and draws no pictures. Its results are plain data and sentences ([`format`]). An invalid scenario,
 //! link or command is refused with the location and the reason, and changes nothing. No observer affects the run.
 //!
 //! The caller drives the loop: it advances the virtual time, gives commands, and reads frames.
@@ -33,6 +33,7 @@
 pub mod answers;
 pub mod axis;
 pub mod export;
+pub mod format;
 mod lab;
 pub mod model_checking;
 mod observers;
@@ -43,8 +44,8 @@ pub mod story;
 pub mod timeline;
 pub mod twins;
 mod views;
-pub mod words;
 
+pub use format::Person;
 pub use lab::Lab;
 pub use observers::{Anomaly, Interest};
 pub use ringside_checker as checker;
@@ -66,4 +67,3 @@ pub use scenario::{
 pub use story::pace;
 pub use views::frame::Focus;
 pub use views::*;
-pub use words::Person;

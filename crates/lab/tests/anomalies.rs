@@ -83,10 +83,14 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
     let read_frame = operation(&timeline, read);
     let stale = Anomaly::Stale { writes: 1, age: read_frame.invoked.since(acknowledged) };
     assert_eq!(read_frame.anomalies, [stale]);
-    assert!(stale.words().starts_with("stale by 1 write, 1"), "{}", stale.words());
+    assert!(stale.describe().starts_with("stale by 1 write, 1"), "{}", stale.describe());
     let line = end(&timeline, read);
     assert_eq!(line.tone, Tone::Anomaly);
-    assert!(line.text.ends_with(&format!("the value is one; {}", stale.words())), "{}", line.text);
+    assert!(
+        line.text.ends_with(&format!("the value is one; {}", stale.describe())),
+        "{}",
+        line.text
+    );
     let found = marks(&timeline, MarkKind::StaleRead);
     assert_eq!(
         found.iter().map(|it| (it.number, it.request)).collect::<Vec<_>>(),

@@ -105,7 +105,7 @@ fn ended(mut lab: Lab, to: Instant) -> Ended {
         EntryKind::Invoked { request, .. } => _ = asked.insert(*request, entry.at),
         EntryKind::Returned { request, outcome } => {
             let at = asked[request];
-            ended.insert(*request, (at, answer_words(outcome), entry.at.since(at).as_us()));
+            ended.insert(*request, (at, describe_answer(outcome), entry.at.since(at).as_us()));
         }
         _ => {}
     });
@@ -113,7 +113,7 @@ fn ended(mut lab: Lab, to: Instant) -> Ended {
 }
 
 /// Writes the values that a client received, or the kind of the outcome if there are none.
-fn answer_words(outcome: &Outcome) -> String {
+fn describe_answer(outcome: &Outcome) -> String {
     let Outcome::Answered(Response::Found { siblings, .. }) = outcome else {
         let text = format!("{outcome:?}");
         let kinds = ["Stored", "Unavailable", "Silence", "Refused"];

@@ -354,7 +354,7 @@ fn events_are_found_by_number_lane_and_message() {
     for (place, (entry, event)) in journal.iter().zip(&diagram.events).enumerate() {
         assert_eq!((entry.number, entry.at), (event.number, event.at));
         assert_eq!(diagram.find(entry.number), Some(place));
-        assert!(lab.event_words(entry.number).is_some_and(|words| !words.is_empty()));
+        assert!(lab.describe_entry(entry.number).is_some_and(|words| !words.is_empty()));
         if let Some(other) = diagram.along_message(place) {
             assert_eq!(diagram.events[other].message, event.message);
             assert_ne!(other, place);

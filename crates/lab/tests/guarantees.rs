@@ -222,7 +222,7 @@ fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
     let mut run = Followed::of(scenario(3, r#"{ "read_repair": "off" }"#));
     run.command(Command::Quorum { n: 3, r: 1, w: 1 });
     assert_eq!(
-        run.lab.guarantee().words(),
+        run.lab.guarantee().describe(),
         "Read and write quorums may not overlap, so a read can be stale."
     );
     run.command(Command::Partition(vec![NodeId(0), NodeId(1)]));
@@ -234,7 +234,7 @@ fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
         panic!("{guarantee:?}")
     };
     assert!((5..=20).contains(&keys), "{keys} of 20 keys");
-    assert_eq!(guarantee.words(), "A read can miss the last write now, although R + W > N.");
+    assert_eq!(guarantee.describe(), "A read can miss the last write now, although R + W > N.");
     // Each new write reaches W replicas.
     assert_eq!(guarantee.strength_for_new_writes(), Strength::Kept);
     run.run(8_000);
@@ -253,7 +253,7 @@ fn the_guarantee_is_kept_while_a_node_joins() {
     run.run(1_500);
     let guarantee = run.lab.guarantee();
     assert!(guarantee.is_moving && guarantee.strength() == Strength::Kept, "{guarantee:?}");
-    assert_eq!(guarantee.words(), "Read and write quorums always share at least one replica.");
+    assert_eq!(guarantee.describe(), "Read and write quorums always share at least one replica.");
     assert_eq!(
         guarantee.reason().as_deref(),
         Some("While ranges move, writes go to their old and new owners.")
@@ -275,7 +275,7 @@ fn a_sloppy_quorum_guarantees_nothing_as_soon_as_nodes_can_be_suspected() {
     lab.command(Command::Crash(NodeId(2))).expect("a crash");
     lab.advance_to(Instant::from_us(9_000_000));
     let [reason, ..] = &lab.guarantee().exceptions[..] else { panic!("it promises something") };
-    assert_eq!(reason.words(), "Sloppy quorum: fallbacks vote in place of C.");
+    assert_eq!(reason.describe(), "Sloppy quorum: fallbacks vote in place of C.");
 }
 
 /// Puts and gets a key through nodes, one after the other, and returns the values that each get found.
@@ -292,7 +292,7 @@ fn answers(lab: &mut Lab, steps: &[(&str, u16)]) -> Vec<String> {
         let focus = Focus { operation, ..Focus::default() };
         let operation = lab.frame(&focus).operation.expect("an operation");
         let outcome = operation.outcome.expect("an answer");
-        assert!(outcome.ok, "{}", outcome.words);
+        assert!(outcome.ok, "{}", outcome.description);
         if value.is_empty() {
             let values = outcome.versions.iter().filter_map(|it| it.value.clone());
             answers.push(values.collect::<Vec<_>>().join(" | "));

@@ -149,8 +149,8 @@ fn votes_from_another_data_centre_are_not_counted() {
     lab.advance_to(Instant::from_us(2_000_000));
     let ended = frame(&lab);
     assert!(ended.counted_votes.len() == 2 && ended.counted_votes[1].node.0 % 2 == 0, "{ended:#?}");
-    let words = ended.outcome.expect("it has ended").words;
-    assert_eq!(words, "ok: enough replicas acknowledged for LOCAL_QUORUM");
+    let description = ended.outcome.expect("it has ended").description;
+    assert_eq!(description, "ok: enough replicas acknowledged for LOCAL_QUORUM");
 }
 
 /// The answers of rows 23 and 47: what the levels guarantee between data centres.

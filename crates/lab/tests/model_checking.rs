@@ -88,7 +88,8 @@ fn the_shortest_run_is_described_step_by_step() {
     let Answer::Possible { run, .. } = ask([3, 2, 1], &[], NONE, Question::StaleRead) else {
         panic!()
     };
-    let descriptions: Vec<&str> = run.moves.iter().map(|(_, words)| words.as_str()).collect();
+    let descriptions: Vec<&str> =
+        run.moves.iter().map(|(_, description)| description.as_str()).collect();
     let expected = [
         "Ben writes yellow through A.",
         "Ann reads through B, before the write reaches it.",
@@ -246,12 +247,12 @@ fn a_lost_write_is_found_when_no_coordinator_is_a_replica() {
 fn a_run_that_is_found_after_the_limit_is_not_called_the_shortest() {
     let sloppy = ["store.quorum.sloppy=true", "store.gossip.on=true", "store.hints.on=true"];
     let setting = Setting::of_run(&run([3, 2, 2], &sloppy)).unwrap();
-    let words = |states| {
+    let describe_result = |states| {
         Inquiry::new(&setting, Question::Siblings, Limits { states, ..Limits::default() })
             .finish()
-            .words()
+            .describe()
     };
-    assert_eq!(words(300_000), "The shortest such run takes 9 messages.");
-    assert_eq!(words(12_000), "One such run takes 9 steps; there may be a shorter one.");
-    assert!(words(500).starts_with("Not decided"));
+    assert_eq!(describe_result(300_000), "The shortest such run takes 9 messages.");
+    assert_eq!(describe_result(12_000), "One such run takes 9 steps; there may be a shorter one.");
+    assert!(describe_result(500).starts_with("Not decided"));
 }

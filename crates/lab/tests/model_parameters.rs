@@ -130,9 +130,9 @@ fn each_feature_of_a_scenario_that_the_model_lacks_is_a_caveat() {
             "Last write wins, and these nodes\u{2019} wall clocks are wrong: B.",
         ),
     ];
-    for (changes, words) in cases {
+    for (changes, expected) in cases {
         let caveats = model_parameters(changes).caveats;
-        assert!(only(&caveats).contains(words), "{caveats:?} does not contain {words:?}");
+        assert!(only(&caveats).contains(expected), "{caveats:?} does not contain {expected:?}");
     }
     // A feature that does not affect the prediction is no caveat.
     for harmless in [
@@ -160,9 +160,9 @@ fn a_fault_is_a_caveat_while_it_lasts() {
         (r#"{"chaos": 0.01}"#, r#"{"chaos": 0}"#, "Chaos causes random faults."),
     ];
     let command = |text: &str| serde_json::from_str::<Command>(text).expect("a command");
-    for (begins, ends, words) in cases {
+    for (begins, ends, expected) in cases {
         lab.command(command(begins)).expect("possible");
-        assert_eq!(only(&lab.model_parameters().expect("possible").caveats), words);
+        assert_eq!(only(&lab.model_parameters().expect("possible").caveats), expected);
         lab.command(command(ends)).expect("possible");
         assert_eq!(lab.model_parameters().expect("possible").caveats, [""; 0]);
     }

@@ -30,8 +30,8 @@ fn operation(lab: &Lab) -> OperationFrame {
     lab.frame(&Focus::default()).operation.expect("the user did something")
 }
 
-fn words(lab: &Lab) -> String {
-    operation(lab).outcome.expect("it has ended").words
+fn outcome_text(lab: &Lab) -> String {
+    operation(lab).outcome.expect("it has ended").description
 }
 
 #[test]
@@ -50,7 +50,7 @@ fn a_put_with_w_2_has_two_votes() {
     let put = operation(&lab);
     assert_eq!((put.needed, put.replicas.len()), (2, 3));
     assert!(put.counted_votes.iter().all(|vote| vote.at <= put.decided.expect("decided")));
-    assert_eq!(words(&lab), "ok: 2 of 3 replicas acknowledged, 2 needed");
+    assert_eq!(outcome_text(&lab), "ok: 2 of 3 replicas acknowledged, 2 needed");
     wait(&mut lab, 500);
     let votes = operation(&lab).replicas;
     assert_eq!(votes.iter().filter(|r| matches!(r.vote, Vote::Counted(_))).count(), 2);
@@ -71,9 +71,9 @@ fn a_put_without_a_quorum_fails_with_the_count() {
     assert_eq!(failed.counted_votes.len(), 1);
     assert!(failed.replicas[1..].iter().all(|r| matches!(r.vote, Vote::Lost { .. })));
     assert!(
-        words(&lab).starts_with("failed: only 1 of 3 replicas answered in time, 2 needed"),
+        outcome_text(&lab).starts_with("failed: only 1 of 3 replicas answered in time, 2 needed"),
         "{}",
-        words(&lab)
+        outcome_text(&lab)
     );
 
     lab.command(Command::Heal).expect("possible");

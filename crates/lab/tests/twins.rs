@@ -50,7 +50,7 @@ fn a_larger_read_quorum_changes_latency_first_and_answers_later() {
     // In small steps, which make no difference.
     while !twins.advance(second(30), 100) {}
     let first = twins.first().expect("three answers take longer than one");
-    assert!(first.invoked >= second(2) && first.words.contains(": read "), "{first:?}");
+    assert!(first.invoked >= second(2) && first.description.contains(": read "), "{first:?}");
     assert!(first.took_ms[0] < first.took_ms[1], "{first:?}");
     let answer = twins.first_answer().expect("the answer of one replica is sometimes old");
     assert!(

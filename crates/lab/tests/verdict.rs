@@ -520,7 +520,7 @@ fn a_read_of_nothing_without_deletes_breaks_read_your_writes() {
             assert!(!is_broken || !guarantees_hold(list, causally)[0], "seed {seed} {key}");
             let witness = verdict.sessions[0].witness.as_ref();
             let read = witness.and_then(|witness| witness.operations.last());
-            found += u32::from(read.is_some_and(|it| it.words.ends_with("read of nothing")));
+            found += u32::from(read.is_some_and(|it| it.description.ends_with("read of nothing")));
         }
     }
     assert!(found > 3, "{found}");

@@ -61,7 +61,7 @@ fn run(scenario: Scenario) -> Lab {
 }
 
 #[test]
-fn the_language_changes_the_words_of_a_run_and_not_the_run() {
+fn the_language_changes_the_texts_of_a_run_and_not_the_run() {
     speak_german();
     let mut left = Vec::new();
     for built_in in BUILT_IN {
@@ -71,9 +71,9 @@ fn the_language_changes_the_words_of_a_run_and_not_the_run() {
         let frame = lab.frame(&Focus::default());
         let mut texts: Vec<String> = lab.log(5_000).into_iter().map(|line| line.text).collect();
         texts.extend(frame.plans.into_iter().map(|plan| plan.what));
-        texts.extend(lab.invariants_of_all_keys().iter().map(InvariantStatus::finding_words));
+        texts.extend(lab.invariants_of_all_keys().iter().map(InvariantStatus::describe_finding));
         if let Some(operation) = frame.operation {
-            texts.extend(operation.outcome.map(|outcome| outcome.words));
+            texts.extend(operation.outcome.map(|outcome| outcome.description));
             let explanation = lab.explain(operation.request).map(|it| format!("{it:?}"));
             texts.extend(explanation);
         }
@@ -91,7 +91,7 @@ fn the_language_changes_the_words_of_a_run_and_not_the_run() {
 }
 
 #[test]
-fn a_run_from_a_link_has_its_words_in_the_same_language() {
+fn a_run_from_a_link_has_its_texts_in_the_same_language() {
     speak_german();
     let built_in = BUILT_IN.into_iter().find(|it| it.name == "crash").expect("it is built in");
     let mut lab = run(built_in.scenario().expect("a scenario"));

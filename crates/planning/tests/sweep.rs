@@ -83,14 +83,14 @@ fn a_run_can_be_stopped() {
 
 #[test]
 fn seeds_start_at_the_seed_of_the_scenario_and_end_at_the_largest_number() {
-    let words = |plan| {
+    let describe_cells = |plan| {
         let sweep = Sweep::new(plan).expect("possible");
-        (0..sweep.cells()).map(|cell| sweep.words(cell)).collect::<Vec<_>>()
+        (0..sweep.cells()).map(|cell| sweep.describe_cell(cell)).collect::<Vec<_>>()
     };
-    let own = words(Plan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
+    let own = describe_cells(Plan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
     assert_eq!(own, ["cluster.r=2 seed 1", "cluster.r=2 seed 2"]);
     let last = Plan { first_seed: Some(u64::MAX - 1), ..plan(&[], 2) };
-    assert_eq!(words(last)[1], format!("the unchanged scenario seed {}", u64::MAX));
+    assert_eq!(describe_cells(last)[1], format!("the unchanged scenario seed {}", u64::MAX));
     let past = Plan { first_seed: Some(u64::MAX), ..plan(&[], 2) };
     assert_eq!(Sweep::new(past).map(|_| ()), Err(PlanError::Seeds));
     assert_eq!(Sweep::new(plan(&[], 0)).map(|_| ()), Err(PlanError::Seeds));

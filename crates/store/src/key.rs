@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_in_a_sentence_stays_apart_from_its_words() {
+    fn a_text_does_not_garble_the_sentence_around_it() {
         let written = |text: &str| format!("put {} = {}", Key::new("k"), Value::new(text));
         assert_eq!(written("blue 1"), "put k = blue 1");
         assert_eq!(written(""), "put k = \"\"");

@@ -115,7 +115,7 @@ impl Clocks {
     }
 
     /// Describes the relation of the clocks in one or two sentences.
-    pub fn words(&self) -> &'static str {
+    pub fn describe(&self) -> &'static str {
         self.answer().text()
     }
 
@@ -223,7 +223,7 @@ impl Clocks {
                 value: Some(VALUES[*order.last().unwrap_or(&0)].to_owned()),
                 ..OfOperation::default()
             }),
-            caption: text!("A read asks all replicas. {answer}", answer = self.words()),
+            caption: text!("A read asks all replicas. {answer}", answer = self.describe()),
             look: Look::default(),
             over: None,
             stop: false,

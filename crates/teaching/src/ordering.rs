@@ -4,7 +4,7 @@ use ringside_lab::checker::ordering::{
     Cause, Contradiction, Explanation, Model, Precedence, Verdict, Why,
 };
 use ringside_lab::checker::{Call, Datum, History, OperationId};
-use ringside_lab::words::{Reason, capital};
+use ringside_lab::format::{Reason, capital};
 use ringside_language::text;
 
 /// The maximum number of operations that a sentence lists.

@@ -30,14 +30,14 @@ fn answers(text: &str) -> Vec<Answer> {
     answers_in(compile(text).unwrap_or_else(|error| panic!("{error}\n{text}")))
 }
 
-fn words(text: &str) -> Vec<String> {
-    answers(text).into_iter().map(|answer| answer.words).collect()
+fn answer_texts(text: &str) -> Vec<String> {
+    answers(text).into_iter().map(|answer| answer.summary).collect()
 }
 
 /// Returns the last answer of lines that are separated by slashes, with its reason.
 fn last(lines: &str) -> String {
     let answer = answers(&lines.replace(" / ", "\n")).pop().expect("an answer");
-    format!("{} | {}", answer.words, answer.reason)
+    format!("{} | {}", answer.summary, answer.reason)
 }
 
 fn verdicts(text: &str) -> String {
@@ -63,11 +63,13 @@ fn the_examples_of_the_manual_give_the_answers_that_it_prints() {
     for text in blocks("text") {
         let printed: Vec<&str> =
             text.lines().filter_map(|line| Some(line.split_once("# -> ")?.1)).collect();
-        let found = if TextbookHistory::is_one(text) { vec![verdicts(text)] } else { words(text) };
+        let found =
+            if TextbookHistory::is_one(text) { vec![verdicts(text)] } else { answer_texts(text) };
         assert_eq!(found, printed, "{text}");
     }
     let scenario = Scenario::parse(blocks("json")[0]).expect("a scenario");
-    let found: Vec<String> = answers_in(scenario).into_iter().map(|answer| answer.words).collect();
+    let found: Vec<String> =
+        answers_in(scenario).into_iter().map(|answer| answer.summary).collect();
     assert_eq!(found, ["ok", "v0", "Oslo: v1; Rome: v1; Lima: v1"]);
 }
 
@@ -196,7 +198,7 @@ fn a_text_that_windows_a_slide_or_a_mail_has_changed_gives_the_same_answers() {
         each_line("\u{2022}\t"),
         each_line("- "),
     ] {
-        assert_eq!(words(&changed), words(text), "{changed:?}");
+        assert_eq!(answer_texts(&changed), answer_texts(text), "{changed:?}");
     }
     let wrapped =
         compile(&text.replace(", lost to A", ", lost\nto A")).expect_err("a mail has wrapped it");
@@ -312,7 +314,7 @@ fn the_scenario_with_counters_and_sets_in_the_manual_runs() {
         page.split("```").nth(1).and_then(|block| block.strip_prefix("json")).expect("a block");
     let answers = answers_in(Scenario::parse(json).expect("it is valid"));
     assert_eq!(
-        answers.iter().map(|answer| answer.words.as_str()).collect::<Vec<_>>(),
+        answers.iter().map(|answer| answer.summary.as_str()).collect::<Vec<_>>(),
         ["ok", "ok", "ok", "2"]
     );
     let wrong = Scenario::parse(&json.replace("\"remove\"", "\"subtract\""))

@@ -51,8 +51,11 @@ fn a_challenge_that_asks_for_nothing_is_a_flaw() {
     let mut lesson = lesson("stale");
     challenge(&mut lesson).goals[0].when = Condition::Agreed { key: "colour".to_owned() };
     let flaws = lesson.examine().expect("it can be run").flaws;
-    let words: Vec<String> = flaws.iter().map(ToString::to_string).collect();
-    assert!(words.contains(&"challenge: it is solved without any action".to_owned()), "{words:?}");
+    let descriptions: Vec<String> = flaws.iter().map(ToString::to_string).collect();
+    assert!(
+        descriptions.contains(&"challenge: it is solved without any action".to_owned()),
+        "{descriptions:?}"
+    );
 }
 
 #[test]
@@ -97,7 +100,7 @@ fn homework_is_graded_by_the_present_criteria() {
     let mut lesson = lesson("quorums");
     let failed = |lesson: &Lesson| {
         let grading = grade(&Arc::new(lesson.clone()), HANDED_IN).expect("it is graded");
-        grading.failed().map(|it| it.words.clone())
+        grading.failed().map(|it| it.description.clone())
     };
     assert_eq!(failed(&lesson), None);
     let before = challenge(&mut lesson).lasts;
@@ -122,7 +125,7 @@ fn a_command_that_is_not_allowed_fails_at_its_time() {
     let link = lesson.attempt(&[(at, Command::Isolate(ringside_lab::NodeId(1)))]).expect("a run");
     let grading = grade(&lesson, &link).expect("it is graded");
     let failed = grading.failed().expect("it fails");
-    assert_eq!((failed.at, failed.words.contains("not allowed")), (at, true), "{failed:?}");
+    assert_eq!((failed.at, failed.description.contains("not allowed")), (at, true), "{failed:?}");
 }
 
 #[test]

@@ -3,14 +3,14 @@
 use ringside_lab::{Instant, Quorum};
 use ringside_language::{number, text};
 
-pub use ringside_lab::words::{
-    capital, client_name, client_text, endpoint_name, first_few, fixed, joined, kind_name, length,
-    length_ms, loss_reason, moment, moment_ms, percent, share_of, span, span_ms, thousands,
+pub use ringside_lab::format::{
+    bytes, capital, client_name, client_text, endpoint_name, first_few, fixed, joined, kind_name,
+    length, length_ms, loss_reason, moment, moment_ms, percent, share_of, span, span_ms, thousands,
 };
 
 /// Formats a key for a sentence, with 24 letters at most.
 pub(crate) fn short_key(key: &str) -> String {
-    ringside_lab::words::shortened(&client_text(key), 24)
+    ringside_lab::format::shortened(&client_text(key), 24)
 }
 
 /// Formats the time from one instant to a later one: `+12.3 ms`.

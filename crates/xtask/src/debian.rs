@@ -70,10 +70,10 @@ impl Installer {
         unpacked.iter().try_for_each(|package| unpack(project, package))
     }
 
-    fn apt(&self, project: &Project, words: &[&str], advice: &str) -> Result<()> {
-        let words = [self.prefix, &["apt-get"], words].concat();
-        Invocation::new(project, words[0])
-            .args(&words[1..])
+    fn apt(&self, project: &Project, arguments: &[&str], advice: &str) -> Result<()> {
+        let arguments = [self.prefix, &["apt-get"], arguments].concat();
+        Invocation::new(project, arguments[0])
+            .args(&arguments[1..])
             .quiet_env("DEBIAN_FRONTEND", "noninteractive")
             .run(advice)
     }

@@ -21,7 +21,7 @@ use crate::project::Project;
 pub(crate) struct Invocation {
     command: Command,
     /// The program and its arguments, as echoed.
-    words: String,
+    command_line: String,
     /// The environment variables to echo, each with a space after it.
     variables: String,
     /// The working folder from the root, or `None` for the root itself.
@@ -32,10 +32,10 @@ impl Invocation {
     /// Creates an invocation of a program in the project's root.
     pub(crate) fn new(project: &Project, program: impl AsRef<OsStr>) -> Self {
         let name = Path::new(program.as_ref()).file_stem().unwrap_or_default().to_string_lossy();
-        let words = name.into_owned();
+        let command_line = name.into_owned();
         let mut command = Command::new(&program);
         command.current_dir(project.root());
-        Self { command, words, variables: String::new(), folder: None }
+        Self { command, command_line, variables: String::new(), folder: None }
     }
 
     /// Creates an invocation of the cargo that runs this program.
@@ -49,7 +49,7 @@ impl Invocation {
         let is_plain = |it: char| it.is_alphanumeric() || "-_=./\\:@,+".contains(it);
         let quote = if text.chars().all(is_plain) && !text.is_empty() { "" } else { "'" };
         // Writing to a String can't fail.
-        let _ = write!(self.words, " {quote}{text}{quote}");
+        let _ = write!(self.command_line, " {quote}{text}{quote}");
         self.command.arg(argument);
         self
     }
@@ -190,7 +190,7 @@ impl Invocation {
 
     /// The command as typed in a shell in the project's root.
     fn shown(&self) -> String {
-        let command = format!("{}{}", self.variables, self.words);
+        let command = format!("{}{}", self.variables, self.command_line);
         match &self.folder {
             Some(folder) => format!("(cd {folder} && {command})"),
             None => command,

@@ -50,7 +50,7 @@ const GRANT: &str = "Permission is hereby granted";
 /// The terms of one licence, with the packages that use them.
 struct Section {
     /// The terms without their line breaks.
-    words: String,
+    flat_terms: String,
     terms: String,
     /// The copyright lines, each with the names of their packages.
     holders: Vec<(String, BTreeSet<String>)>,
@@ -179,13 +179,16 @@ fn joined(texts: Vec<(String, String)>) -> String {
     let mut sections: Vec<Section> = Vec::new();
     for (name, text) in texts {
         let (holders, terms) = text.split_at(text.find(GRANT).unwrap_or_default());
-        let flat = words(terms);
-        let place = sections.iter().position(|it| it.words == flat).unwrap_or_else(|| {
-            sections.push(Section { words: flat, terms: trimmed(terms), holders: Vec::new() });
+        let flat = without_line_breaks(terms);
+        let place = sections.iter().position(|it| it.flat_terms == flat).unwrap_or_else(|| {
+            sections.push(Section { flat_terms: flat, terms: trimmed(terms), holders: Vec::new() });
             sections.len() - 1
         });
         let known = &mut sections[place].holders;
-        match known.iter_mut().find(|(other, _)| words(other) == words(holders)) {
+        match known
+            .iter_mut()
+            .find(|(other, _)| without_line_breaks(other) == without_line_breaks(holders))
+        {
             Some((_, names)) => {
                 names.insert(name);
             }
@@ -206,7 +209,7 @@ fn joined(texts: Vec<(String, String)>) -> String {
 }
 
 /// Returns a text without its line breaks.
-fn words(text: &str) -> String {
+fn without_line_breaks(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

@@ -40,16 +40,16 @@ impl Progress {
     /// Takes a piece of cargo's output for a build: it moves the bar, or it is a message for people and stands above it.
     pub(crate) fn take(&self, build: usize, text: &str) {
         let mut builds = self.builds.lock().unwrap_or_else(PoisonError::into_inner);
-        let words = plain(text);
-        let words = words.trim();
+        let plain_text = plain(text);
+        let plain_text = plain_text.trim();
         let is_step = ["Compiling ", "Downloaded ", "Downloading ", "Locking ", "Blocking "]
             .iter()
-            .any(|step| words.starts_with(step));
+            .any(|step| plain_text.starts_with(step));
         // Nothing can be done about a terminal that takes no text.
         let mut out = io::stderr().lock();
-        if let Some(now) = Build::read(words) {
+        if let Some(now) = Build::read(plain_text) {
             builds[build] = now;
-        } else if !is_step && !words.is_empty() && !words.starts_with("Building") {
+        } else if !is_step && !plain_text.is_empty() && !plain_text.starts_with("Building") {
             let _ = writeln!(out, "\r{:LINE$}\r{text}", "");
         }
         let _ = write!(out, "\r{:LINE$.LINE$}", line(&builds));

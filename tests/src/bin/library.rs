@@ -90,12 +90,12 @@ mod work {
         let run = |seconds: u64, history: Option<&str>| {
             let until = format!("{seconds}s");
             let settings = SETTINGS.iter().flat_map(|it| ["--set", it]);
-            let words = ["run", SCENARIO, "--until", &until].into_iter().chain(settings);
-            let mut words: Vec<String> = words.map(str::to_owned).collect();
+            let arguments = ["run", SCENARIO, "--until", &until].into_iter().chain(settings);
+            let mut arguments: Vec<String> = arguments.map(str::to_owned).collect();
             if let Some(name) = history {
-                words.extend(["--history".to_owned(), folder.join(name).display().to_string()]);
+                arguments.extend(["--history".to_owned(), folder.join(name).display().to_string()]);
             }
-            words
+            arguments
         };
         let million = folder.join(MILLION).display().to_string();
         fs::write(folder.join(LOG), interval_log(INTERVALS)).expect("the log can be written");

@@ -72,12 +72,12 @@ pub fn check(seed: u64) -> Result<u64, String> {
         };
         match inquiry.finish() {
             Answer::Never { scope, .. } => {
-                let anomaly = question.words();
+                let anomaly = question.describe();
                 let link = lab.link();
                 return Err(format!("{anomaly}: never within {scope:?}, but in the run #{link}"));
             }
             Answer::Unsupported(reason) => {
-                return Err(format!("{}: {reason} #{}", question.words(), lab.link()));
+                return Err(format!("{}: {reason} #{}", question.describe(), lab.link()));
             }
             Answer::Possible { .. } => confirmed += 1,
             Answer::Undecided { .. } => {}

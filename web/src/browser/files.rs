@@ -43,8 +43,8 @@ pub(crate) fn name(scenario: &Scenario, what: &str) -> String {
         .title
         .chars()
         .map(|it| if it.is_ascii_alphanumeric() { it.to_ascii_lowercase() } else { ' ' });
-    let words: String = letters.collect();
-    let words: Vec<&str> = words.split_whitespace().take(6).collect();
+    let plain_title: String = letters.collect();
+    let words: Vec<&str> = plain_title.split_whitespace().take(6).collect();
     let title = words.join("-");
     let between = if title.is_empty() { "" } else { "-" };
     format!("ringside{between}{title}{what}")

@@ -27,7 +27,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Proof(Props { answer, question, is_brief, is_excepted }: &Props) -> Html {
     let (runtime, question) = (use_runtime(), *question);
-    let operations = question.operation_words();
+    let operations = question.describe_operations();
     match answer.as_deref() {
         Some(Answer::Never { .. }) if *is_brief && *is_excepted => Html::default(),
         Some(Answer::Never { scope, .. }) if *is_brief => {
@@ -38,7 +38,7 @@ pub(crate) fn Proof(Props { answer, question, is_brief, is_excepted }: &Props) -
         }
         Some(never @ Answer::Never { scope, .. }) => html! {
             <>
-                { text!("Without faults, the guarantee holds in every interleaving of {operations}.") }{ " " }{ never.words() }
+                { text!("Without faults, the guarantee holds in every interleaving of {operations}.") }{ " " }{ never.describe() }
                 if *is_excepted { { " " }{ text!("This run is outside the checked scope.") } }
                 { scope_details(text!("What was checked"), scope) }
             </>
@@ -49,13 +49,13 @@ pub(crate) fn Proof(Props { answer, question, is_brief, is_excepted }: &Props) -
             html! {
                 <>
                     if !*is_brief { { text!("It can break.") }{ " " } }
-                    { possible.words() }{ " " }
-                    <button type="button" class="link" aria-label={text!("Show me: {what}", what = question.words())}
+                    { possible.describe() }{ " " }
+                    <button type="button" class="link" aria-label={text!("Show me: {what}", what = question.describe())}
                         onclick={on_show}>{ text!("Show me") }</button>
                 </>
             }
         }
-        Some(open) => open.words().into(),
+        Some(open) => open.describe().into(),
         None => Html::default(),
     }
 }

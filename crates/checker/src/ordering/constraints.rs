@@ -34,13 +34,13 @@ pub(super) struct Constraints<'problem> {
 /// The transitive closure: for each step, a bit set of all steps that must come after it.
 struct Closure {
     /// The length of each step's bit set, in 64-bit words.
-    words_per_step: usize,
+    row_length: usize,
     bits: Vec<u64>,
 }
 
 impl Closure {
     fn is_before(&self, earlier: usize, later: usize) -> bool {
-        self.bits[earlier * self.words_per_step + later / 64] & (1 << (later % 64)) != 0
+        self.bits[earlier * self.row_length + later / 64] & (1 << (later % 64)) != 0
     }
 }
 
@@ -176,18 +176,18 @@ impl<'problem> Constraints<'problem> {
         if order.len() < waiting.len() {
             return Ok(None);
         }
-        let words_per_step = order.len().div_ceil(64);
-        let mut bits = vec![0_u64; order.len() * words_per_step];
+        let row_length = order.len().div_ceil(64);
+        let mut bits = vec![0_u64; order.len() * row_length];
         for &index in order.iter().rev() {
-            budget.spend(1 + self.later[index].len() * words_per_step.div_ceil(16))?;
+            budget.spend(1 + self.later[index].len() * row_length.div_ceil(16))?;
             for &(later, _) in &self.later[index] {
-                bits[index * words_per_step + later / 64] |= 1 << (later % 64);
-                for word in 0..words_per_step {
-                    bits[index * words_per_step + word] |= bits[later * words_per_step + word];
+                bits[index * row_length + later / 64] |= 1 << (later % 64);
+                for word in 0..row_length {
+                    bits[index * row_length + word] |= bits[later * row_length + word];
                 }
             }
         }
-        Ok(Some(Closure { words_per_step, bits }))
+        Ok(Some(Closure { row_length, bits }))
     }
 
     /// Returns a shortest cycle, or an empty list if the problem has too many steps. That loses nothing, because the

@@ -58,8 +58,8 @@ impl SearchBudget {
     }
 
     /// Charges for storing a state of the given number of 64-bit words, plus the overhead of a tree entry.
-    pub(crate) const fn remember(&mut self, words: usize) -> Result<(), Exhausted> {
-        let Some(left) = self.bytes.checked_sub(8 * words as u64 + 40) else {
+    pub(crate) const fn remember(&mut self, state_length: usize) -> Result<(), Exhausted> {
+        let Some(left) = self.bytes.checked_sub(8 * state_length as u64 + 40) else {
             return Err(Exhausted::Memory { limit_bytes: self.limits.memory_bytes });
         };
         self.bytes = left;

@@ -375,17 +375,17 @@ impl<'ops> Search<'ops> {
     fn state(&self) -> Box<[u64]> {
         let total = self.certain - self.certain_left;
         let mut counted = self.full * 64;
-        let words = self.done[self.full..].iter().take_while(|word| {
+        let significant_bits = self.done[self.full..].iter().take_while(|word| {
             let is_needed = counted < total;
             counted += word.count_ones() as usize;
             is_needed
         });
-        let words: Vec<u64> = words.copied().collect();
+        let significant_bits: Vec<u64> = significant_bits.copied().collect();
         let is_over = self.looks_ahead && !self.left.is_found(self.value);
         let value =
             if is_over { u64::MAX } else { u64::from(self.value) << 1 | u64::from(self.owed) };
         let head = [value, self.full as u64];
-        head.into_iter().chain(self.unsure.iter().copied()).chain(words).collect()
+        head.into_iter().chain(self.unsure.iter().copied()).chain(significant_bits).collect()
     }
 
     /// Records the current order if it got further than any earlier order. `entry` is the return that blocks it.

@@ -75,15 +75,15 @@ impl RegisterWitness {
         is_minimal: bool,
         limits: SearchLimits,
     ) -> Self {
-        let words = WitnessText { history, initial, whole };
+        let explainer = WitnessText { history, initial, whole };
         let clash = if zones::applies(ops) { zones::explain(ops) } else { None };
         let (contradiction, why) = match clash {
-            Some(ZoneConflict::NeverWritten { read }) => words.never_written(read),
+            Some(ZoneConflict::NeverWritten { read }) => explainer.never_written(read),
             Some(ZoneConflict::BeforeItsWrite { read, write }) => {
-                words.before_its_write(read, write)
+                explainer.before_its_write(read, write)
             }
-            Some(ZoneConflict::Cycle(pair)) => words.explain_cycle(pair),
-            None => words.no_order(ops, limits),
+            Some(ZoneConflict::Cycle(pair)) => explainer.explain_cycle(pair),
+            None => explainer.no_order(ops, limits),
         };
         let operations = ops.iter().map(|op| op.id).collect();
         Self { operations, contradiction, why, is_minimal }

@@ -48,10 +48,10 @@
 //! record which writes a sibling includes, so for such a key a guarantee that nothing contradicts is undecided.
 
 mod across_keys;
+mod explanation;
 mod versions;
 mod with_version_order;
 mod without_version_order;
-mod words;
 
 use std::cell::OnceCell;
 use std::fmt::Display;
@@ -292,7 +292,7 @@ fn smallest<K: Clone, V: Ord + Display>(
     let is_broken =
         |part: &[SessionOp]| without_version_order::cycle(ops, part, guarantee).is_some();
     let few = crate::shrink::shrink(suspects, without, is_broken);
-    let why = words::cycle(history, initial, ops, &few, guarantee);
+    let why = explanation::cycle(history, initial, ops, &few, guarantee);
     let operations = few.iter().map(|op| op.id).collect();
     SessionWitness { key: key.clone(), operations, why }
 }

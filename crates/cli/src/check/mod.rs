@@ -13,7 +13,7 @@ use std::process::ExitCode;
 
 use ringside_lab::checker::ordering::Model as Ordering;
 use ringside_lab::checker::{Datum, RecordedHistory, read_in_order};
-use ringside_lab::words::{brief, first_few};
+use ringside_lab::format::{brief, first_few};
 use ringside_teaching::example::TextbookHistory;
 use serde::Serialize;
 use serde_json::Value;

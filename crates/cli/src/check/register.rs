@@ -6,7 +6,7 @@ use ringside_lab::checker::register::{
     self, Contradiction, Exhausted, RegisterWitness, SearchLimits,
 };
 use ringside_lab::checker::{Datum, RecordedHistory};
-use ringside_lab::words::Reason;
+use ringside_lab::format::Reason;
 use serde_json::json;
 
 use super::witness::{key_to_json, lines, of_key, to_json};

@@ -16,8 +16,8 @@ pub(super) fn to_json(
             let process = record.history.process_name(operation.process);
             let process = process.parse::<u64>().map_or_else(|_| process.into(), Value::from);
             let (line, f) = (record.line(id), operation.call.name());
-            let words = record.history.describe(id);
-            Some(json!({ "line": line, "process": process, "f": f, "words": words }))
+            let description = record.history.describe(id);
+            Some(json!({ "line": line, "process": process, "f": f, "words": description }))
         })
         .collect();
     json!({ "key": key_to_json(key), "why": why, "operations": operations })

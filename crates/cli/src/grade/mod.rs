@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::Args;
-use ringside_lab::words::moment;
+use ringside_lab::format::moment;
 use ringside_teaching::lesson;
 use ringside_teaching::lesson::{Grading, Lesson};
 use serde_json::json;
@@ -119,7 +119,7 @@ fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
 fn reason(graded: &Graded) -> Option<String> {
     match graded {
         Ok(grading) => {
-            grading.failed().map(|it| format!("{}: not met at {}", it.words, moment(it.at)))
+            grading.failed().map(|it| format!("{}: not met at {}", it.description, moment(it.at)))
         }
         Err(refused) => Some(refused.clone()),
     }
@@ -140,7 +140,7 @@ fn text((work, graded): &(Work, Graded)) -> String {
         Ok(grading) => {
             lines.extend(grading.verdicts.iter().map(|it| {
                 let sign = if it.met { "met    " } else { "NOT MET" };
-                format!("  {sign}  {} ({})", it.words, moment(it.at))
+                format!("  {sign}  {} ({})", it.description, moment(it.at))
             }));
             lines.extend(grading.score.iter().map(|score| format!("           {score}")));
         }
@@ -174,7 +174,7 @@ fn gradescope(lesson: &Lesson, graded: &Graded) -> Result<String, Problem> {
         Ok(grading) => {
             let test = |it: &lesson::CriterionVerdict| {
                 json!({
-                    "name": it.words,
+                    "name": it.description,
                     "score": u8::from(it.met),
                     "max_score": 1,
                     "status": if it.met { "passed" } else { "failed" },

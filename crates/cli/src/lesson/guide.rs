@@ -1,6 +1,6 @@
 //! The teacher's guide to a lesson, as Markdown. Every statement about a run is computed from that run.
 
-use ringside_lab::words::{count, moment, setting_changes};
+use ringside_lab::format::{count, moment, setting_changes};
 use ringside_lab::{BuiltIn, Command, Instant, Scenario};
 use ringside_planning::report;
 use ringside_teaching::lesson;
@@ -214,7 +214,7 @@ fn order(command: &Command, scenario: &Scenario) -> String {
         Command::Clock(clock) if clock.skew.0 == 0 && clock.drift_ppm == 0 => {
             return format!("correct the wall clock of {}", clock.node);
         }
-        _ => return command.words(),
+        _ => return command.describe(),
     };
     let change = |(path, value): (String, String)| {
         let path = path.replace('_', " ");

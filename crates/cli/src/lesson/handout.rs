@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use ringside_lab::words::moment;
+use ringside_lab::format::moment;
 use ringside_teaching::lesson::Lesson;
 
 use super::guide::answers;

@@ -8,8 +8,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
+use ringside_lab::format::{count, length};
 use ringside_lab::scenario::repeated_fields;
-use ringside_lab::words::{count, length};
 use ringside_lab::{Duration, ScenarioError};
 use ringside_teaching::lesson::{LESSONS, Lesson, built_in};
 use serde::Serialize;
@@ -148,8 +148,8 @@ pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
     let text = input::read(path)?;
     let name = input::name(path);
     let lesson = Lesson::parse(&text).map_err(|error| problem(&name, &text, &error))?;
-    for words in repeated_fields(&text) {
-        warn(&format!("{name}: {words}"));
+    for warning in repeated_fields(&text) {
+        warn(&format!("{name}: {warning}"));
     }
     Ok(lesson)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::words::{kind_name, list, operation_name};
+use ringside_lab::format::{kind_name, list, operation_name};
 use ringside_lab::{
     ClientId, Endpoint, Entry, EntryKind, Instant, Lab, MessageKind, NodeId, Operation, Outcome,
     RequestId, Response, Scenario, ScenarioError,

@@ -8,9 +8,9 @@ use std::sync::mpsc;
 use std::thread;
 
 use indicatif::{ProgressBar, ProgressStyle};
+use ringside_lab::format::Reason;
 use ringside_lab::pbs;
 use ringside_lab::pbs::{CONFIDENCE, Delay, Legs, Prediction, Wars, WarsError};
-use ringside_lab::words::Reason;
 use ringside_planning::latencies::{self, Model};
 use serde::Serialize;
 

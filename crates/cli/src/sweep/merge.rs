@@ -81,7 +81,8 @@ fn describe_missing(sweep: &Sweep, cells: &Cells) -> Option<String> {
         [] => String::new(),
         shards => format!(", from --shard {}", shards.join(" and ")),
     };
-    let mut named: Vec<String> = missing.iter().take(NAMED).map(|it| sweep.words(*it)).collect();
+    let mut named: Vec<String> =
+        missing.iter().take(NAMED).map(|it| sweep.describe_cell(*it)).collect();
     if missing.len() > NAMED {
         named.push(format!("and {} more", missing.len() - NAMED));
     }

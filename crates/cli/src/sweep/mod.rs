@@ -93,7 +93,7 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
     if let Ok(base) = Scenario::from_value(scenario.clone()) {
         let end =
             Instant::ZERO + arguments.until.map_or(base.duration, |until| until.max(base.duration));
-        warnings::of_late_events(&base, end).iter().for_each(|words| warn(words));
+        warnings::of_late_events(&base, end).iter().for_each(|warning| warn(warning));
     }
     let plan = Plan {
         program: VERSION.to_owned(),

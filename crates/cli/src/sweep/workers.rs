@@ -26,7 +26,7 @@ pub(super) fn run(
             let result = match sweep.run(number, &|| stop.is_requested()) {
                 Ok(Some(cell)) => Ok((number, cell)),
                 Ok(None) => return,
-                Err(error) => Err(format!("{}: {error}", sweep.words(number))),
+                Err(error) => Err(format!("{}: {error}", sweep.describe_cell(number))),
             };
             // The receiver is gone only if the program is ending.
             if sender.send(result).is_err() || stop.is_requested() {

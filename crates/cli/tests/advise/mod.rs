@@ -23,12 +23,12 @@ fn the_choices_are_printed_best_first() {
     let (status, table) = text(&slo);
     assert_eq!(status, Some(0));
     assert!(table.lines().all(|line| !line.starts_with(' ') || line.len() <= 80), "{table}");
-    for words in [
+    for expected in [
         "can lose an acknowledged write",
         "Not modelled: extra load",
         "\n2 1 2  writes fail with 1 node down",
     ] {
-        assert!(table.contains(words), "{table}");
+        assert!(table.contains(expected), "{table}");
     }
     let (_, csv) = text(&[&slo[..], &["--csv"]].concat());
     assert_eq!(csv.lines().count(), 14);
@@ -56,7 +56,7 @@ fn the_slo_can_come_from_a_scenario() {
 #[test]
 fn impossible_options_are_named() {
     let table = Scratch::new("advise.csv", "w,a,r,s\n1,2,3,x\n");
-    for (arguments, words) in [
+    for (arguments, expected) in [
         (&["--latency", "YMMR", "--slo", "fast"][..], "--slo: \"fast\": each part must look like"),
         (&["--latency", "YMMR", "--nodes", "2"], "--n: n is 3, but there are only 2 nodes"),
         (&["--latency", "YMMR", "--write-every", "0s"], "--write-every: 0s is out of bounds"),
@@ -64,6 +64,6 @@ fn impossible_options_are_named() {
         (&["--latency", table.name()], "--latency"),
     ] {
         let error = refused(&[&FEW[..], arguments].concat());
-        assert!(error.contains(words), "{error:?} does not say {words:?}");
+        assert!(error.contains(expected), "{error:?} does not say {expected:?}");
     }
 }

@@ -58,8 +58,8 @@ fn each_session_guarantee_is_checked_separately() {
     let (status, result) = check(STALE, "sessions.jsonl", &["--model", "session"]);
     assert_eq!((status, &result["holds"]), (Some(1), &false.into()), "{result}");
     let rows = result["guarantees"].as_array().expect("an array");
-    let words: Vec<_> = rows.iter().filter_map(|row| row["judgement"].as_str()).collect();
-    assert_eq!(words, ["broken", "holds", "holds", "holds"], "{result}");
+    let verdicts: Vec<_> = rows.iter().filter_map(|row| row["judgement"].as_str()).collect();
+    assert_eq!(verdicts, ["broken", "holds", "holds", "holds"], "{result}");
     assert_eq!(rows[0]["guarantee"], "read your writes");
     assert!(rows[0]["witness"]["why"].is_string());
 }
@@ -163,8 +163,8 @@ fn a_history_without_successful_operations_is_refused() {
     ] {
         let file = Scratch::new(name, text);
         for model in ["register", "session"] {
-            let words = refused(&["check", file.name(), "--model", model]);
-            assert!(words.contains(why), "{words}");
+            let message = refused(&["check", file.name(), "--model", model]);
+            assert!(message.contains(why), "{message}");
         }
     }
 }
@@ -213,8 +213,8 @@ fn a_bad_file_exits_with_2_and_names_the_line() {
     ];
     for (name, text, line) in cases {
         let file = Scratch::new(name, &text);
-        let words = refused(&["check", file.name()]);
-        assert!(words.contains(file.name()) && words.contains(line), "{words}");
+        let message = refused(&["check", file.name()]);
+        assert!(message.contains(file.name()) && message.contains(line), "{message}");
     }
     assert!(refused(&["check", "/nowhere/at/all"]).contains("/nowhere/at/all"));
     assert!(refused(&["check", "/dev/null", "--model", "queue"]).contains("--model"));

@@ -58,7 +58,7 @@ fn exit_statuses_stay() {
         if ended.status == Some(wanted) {
             Ok(())
         } else {
-            Err(format!("{}; it was status {wanted}", ended.words()))
+            Err(format!("{}; it was status {wanted}", ended.describe()))
         }
     });
 }

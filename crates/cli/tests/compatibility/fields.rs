@@ -94,15 +94,20 @@ pub(crate) fn compare_fields(expected: &Value, found: &Value) -> Compared {
             }
             continue;
         };
-        let words = |types: &BTreeSet<&str>| types.iter().copied().collect::<Vec<_>>().join(" or ");
+        let describe =
+            |types: &BTreeSet<&str>| types.iter().copied().collect::<Vec<_>>().join(" or ");
         let (before, now) = (types(before), types(now));
         if before.is_empty() {
             // It was always null, so that no program can have read more.
         } else if now.is_empty() {
             compared.missing.push(format!("{path} is always null"));
         } else if now.iter().any(|it| !is_known(it, &before)) {
-            compared.missing.push(format!("{path} is {}, not {}", words(&now), words(&before)));
-        } else if words(&before) == "integer" && now.contains("number") {
+            compared.missing.push(format!(
+                "{path} is {}, not {}",
+                describe(&now),
+                describe(&before)
+            ));
+        } else if describe(&before) == "integer" && now.contains("number") {
             compared.notes.push(format!("{path} has a fraction"));
         }
     }

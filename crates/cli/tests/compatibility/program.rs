@@ -23,7 +23,7 @@ pub(crate) struct Ended {
 
 impl Ended {
     /// Returns the status and the reason for it.
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let status = self.status.map_or("no status".to_owned(), |it| format!("status {it}"));
         format!("{status}: {}", self.reason)
     }
@@ -59,7 +59,7 @@ pub(crate) fn accepted(
 ) -> Result<String, String> {
     let ended = run(arguments, input);
     let is_accepted = ended.status.is_some_and(|status| ACCEPTED.contains(&status));
-    if is_accepted { Ok(ended.output) } else { Err(ended.words()) }
+    if is_accepted { Ok(ended.output) } else { Err(ended.describe()) }
 }
 
 /// Runs a call whose input must be accepted, and reads the output as JSON.

@@ -28,8 +28,8 @@ fn links_and_scenario_files_open_the_same_runs_as_before() {
 
 /// Opens a run; returns what identifies it, and its digest.
 fn open(arguments: &[String]) -> Result<Found, String> {
-    let words = [&["run".to_owned()], arguments, &["--json".to_owned()]].concat();
-    let run = program::json(&words)?;
+    let command_line = [&["run".to_owned()], arguments, &["--json".to_owned()]].concat();
+    let run = program::json(&command_line)?;
     let must = json!({
         "title": run["title"],
         "seed": run["seed"],

@@ -263,7 +263,7 @@ fn an_export_that_makes_no_sense_is_refused_with_the_reason() {
         (&["openslo", "nowhere"], "nowhere"),
     ];
     for (arguments, reason) in cases {
-        let words = refused(&[&["export"], arguments].concat());
-        assert!(words.contains(reason), "{arguments:?}: {words}");
+        let message = refused(&[&["export"], arguments].concat());
+        assert!(message.contains(reason), "{arguments:?}: {message}");
     }
 }

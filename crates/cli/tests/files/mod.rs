@@ -32,7 +32,7 @@ fn one_replica_is_as_fast_as_its_file_says() {
 
 #[test]
 fn the_error_for_an_unusable_file_says_what_to_do() {
-    for (name, words) in [
+    for (name, expected) in [
         ("idle-node.txt", "run nodetool under load"),
         ("two-stores.md", "it has proxy 1 and proxy 2: choose one of them as the tag: add --tag"),
         ("scylla-bench.txt", "-hdr-latency-file"),
@@ -43,6 +43,6 @@ fn the_error_for_an_unusable_file_says_what_to_do() {
         ("read.hgrm", "their median is 1.2: add --unit"),
     ] {
         let error = refused(&arguments(&path(name), &[]));
-        assert!(error.contains(words), "{name}: {error}");
+        assert!(error.contains(expected), "{name}: {error}");
     }
 }

@@ -47,11 +47,11 @@ fn the_printed_link_opens_the_run_at_the_moment() {
     let output = ringside(&["find", "back-in-time", "backward-read", "--from", "3"]);
     assert!(output.status.success());
     let text = String::from_utf8(output.stdout).expect("text");
-    let [words, link] = text.lines().collect::<Vec<_>>()[..] else { panic!("{text}") };
-    assert!(words.starts_with("seed 3, at "), "{words}");
-    assert!(words.contains("older than its client\u{2019}s earlier read"), "{words}");
+    let [caption, link] = text.lines().collect::<Vec<_>>()[..] else { panic!("{text}") };
+    assert!(caption.starts_with("seed 3, at "), "{caption}");
+    assert!(caption.contains("older than its client\u{2019}s earlier read"), "{caption}");
     let (lab, moment) = Lab::open_link(link).expect("a link");
-    assert!(words.contains(&moment.to_string()), "{words}");
+    assert!(caption.contains(&moment.to_string()), "{caption}");
     assert_eq!(lab.scenario().seed, 3);
 }
 

@@ -117,6 +117,6 @@ fn a_journal_may_be_written_as_well_and_a_bad_path_is_named() {
     });
     let open = with["in_progress"].as_u64().expect("a number");
     assert_eq!(lines(&history), 2 * ended.iter().sum::<u64>() + open);
-    let words = refused(&["run", "healthy", "--history", "/nowhere/at/all"]);
-    assert!(words.contains("--history /nowhere/at/all"), "{words}");
+    let message = refused(&["run", "healthy", "--history", "/nowhere/at/all"]);
+    assert!(message.contains("--history /nowhere/at/all"), "{message}");
 }

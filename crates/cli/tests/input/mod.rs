@@ -72,8 +72,8 @@ fn refused_commands_of_the_schedule_are_reported_in_their_order() {
     assert!(String::from_utf8_lossy(&link.stderr).contains("refused at 2.000000 s: restart B: "));
     assert_eq!(json(&["run", "healthy", "--until", "1s", "--json"])["refused"], json!([]));
     let sweep = ringside(&["sweep", file.name(), "--seeds", "2", "--trials", "10"]);
-    let words = String::from_utf8_lossy(&sweep.stderr);
-    assert!(words.contains("in 2 of 2 runs the cluster refused scheduled commands"), "{words}");
+    let message = String::from_utf8_lossy(&sweep.stderr);
+    assert!(message.contains("in 2 of 2 runs the cluster refused scheduled commands"), "{message}");
 }
 
 #[test]
@@ -110,8 +110,8 @@ fn outputs_never_share_a_file() {
             ["--journal", "which is an input"],
         ),
     ] {
-        let words = refused(&[&["run"], &arguments[..]].concat());
-        places.iter().for_each(|place| assert!(words.contains(place), "{place} in {words}"));
+        let message = refused(&[&["run"], &arguments[..]].concat());
+        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
     }
     assert_eq!(std::fs::read_to_string(one.name()).expect("it is there"), "precious");
     assert!(!std::path::Path::new(&new).exists());
@@ -170,7 +170,7 @@ fn the_standard_output_takes_one_file_instead_of_the_summary() {
 }
 
 #[test]
-fn errors_are_in_plain_words_with_the_place() {
+fn errors_are_in_plain_english_and_give_the_location() {
     let mut bad = scenario();
     bad["cluster"]["n"] = json!(9);
     let bad = Scratch::new("bad-n.json", &serde_json::to_string_pretty(&bad).expect("JSON"));
@@ -195,8 +195,8 @@ fn errors_are_in_plain_words_with_the_place() {
         (&["predict", "--latency", "WAN", "--trials", "1e6"], "write digits only"),
         (&["merge", binary.name()], "this is not a text file"),
     ];
-    for (arguments, words) in cases {
+    for (arguments, expected) in cases {
         let text = refused(arguments);
-        assert!(text.contains(words), "{arguments:?}: {text}");
+        assert!(text.contains(expected), "{arguments:?}: {text}");
     }
 }

@@ -49,9 +49,9 @@ fn a_handout_has_its_key_on_a_page_of_its_own() {
 #[test]
 fn a_lesson_file_is_checked_and_its_errors_name_the_line() {
     let structure = include_str!("../../../teaching/lessons/durability.json");
-    let words = include_str!("../../../teaching/lessons/en/durability.json");
+    let texts = include_str!("../../../teaching/lessons/en/durability.json");
     let whole = structure.trim_end().trim_end_matches('}').trim_end().to_owned();
-    let whole = format!("{whole},\n  \"text\": {words}}}\n");
+    let whole = format!("{whole},\n  \"text\": {texts}}}\n");
     let file = Scratch::new("lesson.json", &whole);
     assert!(
         text(&["lesson", "check", file.name()])

@@ -32,17 +32,20 @@ fn medians(file: &str, options: &[&str]) -> ([f64; 2], String) {
     (["read_ms", "write_ms"].map(median), notes)
 }
 
-fn assert_read(file: &str, options: &[&str], expected: [f64; 2], words: &str) {
+fn assert_read(file: &str, options: &[&str], expected: [f64; 2], expected_text: &str) {
     let (found, notes) = medians(file, options);
     let is_near = |(found, expected): (&f64, f64)| (expected / 1.3..expected * 1.3).contains(found);
     assert!(found.iter().zip(expected).all(is_near), "{file}: {found:?}, {notes}");
-    assert!(notes.lines().next().is_some_and(|line| line.contains(words)), "{file}: {notes}");
+    assert!(
+        notes.lines().next().is_some_and(|line| line.contains(expected_text)),
+        "{file}: {notes}"
+    );
 }
 
 #[test]
 fn latencies_are_read_rightly_and_one_line_says_how() {
     let metric = "org_apache_cassandra_metrics_client_request_latency";
-    for (file, options, expected, words) in [
+    for (file, options, expected, expected_text) in [
         ("rates.csv", &["--unit", "ms"][..], [1.4, 0.7], "left out: column `throughput`"),
         ("aggregate.csv", &["--unit", "ms"], [21.0, 12.0], "left out: TOTAL"),
         ("halves.csv", &[], [1.4, 0.7], "milliseconds (from the header)"),
@@ -63,13 +66,13 @@ fn latencies_are_read_rightly_and_one_line_says_how() {
         ("get-set.csv", &[], [0.4, 1.9], "writes: SET"),
         ("all-nodes.txt", &[], [0.7, 0.4], "db1 proxy"),
     ] {
-        assert_read(&case(file), options, expected, words);
+        assert_read(&case(file), options, expected, expected_text);
     }
 }
 
 #[test]
 fn other_cells_give_neither_a_unit_nor_a_meaning() {
-    for (text, options, expected, words) in [
+    for (text, options, expected, expected_text) in [
         (
             "op,note,p50_ms,p99_ms\nread,after a write,1,5\nwrite,local disk in seconds,2,6",
             &[][..],
@@ -103,13 +106,13 @@ fn other_cells_give_neither_a_unit_nor_a_meaning() {
             "summed over all values of dc",
         ),
     ] {
-        assert_read(Scratch::new("other-cells.txt", text).name(), options, expected, words);
+        assert_read(Scratch::new("other-cells.txt", text).name(), options, expected, expected_text);
     }
 }
 
 #[test]
 fn where_two_readings_fit_the_option_that_decides_is_named() {
-    for (file, options, words) in [
+    for (file, options, expected_text) in [
         ("rates.csv", &[][..], "add --unit"),
         ("buckets.csv", &[], "add --column"),
         ("clock.csv", &[], "`elapsed_s` and `time_ms`: add --column"),
@@ -118,7 +121,7 @@ fn where_two_readings_fit_the_option_that_decides_is_named() {
         ("load-test.txt", &[], "wrk or wrk2 output"),
     ] {
         let error = refused(&[&["predict", "--latency", &case(file)], options].concat());
-        assert!(error.contains(words), "{file}: {error}");
+        assert!(error.contains(expected_text), "{file}: {error}");
     }
 }
 
@@ -126,14 +129,14 @@ fn where_two_readings_fit_the_option_that_decides_is_named() {
 fn a_scenario_is_read_as_people_type_it() {
     let digest = |name| json(&["run", &case(name), "--json"])["digest"].take();
     assert_eq!(digest("remark.json"), digest("plain.json"));
-    for (file, words) in [
+    for (file, expected_text) in [
         ("slide.json", "line 3, column 12: not JSON: replace the curly"),
         ("two-commands.json", "events[0].do: this takes exactly one field"),
         ("small-letter.json", "partition[1]"),
         ("load-test.txt", "not a scenario"),
     ] {
         let error = refused(&["run", &case(file)]);
-        assert!(error.contains(words), "{file}: {error}");
+        assert!(error.contains(expected_text), "{file}: {error}");
     }
     let (_, notes) = said(&["run", &case("twice.json")]);
     assert!(notes.contains("line 10: the field \"events\" appears twice"), "{notes}");

@@ -126,13 +126,13 @@ fn quorum_covers_every_starting_state() {
 #[test]
 fn every_never_has_its_scope() {
     let (_, text) = said(&["quorum", "--n", "2", "--r", "1", "--crashes", "1"]);
-    for words in [
+    for expected in [
         "Ben writes, afterwards Ann reads",
         "no disk is lost",
         "the disk may be lost",
         "an old value",
     ] {
-        assert!(text.contains(words), "{words} is not in {text}");
+        assert!(text.contains(expected), "{expected} is not in {text}");
     }
     let scope = &answers(["2", "2"], &[])["stale_read"]["scope"];
     assert!(
@@ -146,7 +146,7 @@ fn every_never_has_its_scope() {
 #[test]
 fn a_setting_changes_nothing_else_and_one_without_effect_gets_a_warning() {
     assert_eq!(answers(["2", "2"], &[]), answers(["2", "2"], &["store.hints.on=false"]));
-    for (arguments, words) in [
+    for (arguments, expected) in [
         (&["quorum", "--set", "store.quorum.sloppy=true"][..], "no effect while gossip is off"),
         (&["quorum", "--set", "network.loss=0.5"], "no effect on model checking; use --losses"),
         (&["quorum", "--unit", "ms"], "--unit has no effect without --latency"),
@@ -156,7 +156,7 @@ fn a_setting_changes_nothing_else_and_one_without_effect_gets_a_warning() {
         ),
     ] {
         let (status, text) = said(arguments);
-        assert!(status == 0 && text.contains(words), "{arguments:?}: {text}");
+        assert!(status == 0 && text.contains(expected), "{arguments:?}: {text}");
     }
 }
 

@@ -104,8 +104,8 @@ fn delays_may_be_those_of_a_scenario() {
     assert_eq!(shares("pbs"), shares("LNKD-DISK"));
     let bad = "{\n\"w\": {\"constant\": 4},\n\"a\": {}, \"r\": {}, \"s\": {}}";
     let bad = Scratch::new("unitless.json", bad);
-    let words = refused(&["predict", "--latency", bad.name()]);
-    assert!(words.contains("line 2: w.constant: expected a duration with a unit"), "{words}");
+    let message = refused(&["predict", "--latency", bad.name()]);
+    assert!(message.contains("line 2: w.constant: expected a duration with a unit"), "{message}");
 }
 
 /// What `nodetool proxyhistograms` prints.
@@ -143,13 +143,13 @@ fn measured_round_trips_are_predicted_under_each_assumption() {
     );
     assert!(notes.contains(": it has no percentile above 99%\n"), "{notes}");
     let table = String::from_utf8(output.stdout).expect("text");
-    for words in [
+    for expected in [
         "  (a) a network round trip takes 200us, and the replica takes the rest: w ",
         "  (c) A, R and S take equally long, and W the rest: w ",
         "\na read is fresh after                (a)       (b)       (c)                   range\n",
         "\n  reads take, p99 ",
     ] {
-        assert!(table.contains(words), "{words} in {table}");
+        assert!(table.contains(expected), "{expected} in {table}");
     }
     let mut rare = table.lines().filter(|line| line.contains("p99.9"));
     assert!(
@@ -190,8 +190,8 @@ fn what_a_file_does_not_say_is_asked_for_by_its_option() {
         ),
     ];
     for (arguments, places) in cases {
-        let words = refused(&[&["predict"], arguments].concat());
-        places.iter().for_each(|place| assert!(words.contains(place), "{place} in {words}"));
+        let message = refused(&[&["predict"], arguments].concat());
+        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
     }
     let summary = predict(&["--latency", local.name(), "--rtt", "1ms"]);
     assert!(
@@ -211,8 +211,8 @@ fn what_was_measured_can_be_said() {
     assert_eq!(unmeasured(&[]), ("quorum".into(), p99));
     assert_eq!(unmeasured(&["--reads-to", "all"]), ("all".into(), p99_9.clone()));
     assert_eq!(unmeasured(&["--measured-level", "QUORUM"]), ("quorum".into(), p99_9));
-    let words = refused(&["quorum", "--latency", file.name(), "--measured-at", "client"]);
-    assert!(words.contains("add --rtt"), "{words}");
+    let message = refused(&["quorum", "--latency", file.name(), "--measured-at", "client"]);
+    assert!(message.contains("add --rtt"), "{message}");
 }
 
 #[test]
@@ -242,8 +242,12 @@ fn no_error_repeats_a_long_line() {
             &["predict", "--latency"],
             &["merge"],
         ] {
-            let words = refused(&[task, &[file.name()]].concat());
-            assert!(words.len() < 1_100 && words.contains("long.txt"), "{task:?}: {}", words.len());
+            let message = refused(&[task, &[file.name()]].concat());
+            assert!(
+                message.len() < 1_100 && message.contains("long.txt"),
+                "{task:?}: {}",
+                message.len()
+            );
         }
     }
 }
@@ -312,9 +316,9 @@ fn levels_are_predicted_for_several_data_centres() {
         "EACH_QUORUM",
     ]);
     let table = String::from_utf8(output.stdout).expect("text");
-    let words =
+    let expected =
         "WAN: N = 3 + 2, reads at ONE, writes at EACH_QUORUM; reads ask all replicas that count;";
-    assert!(table.contains(words) && !table.contains("k-staleness"), "{table}");
+    assert!(table.contains(expected) && !table.contains("k-staleness"), "{table}");
 }
 
 #[test]
@@ -352,9 +356,9 @@ fn bad_input_exits_with_2_and_names_the_flag_the_file_and_the_line() {
         ),
     ];
     for (arguments, places) in cases {
-        let words = refused(&[&["predict"], arguments].concat());
+        let message = refused(&[&["predict"], arguments].concat());
         places.iter().for_each(|place| {
-            assert!(words.contains(place), "{arguments:?}: {place} in {words}");
+            assert!(message.contains(place), "{arguments:?}: {place} in {message}");
         });
     }
 }
@@ -376,9 +380,9 @@ fn each_data_centre_of_a_file_has_results_of_its_own() {
     let summary = predict(&["--latency", file.name(), "--tag", "east", "--tag", "west"]);
     let splittings = summary["splittings"].as_array().expect("several");
     let slowest = |centre: &str| {
-        let of = splittings
-            .iter()
-            .filter(|it| it["splitting"].as_str().is_some_and(|words| words.starts_with(centre)));
+        let of = splittings.iter().filter(|it| {
+            it["splitting"].as_str().is_some_and(|splitting| splitting.starts_with(centre))
+        });
         of.map(|it| number(it, "/read_ms/0/value_ms")).fold(0.0, f64::max)
     };
     assert!(slowest("east") > 0.0 && slowest("west") > 10.0 * slowest("east"), "{summary}");

@@ -43,8 +43,8 @@ fn the_series_equals_the_labs() {
 #[test]
 fn a_file_that_cannot_be_written_is_reported() {
     for option in ["--shiviz", "--series"] {
-        let words = refused(&["run", "healthy", "--until", "1s", option, "/no/such/folder/file"]);
-        assert!(words.contains(option) && words.contains("/no/such/folder/file"), "{words}");
+        let message = refused(&["run", "healthy", "--until", "1s", option, "/no/such/folder/file"]);
+        assert!(message.contains(option) && message.contains("/no/such/folder/file"), "{message}");
     }
 }
 

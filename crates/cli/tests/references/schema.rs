@@ -60,7 +60,7 @@ fn leaf(field: &Field) -> Value {
 }
 
 fn event() -> Value {
-    let mut words = Vec::new();
+    let mut plain_commands = Vec::new();
     let mut properties = Map::new();
     for command in commands() {
         let example: Value = serde_json::from_str(command.example).expect("JSON");
@@ -69,7 +69,7 @@ fn event() -> Value {
                 let schema = json!({ "description": command.meaning, "examples": [argument] });
                 properties.insert(command.name, schema);
             }
-            None => words.push(example),
+            None => plain_commands.push(example),
         }
     }
     let with_argument = json!({
@@ -79,7 +79,7 @@ fn event() -> Value {
         "type": "object",
         "properties": {
             "at": { "type": "string", "description": "The virtual time, such as 2s." },
-            "do": { "anyOf": [{ "enum": words }, with_argument] },
+            "do": { "anyOf": [{ "enum": plain_commands }, with_argument] },
         },
         "required": ["do"],
         "additionalProperties": false,

@@ -1,7 +1,7 @@
 //! `ringside report`, `ringside completions` and `ringside man`.
 
 use ringside_lab::Duration;
-use ringside_lab::words::{length, percent, thousands};
+use ringside_lab::format::{length, percent, thousands};
 use serde_json::Value;
 
 use crate::{Scratch, json, refused, ringside};
@@ -134,8 +134,8 @@ fn a_report_goes_to_a_file_in_the_format_of_its_name() {
         (["--base", "javascript:alert(1)"], ["--base", "must begin with https://"]),
         (["--twin", "cluster.r=9"], ["cluster.r", "9"]),
     ] {
-        let words = refused(&[&["report", "healthy"], &arguments[..]].concat());
-        places.iter().for_each(|place| assert!(words.contains(place), "{place} in {words}"));
+        let message = refused(&[&["report", "healthy"], &arguments[..]].concat());
+        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
     }
 }
 

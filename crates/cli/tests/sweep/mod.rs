@@ -190,8 +190,8 @@ fn impossible_combinations_can_be_left_out() {
     let vary = ["sweep", "healthy", "--until", "1s", "--vary", "cluster.n=1..2"];
     let more = ["--vary", "cluster.r=1..2", "--set", "cluster.w=1", "--skip-impossible", "--json"];
     let output = done(&vary, &more);
-    let words = String::from_utf8_lossy(&output.stderr);
-    assert!(words.contains("skipped: cluster.n=1 cluster.r=2: cluster.r: "), "{words}");
+    let message = String::from_utf8_lossy(&output.stderr);
+    assert!(message.contains("skipped: cluster.n=1 cluster.r=2: cluster.r: "), "{message}");
     let json: Value = serde_json::from_slice(&output.stdout).expect("one JSON value");
     assert_eq!(json["rows"].as_array().map(Vec::len), Some(3));
     assert_eq!(json["skipped"][0]["combination"], "cluster.n=1 cluster.r=2");

@@ -42,9 +42,9 @@ fn bad_input_names_the_flag_and_the_field() {
         (&["--out", "table.txt"], &["--out", ".csv", ".jsonl"]),
     ];
     for (arguments, places) in cases {
-        let words = refused(&[&sweep[..], arguments].concat());
+        let message = refused(&[&sweep[..], arguments].concat());
         places.iter().for_each(|place| {
-            assert!(words.contains(place), "{arguments:?}: {place} in {words}");
+            assert!(message.contains(place), "{arguments:?}: {place} in {message}");
         });
     }
     assert!(refused(&["sweep", "no-such-thing"]).contains("no-such-thing"));
@@ -60,9 +60,9 @@ fn a_missing_part_is_named() {
     let folder = Folder::new("missing");
     let parts = parts(&folder);
     let table = folder.file("table.csv");
-    let words = refused(&["merge", &parts[0], &parts[2], "--out", &table]);
+    let message = refused(&["merge", &parts[0], &parts[2], "--out", &table]);
     for place in ["4 of 12 runs", "--shard 2/3:", "cluster.r=1 load.rate=20 seed 2", "--partial"] {
-        assert!(words.contains(place), "{place} in {words}");
+        assert!(message.contains(place), "{place} in {message}");
     }
     assert!(!folder.files().contains(&"table.csv".into()));
     let two = [parts[0].clone(), parts[2].clone()];
@@ -93,11 +93,11 @@ fn a_foreign_part_is_named() {
             sweep.drain(place..place + 2);
         }
         done(&sweep, &[&more[..], &["--shard", "12/12", "--out", &foreign]].concat());
-        let words = refused(&["merge", &parts[0], &foreign, &parts[1]]);
-        assert!(words.contains(&foreign) && words.contains(what), "{words}");
+        let message = refused(&["merge", &parts[0], &foreign, &parts[1]]);
+        assert!(message.contains(&foreign) && message.contains(what), "{message}");
         let before = text(&foreign);
-        let words = refused(&[&SMALL[..], &["--out", &foreign]].concat());
-        assert!(words.contains("--out") && words.contains(what), "{words}");
+        let message = refused(&[&SMALL[..], &["--out", &foreign]].concat());
+        assert!(message.contains("--out") && message.contains(what), "{message}");
         assert_eq!(text(&foreign), before, "it is left as it was");
     }
 }
@@ -134,9 +134,9 @@ fn damaged_parts_are_named_with_their_line() {
     ] {
         let file = folder.file("damaged.jsonl");
         fs::write(&file, &text).expect("it can be written");
-        let words = refused(&["merge", &file]);
-        assert!(words.contains(&file), "{words}");
-        places.iter().for_each(|place| assert!(words.contains(place), "{place} in {words}"));
+        let message = refused(&["merge", &file]);
+        assert!(message.contains(&file), "{message}");
+        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
         if !text.is_empty() {
             refused(&[&SMALL[..], &["--out", &file]].concat());
             assert_eq!(fs::read_to_string(&file).expect("it is there"), text);

@@ -55,9 +55,9 @@ fn a_stopped_sweep_keeps_finished_rows() {
         // A header and four cells.
         let output = end(start(&table, &part, 5), signal);
         assert_eq!(output.status.code(), Some(130));
-        let words = String::from_utf8_lossy(&output.stderr);
+        let message = String::from_utf8_lossy(&output.stderr);
         for place in ["4 of 6 runs are finished", &part, "2 finished rows"] {
-            assert!(words.contains(place), "{place} in {words}");
+            assert!(message.contains(place), "{place} in {message}");
         }
         let text = text(&table);
         let rows: Vec<&str> = text.lines().collect();
@@ -121,8 +121,8 @@ fn two_sweeps_do_not_write_one_file() {
     end(child, "-KILL");
     let other = other.expect("the program starts");
     assert_eq!(other.status.code(), Some(2));
-    let words = String::from_utf8_lossy(&other.stderr);
-    assert!(words.contains("another sweep is writing it"), "{words}");
+    let message = String::from_utf8_lossy(&other.stderr);
+    assert!(message.contains("another sweep is writing it"), "{message}");
 }
 
 #[test]
@@ -146,9 +146,9 @@ fn a_sweep_that_an_earlier_version_began_goes_on() {
     let json: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(json["runs"]["ran"], 7);
     assert_eq!(text(&table), text(&whole));
-    let words = String::from_utf8_lossy(&output.stderr);
+    let message = String::from_utf8_lossy(&output.stderr);
     if program != "0.1.0" {
         assert_eq!(json["programs"], serde_json::json!(["0.1.0", program]));
-        assert!(words.contains(&format!("0.1.0 and {program}")), "{words}");
+        assert!(message.contains(&format!("0.1.0 and {program}")), "{message}");
     }
 }

@@ -38,9 +38,9 @@ fn ycsb_f_under_r_1_and_w_1_loses_updates_that_the_checker_finds() {
     let writes = writes.map(|it| lines[it["line"].as_u64().expect("a line") as usize - 1]);
     assert_eq!(writes.filter(|line| line.contains("\"modifies\":")).count(), 2, "{found}");
     let output = ringside(&["check", history.name()]);
-    let words = String::from_utf8(output.stdout).expect("text");
+    let stdout = String::from_utf8(output.stdout).expect("text");
     let expected = format!("lost updates: {lost} of {ok} read-modify-writes were lost");
-    assert!(words.contains(&expected) && words.contains("both replaced"), "{words}");
+    assert!(stdout.contains(&expected) && stdout.contains("both replaced"), "{stdout}");
 }
 
 #[test]
@@ -64,13 +64,14 @@ fn a_workload_that_cannot_run_is_refused_with_the_reason() {
         ("ycsb-z", "--workload ycsb-z: there is no such file; the built-in workloads are ycsb-a"),
         (file.name(), "line 2: the distribution odd is not supported"),
     ] {
-        let words = refused(&["run", "healthy", "--workload", workload]);
-        assert!(words.contains(expected), "{words}");
+        let message = refused(&["run", "healthy", "--workload", workload]);
+        assert!(message.contains(expected), "{message}");
     }
     let [link, _] = text(&["run", "healthy", "--link"]);
-    let words = refused(&["run", link.trim(), "--workload", "ycsb-a"]);
+    let message = refused(&["run", link.trim(), "--workload", "ycsb-a"]);
     assert!(
-        words.contains("--workload cannot change a link, because a link describes a complete run"),
-        "{words}"
+        message
+            .contains("--workload cannot change a link, because a link describes a complete run"),
+        "{message}"
     );
 }

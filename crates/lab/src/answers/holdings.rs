@@ -6,9 +6,9 @@ use ringside_store::crdt::DataType;
 use ringside_store::settings::Order;
 use ringside_store::version::{Actor, Dot, Siblings};
 
-use super::{value_words, values_of, values_of_key, values_words};
+use super::{describe_value, describe_values, values_of, values_of_key};
+use crate::format::{client_text, list};
 use crate::lab::Lab;
-use crate::words::{client_text, list};
 
 /// The replicas of a key, and the values that each node holds for the key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,19 +80,19 @@ impl Holdings {
     }
 
     /// Lists what the nodes hold: `A: v0; B: v1; C: nothing`.
-    pub(super) fn words(&self) -> String {
-        let words = |held: &Held| {
+    pub(super) fn describe(&self) -> String {
+        let describe_node = |held: &Held| {
             let what = if held.is_deleted {
                 text!("a tombstone").to_owned()
             } else {
-                values_words(&held.values)
+                describe_values(&held.values)
             };
             format!("{}: {what}", held.node)
         };
         self.nodes
             .iter()
             .filter(|held| self.has_part(held))
-            .map(words)
+            .map(describe_node)
             .collect::<Vec<_>>()
             .join("; ")
     }
@@ -115,7 +115,7 @@ impl Holdings {
             let what = if values.is_empty() && self.data_type.is_none() {
                 text!("a tombstone").to_owned()
             } else {
-                values_words(values)
+                describe_values(values)
             };
             sentences.push(text!("{holder} keeps {what} as a hint for {replica}."));
         }
@@ -129,10 +129,10 @@ pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
     let cluster = lab.cluster();
     let mut sentences = Vec::new();
     for version in cluster.nodes().filter_map(|view| view.disk.get(&key)).flat_map(Siblings::iter) {
-        let name = version
-            .value
-            .as_ref()
-            .map_or_else(|| text!("the tombstone").to_owned(), |value| value_words(value.as_str()));
+        let name = version.value.as_ref().map_or_else(
+            || text!("the tombstone").to_owned(),
+            |value| describe_value(value.as_str()),
+        );
         let Dot { actor, counter } = version.dot;
         let mut clock = version.past.to_vector();
         let sentence = if cluster.settings().versions.order == Order::LastWriteWins

@@ -30,10 +30,10 @@ use ringside_store::version::Siblings;
 use ringside_store::{Instant, Key, Operation, RequestId};
 use serde::Serialize;
 
+use crate::format::{capital, client_name, client_text, list, update_clause};
 use crate::lab::Lab;
 use crate::observers::Interest;
 use crate::scenario::{Scenario, ScenarioError};
-use crate::words::{capital, client_name, client_text, list, update_clause};
 
 /// The result of a request or of a `show` command, with its explanation.
 #[derive(Clone, Debug, PartialEq)]
@@ -49,7 +49,7 @@ pub struct Answer {
     /// The request or the `show` command, with its result.
     pub subject: Subject,
     /// The result in a few words, such as `ok` or `v1 and v2`.
-    pub words: String,
+    pub summary: String,
     /// An explanation of the result in whole sentences. It is empty if the result needs no explanation.
     pub reason: String,
 }
@@ -108,9 +108,11 @@ impl Answer {
         match (requested.operation, &requested.value) {
             (Operation::Get, _) => text!("{who} reads {key}"),
             (operation, Some(value)) if operation.is_update() => {
-                update_clause(&who, operation, &value_words(value), &key)
+                update_clause(&who, operation, &describe_value(value), &key)
             }
-            (_, Some(value)) => text!("{who} writes {key} = {value}", value = value_words(value)),
+            (_, Some(value)) => {
+                text!("{who} writes {key} = {value}", value = describe_value(value))
+            }
             (_, None) => text!("{who} deletes {key}"),
         }
     }
@@ -118,11 +120,11 @@ impl Answer {
     /// Returns the question with its result as a sentence: `Ann reads x: v1.`
     pub fn sentence(&self) -> String {
         match &self.subject {
-            Subject::Request(_) => format!("{}: {}.", capital(&self.question()), self.words),
+            Subject::Request(_) => format!("{}: {}.", capital(&self.question()), self.summary),
             Subject::Show(_) => text!(
                 "Values of {key} by node: {held}.",
                 key = client_text(&self.key),
-                held = self.words
+                held = self.summary
             ),
         }
     }
@@ -142,7 +144,7 @@ pub fn answers_of(scenario: Scenario) -> Result<Vec<Answer>, ScenarioError> {
 }
 
 /// Formats a value for a sentence. Adds quotes if the value could be mistaken for several values or for no value.
-fn value_words(value: &str) -> String {
+fn describe_value(value: &str) -> String {
     let shown = client_text(value);
     let is_list = value.starts_with(['[', '{', '(']) && value.ends_with([']', '}', ')']);
     let is_ambiguous = value.contains([' ', ',', ';']) || value == text!("nothing");
@@ -150,11 +152,11 @@ fn value_words(value: &str) -> String {
 }
 
 /// Lists values for a sentence, or returns "nothing" if there are none.
-fn values_words(values: &[String]) -> String {
+fn describe_values(values: &[String]) -> String {
     if values.is_empty() {
         return text!("nothing").to_owned();
     }
-    list(&values.iter().map(|value| value_words(value)).collect::<Vec<_>>())
+    list(&values.iter().map(|value| describe_value(value)).collect::<Vec<_>>())
 }
 
 /// Returns the values of the siblings without tombstones, the number of a counter, or the members of a set.

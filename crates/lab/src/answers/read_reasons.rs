@@ -11,9 +11,9 @@ use ringside_store::{Event, NodeId, Operation};
 use super::reasons::counted_fallbacks;
 use super::record::Record;
 use super::update_reasons::surprise_among;
-use super::{Status, value_words, values_of, values_words};
-use crate::observers::{Anomaly, joined_words};
-use crate::words::{capital, client_text, first_few, list};
+use super::{Status, describe_value, describe_values, values_of};
+use crate::format::{capital, client_text, first_few, list};
+use crate::observers::{Anomaly, describe_anomalies};
 
 /// The maximum number of nodes that a sentence lists by name.
 const NAMED: usize = 5;
@@ -52,7 +52,7 @@ impl<'run> Read<'run> {
         let mut sentences: Vec<String> = surprises.into_iter().flatten().collect();
         if sentences.is_empty() {
             if !anomalies.is_empty() {
-                sentences.push(format!("{}.", capital(&joined_words(anomalies))));
+                sentences.push(format!("{}.", capital(&describe_anomalies(anomalies))));
             } else if is_history_whole && self.writes().next().is_none() {
                 sentences
                     .push(text!("Nobody has written {key}.", key = client_text(&self.record.key)));
@@ -67,7 +67,7 @@ impl<'run> Read<'run> {
     /// Explains the result of a read of a counter or a set.
     pub(super) fn reasons_of_state(&self, anomalies: &[Anomaly]) -> Vec<String> {
         let missed = self.missed_write().or_else(|| {
-            (!anomalies.is_empty()).then(|| format!("{}.", capital(&joined_words(anomalies))))
+            (!anomalies.is_empty()).then(|| format!("{}.", capital(&describe_anomalies(anomalies))))
         });
         let applied: Vec<&Record> = self
             .writes()
@@ -178,7 +178,7 @@ impl<'run> Read<'run> {
         let other = earlier.name();
         let is_repeated = ClientId::of(later.request) == ClientId::of(earlier.request)
             && later.value == earlier.value;
-        Some(match later.value.as_ref().map(|value| value_words(value.as_str())) {
+        Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
             _ if later.order != Some(Order::Dotted) => {
                 text!(
                     "Siblings: the clock of {write} does not cover the clock of {other}.",
@@ -237,7 +237,7 @@ impl<'run> Read<'run> {
     fn disagreement(&self) -> Option<String> {
         let (behind, old) = self.answers().find(|(_, siblings)| *siblings != self.found)?;
         let (ahead, _) = self.answers().find(|(_, siblings)| *siblings == self.found)?;
-        let old = values_words(&values_of(old));
+        let old = describe_values(&values_of(old));
         Some(if self.found.is_live() {
             text!("{behind} answered {old}, but {ahead} has a newer version.")
         } else {

@@ -5,8 +5,8 @@ use ringside_sim::{Endpoint, EntryKind, Loss, MessageKind, Outcome};
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
 use super::record::Record;
+use crate::format::{capital, list};
 use crate::views::frame::{Ask, OperationFrame, Vote};
-use crate::words::{capital, list};
 
 /// Explains how a request ended. An ordinary success needs no sentence.
 pub(super) fn of_outcome(record: &Record) -> Vec<String> {
@@ -36,8 +36,9 @@ pub(super) fn of_outcome(record: &Record) -> Vec<String> {
         Some(Outcome::Refused) => {
             sentences.push(text!("No node accepted it, so no replica was asked.").to_owned());
         }
-        Some(_) => sentences
-            .extend(frame.outcome.as_ref().map(|outcome| format!("{}.", capital(&outcome.words)))),
+        Some(_) => sentences.extend(
+            frame.outcome.as_ref().map(|outcome| format!("{}.", capital(&outcome.description))),
+        ),
         None => sentences.push(text!("It is still waiting for its quorum.").to_owned()),
     }
     let stored = record.stored_on();

@@ -9,9 +9,9 @@ use ringside_store::settings::Order;
 use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{Event, Instant, NodeId, Operation, RequestId, Response, Value};
 
-use super::{Status, value_words};
+use super::{Status, describe_value};
+use crate::format::{capital, client_name, client_text, update_order};
 use crate::views::frame::{OperationFrame, operation_frame};
-use crate::words::{capital, client_name, client_text, update_order};
 
 /// A request with its journal entries.
 #[derive(Debug)]
@@ -105,7 +105,7 @@ impl Record {
 
     /// Names a write within a sentence: `Ann’s write of v1`.
     pub(super) fn name(&self) -> String {
-        let value = self.value.as_ref().map(|value| value_words(value.as_str()));
+        let value = self.value.as_ref().map(|value| describe_value(value.as_str()));
         if let Some(value) =
             value.as_ref().filter(|_| self.operation.is_update() && !self.is_preload)
         {

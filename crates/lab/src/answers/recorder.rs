@@ -12,7 +12,7 @@ use super::holdings::clocks;
 use super::read_reasons::Read;
 use super::record::Record;
 use super::{
-    Answer, Requested, Status, Subject, reasons, update_reasons, values_of_key, values_words,
+    Answer, Requested, Status, Subject, describe_values, reasons, update_reasons, values_of_key,
 };
 use crate::lab::Lab;
 use crate::scenario::Command;
@@ -88,7 +88,7 @@ impl Recorder {
                 at,
                 ended: Some(at),
                 key: key.clone(),
-                words: holdings.words(),
+                summary: holdings.describe(),
                 reason: remarks.join(" "),
                 subject: Subject::Show(holdings),
             });
@@ -176,8 +176,8 @@ impl Recorder {
     fn answer(&self, lab: &Lab, record: &Record, earlier: &[&Record]) -> Answer {
         let key = lab.key(&record.key);
         let values = record.found().map(|found| values_of_key(&key, found)).unwrap_or_default();
-        let words = match record.status() {
-            Status::Ok if record.operation == Operation::Get => values_words(&values),
+        let summary = match record.status() {
+            Status::Ok if record.operation == Operation::Get => describe_values(&values),
             Status::Ok => text!("ok").to_owned(),
             Status::Failed => text!("failed").to_owned(),
             Status::Unknown => text!("unknown").to_owned(),
@@ -207,7 +207,7 @@ impl Recorder {
                 status: record.status(),
                 values,
             }),
-            words,
+            summary,
             reason: sentences.join(" "),
         }
     }

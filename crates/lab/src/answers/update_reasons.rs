@@ -7,7 +7,7 @@ use ringside_store::crdt::State;
 use ringside_store::version::Siblings;
 
 use super::record::Record;
-use super::{Status, value_words};
+use super::{Status, describe_value};
 
 /// Explains an update. `earlier` are the requests on its key that began before it ended.
 pub(super) fn of_update(record: &Record, earlier: &[&Record]) -> Vec<String> {
@@ -63,7 +63,7 @@ pub(super) fn surprise_among(applied: &[&Record], found: &Siblings) -> Option<St
         let remove = applied.iter().find(has_lost)?;
         Some(text!(
             "An add wins: {member} stays, because {who} removed it without having seen all its adds.",
-            member = value_words(member.as_str()),
+            member = describe_value(member.as_str()),
             who = remove.who()
         ))
     })

@@ -12,8 +12,8 @@ use ringside_sim::{ClientId, Endpoint, Entry, EntryKind, Envelope, MessageId};
 use ringside_sorted::SortedMap;
 use ringside_store::Names;
 
+use crate::format::{self, Person};
 use crate::views::frame::log;
-use crate::words::{self, Person};
 
 /// A vector clock: the number of known events of each host.
 type Clock = SortedMap<Endpoint, u64>;
@@ -53,13 +53,13 @@ impl Shiviz {
         if !self.background && is_background(entry, message) {
             return None;
         }
-        let kind = |message: &Envelope| words::capital(words::kind_name(message.kind));
+        let kind = |message: &Envelope| format::capital(format::kind_name(message.kind));
         let text = in_english(|| match (message, &entry.kind) {
             (Some(message), EntryKind::Sent { .. }) => {
-                Some(format!("{} to {}", kind(message), words::endpoint_name(message.to)))
+                Some(format!("{} to {}", kind(message), format::endpoint_name(message.to)))
             }
             (Some(message), _) => {
-                let from = words::endpoint_name(message.from);
+                let from = format::endpoint_name(message.from);
                 Some(format!("{} from {from} arrives", kind(message)))
             }
             (None, _) => log::line(entry).map(|line| line.text),

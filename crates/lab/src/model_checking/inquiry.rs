@@ -161,12 +161,12 @@ impl Inquiry {
         let at = replay.lab.now();
         replay.release_all();
         let [n, r, w] = self.outcomes.setting().sizes();
-        let what = self.question.words();
-        let moves = replay.moves.iter().map(|(_, words)| words);
+        let what = self.question.describe();
+        let moves = replay.moves.iter().map(|(_, description)| description);
         let sentences: Vec<&str> = replay.start.iter().chain(moves).map(String::as_str).collect();
         let scenario = Scenario {
             title: format!("{what}: N {n}, R {r}, W {w}"),
-            description: crate::words::shortened(&sentences.join(" "), 600),
+            description: crate::format::shortened(&sentences.join(" "), 600),
             duration: (at + Duration::from_secs(1)).since(Instant::ZERO),
             ..replay.lab.to_scenario()
         };
@@ -195,7 +195,7 @@ impl Answer {
     }
 
     /// Describes the evidence for the result in a sentence: the states that were checked, or the length of the run.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         match self {
             Self::Never { states, .. } => {
                 count!(*states, "# state was checked.", "All # states were checked.")
@@ -251,8 +251,8 @@ impl Shortest {
             stop: false,
         };
         let mut steps: Vec<Step> =
-            self.moves.iter().map(|(at, words)| step(*at, words.clone())).collect();
-        steps.push(Step { stop: true, ..step(self.at, format!("{}.", question.words())) });
+            self.moves.iter().map(|(at, description)| step(*at, description.clone())).collect();
+        steps.push(Step { stop: true, ..step(self.at, format!("{}.", question.describe())) });
         steps[0].caption = [&self.start[..], &[steps[0].caption.clone()]].concat().join(" ");
         let rule = if self.is_shortest {
             text!("No run of these operations shows this in fewer steps.")

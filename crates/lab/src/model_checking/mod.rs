@@ -25,7 +25,7 @@ mod scope;
 mod script;
 mod setting;
 mod start;
-mod words;
+mod text;
 
 pub use inquiry::{Answer, Inquiry, Shortest};
 pub use outcomes::{Next, Outcomes};

@@ -5,11 +5,11 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use super::Script;
+use crate::format::Person;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
 use crate::story::{Moment, OfOperation};
 use crate::views::guarantees::Invariant;
-use crate::words::Person;
 
 /// Something that may happen in some order of messages.
 #[derive(
@@ -95,7 +95,7 @@ impl Question {
     }
 
     /// Describes the anomaly in a sentence without its full stop.
-    pub fn words(self) -> &'static str {
+    pub fn describe(self) -> &'static str {
         match self {
             Self::StaleRead => text!("A read misses the last write"),
             Self::BackwardRead => text!("A client reads the new value, then the old one"),
@@ -106,7 +106,7 @@ impl Question {
     }
 
     /// Names its operations, after "in every interleaving of".
-    pub fn operation_words(self) -> &'static str {
+    pub fn describe_operations(self) -> &'static str {
         match self {
             Self::StaleRead | Self::OwnWriteMissed => text!("one write and one read"),
             Self::BackwardRead => text!("one write and two reads"),

@@ -10,7 +10,7 @@ use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 use super::setting::PATIENCE;
 use super::start::Start;
-use super::{Script, words};
+use super::{Script, text};
 use crate::lab::Lab;
 use crate::scenario::Command;
 
@@ -48,7 +48,7 @@ impl Replay {
     ) -> Result<Self, String> {
         let mut replay = Self {
             lab: lab.clone(),
-            start: start.words.clone(),
+            start: start.description.clone(),
             moves: Vec::new(),
             has_faults: false,
             hop: start.hop(),
@@ -80,7 +80,7 @@ impl Replay {
         let is_behind = |node: NodeId| {
             self.held().any(|it| it.kind == MessageKind::Write && it.to == Endpoint::Node(node))
         };
-        self.moves.push((self.lab.now(), words::of_move(script, chosen, is_behind)));
+        self.moves.push((self.lab.now(), text::of_move(script, chosen, is_behind)));
         self.has_faults |= !matches!(chosen, Move::Begin { .. } | Move::Deliver(_));
         // Messages are held halfway, so a released message needs half a delay to arrive. A new request or a duplicate
         // needs a whole delay.

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::script::Line;
 use super::setting::uses_timestamp_order;
 use super::{Question, Script, Setting};
+use crate::format::{Person, client_text};
 use crate::scenario::{Command, Scenario};
-use crate::words::{Person, client_text};
 
 /// A description of the cases that a search covers. Each string is a clause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,17 +104,17 @@ fn operation(line: &Line) -> String {
         (None, Some(node)) => text!("the client at {node}"),
         (None, None) => text!("a client").to_owned(),
     };
-    let words = match line.operation {
+    let clause = match line.operation {
         Operation::Delete => text!("{who} deletes"),
         Operation::Get if line.waits => text!("afterwards {who} reads"),
         Operation::Get => text!("{who} reads"),
         _ => text!("{who} writes"),
     };
     match line.through {
-        Through::Any => words,
-        Through::Another => text!("{words} through another node"),
-        Through::Node(node) if line.client.node() == Some(node) => words,
-        Through::Node(node) => text!("{words} through {node}"),
+        Through::Any => clause,
+        Through::Another => text!("{words} through another node", words = clause),
+        Through::Node(node) if line.client.node() == Some(node) => clause,
+        Through::Node(node) => text!("{words} through {node}", words = clause),
     }
 }
 

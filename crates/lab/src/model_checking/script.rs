@@ -6,8 +6,8 @@ use ringside_sorted::SortedMap;
 use ringside_store::{NodeId, Operation};
 
 use super::Question;
+use crate::format::Person;
 use crate::scenario::{Command, Scenario};
-use crate::words::Person;
 
 /// The key that a script uses unless it comes from a scenario.
 const KEY: &str = "colour";

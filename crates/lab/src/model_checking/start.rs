@@ -13,11 +13,11 @@ use ringside_store::{Duration, Key, NodeId, Operation, Settings};
 
 use super::setting::{PATIENCE, TIMEOUT};
 use super::{Script, Setting};
+use crate::format::joined;
 use crate::lab::Lab;
 use crate::scenario::{
     Clock, Cluster, Command, FORMAT, LatencyModel, Network, Scenario, Skew, Workload,
 };
-use crate::words::joined;
 
 /// The time that a message takes, unless clock skew or gossip requires a shorter run.
 const HOP: Duration = Duration::from_ms(10);
@@ -40,7 +40,7 @@ pub(super) struct Start {
     /// The nodes on one side of a partition. Empty if there is no partition.
     side: Vec<NodeId>,
     /// Sentences that describe how this state differs from the baseline, a healthy cluster with the setup's clocks.
-    pub(super) words: Vec<String>,
+    pub(super) description: Vec<String>,
 }
 
 /// The properties that distinguish a node from others on its side of a partition. Nodes of one class are
@@ -69,10 +69,10 @@ impl Start {
         if setting.has_skew() && setting.has_own_nodes {
             let mut exact = calm.clone();
             exact.cluster.clocks.clear();
-            let words = text!(
+            let sentence = text!(
                 "The writes are further apart than the clocks differ, so this run has exact clocks."
             );
-            exact.words.push(words.to_owned());
+            exact.description.push(sentence.to_owned());
             all.push(exact);
         }
         if let Some(rule) = setting.store.versions.truncation
@@ -110,7 +110,7 @@ impl Start {
             named: named.collect(),
             is_old_ahead: false,
             side: Vec::new(),
-            words: Vec::new(),
+            description: Vec::new(),
         };
         let lab = Lab::open(start.scenario()).map_err(|error| error.to_string())?;
         let position = Key::new(&script.key).position();
@@ -124,10 +124,10 @@ impl Start {
         young.store.versions.truncation = None;
         let mut old = self;
         old.store.versions.truncation = Some(Truncation { age: Duration::ZERO, ..rule });
-        let words = text!(
+        let sentence = text!(
             "The writes are so far apart that vector clocks are truncated, so this run truncates them at once."
         );
-        old.words.push(words.to_owned());
+        old.description.push(sentence.to_owned());
         [young, old]
     }
 
@@ -135,7 +135,7 @@ impl Start {
         let mut start = Self { is_old_ahead: true, ..self.clone() };
         let node = start.writer_of_old_value();
         start
-            .words
+            .description
             .push(text!("The old value has the timestamp of {node}, whose clock is the fastest."));
         start
     }
@@ -143,7 +143,7 @@ impl Start {
     fn with_partition(&self, side: &[NodeId]) -> Self {
         let mut start = Self { side: side.to_vec(), ..self.clone() };
         let nodes = joined(side);
-        start.words.push(text!("A partition has separated {nodes} from the other nodes, and each side still suspects the other."));
+        start.description.push(text!("A partition has separated {nodes} from the other nodes, and each side still suspects the other."));
         start
     }
 

@@ -11,8 +11,8 @@ use ringside_staleness::Read;
 use ringside_store::{Duration, Instant, RequestId};
 use serde::Serialize;
 
+use crate::format::{length, moment};
 use crate::observers::{Mark, MarkKind};
-use crate::words::{length, moment};
 
 /// An anomaly of one operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -81,7 +81,7 @@ impl Anomaly {
     }
 
     /// Describes the anomaly in a few words: `stale by 1 write, 340 ms`.
-    pub fn words(self) -> String {
+    pub fn describe(self) -> String {
         match self {
             // The read can begin at the very instant of the acknowledgement.
             Self::Stale { writes, age: Duration::ZERO } => {
@@ -107,8 +107,8 @@ impl Anomaly {
 }
 
 /// Describes several anomalies in one line: `stale by 1 write, 340 ms; missed its client’s own write`.
-pub(crate) fn joined_words(anomalies: &[Anomaly]) -> String {
-    anomalies.iter().map(|it| it.words()).collect::<Vec<_>>().join("; ")
+pub(crate) fn describe_anomalies(anomalies: &[Anomaly]) -> String {
+    anomalies.iter().map(|it| it.describe()).collect::<Vec<_>>().join("; ")
 }
 
 /// The maximum number of workload operations whose anomalies are kept. The journal holds fewer operations than this.
@@ -198,7 +198,7 @@ mod tests {
         };
         let found = of(&read);
         assert_eq!(
-            joined_words(&found),
+            describe_anomalies(&found),
             "stale by 1 write, 340 ms; older than its client\u{2019}s earlier read; missed its \
              client\u{2019}s own write; conflict of 2 versions"
         );

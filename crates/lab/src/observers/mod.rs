@@ -20,7 +20,7 @@ pub(crate) mod verdict;
 pub(crate) mod versions;
 
 pub use anomalies::Anomaly;
-pub(crate) use anomalies::{Anomalies, FirstAnomaly, joined_words};
+pub(crate) use anomalies::{Anomalies, FirstAnomaly, describe_anomalies};
 pub use interest::Interest;
 pub(crate) use interest::is_about_operations;
 pub use line::Column;

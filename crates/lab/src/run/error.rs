@@ -6,8 +6,8 @@ use ringside_store::Instant;
 use thiserror::Error;
 
 use super::LINK_FORMAT;
+use crate::format::{Person, Reason};
 use crate::scenario::{MAX_EVENTS, ScenarioError};
-use crate::words::{Person, Reason};
 
 /// A link that can't be opened.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]

@@ -4,13 +4,13 @@ use ringside_sim::Regions;
 use ringside_store::{Instant, Levels, Operation, RequestId, Value};
 
 use super::Run;
+use crate::format::{Person, Reason};
 use crate::run::CommandError;
 use crate::scenario::ScenarioError;
 use crate::scenario::{
     Command, LatencyModel, Legs, MAX_EVENTS, Planned, Service, UserRequest, Workload, check, legs,
     pairs,
 };
-use crate::words::{Person, Reason};
 
 impl Run {
     /// Executes a command. Returns the request ID if the command is a put, get or delete.
@@ -189,7 +189,7 @@ impl Run {
             return Err(CommandError::ScheduleFull);
         }
         self.schedule.add(at, (*planned.command).clone());
-        self.cluster.note_plan(at, &self.journal_words.write(|| planned.command.words()));
+        self.cluster.note_plan(at, &self.journal_translations.write(|| planned.command.describe()));
         Ok(())
     }
 
@@ -200,7 +200,7 @@ impl Run {
     /// Fails if no command has this number, or if the command was already executed or cancelled.
     fn cancel(&mut self, number: u32) -> Result<(), CommandError> {
         let due = self.schedule.take(number).ok_or(CommandError::NotPlanned(number))?;
-        self.cluster.note_cancelled(&self.journal_words.write(|| due.command.words()));
+        self.cluster.note_cancelled(&self.journal_translations.write(|| due.command.describe()));
         Ok(())
     }
 }

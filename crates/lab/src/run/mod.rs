@@ -6,7 +6,7 @@
 mod error;
 mod execute;
 mod formats;
-mod journal_words;
+mod journal_translations;
 mod link;
 mod schedule;
 
@@ -21,10 +21,10 @@ use ringside_sim::{Cluster, Regions};
 use ringside_sorted::SortedMap;
 use ringside_store::{Instant, RequestId};
 
+use crate::format::{Person, Reason};
 use crate::scenario::ScenarioError;
 use crate::scenario::{Command, Event, LatencyModel, Legs, Scenario, Service, Workload};
-use crate::words::{Person, Reason};
-use journal_words::JournalWords;
+use journal_translations::JournalTranslations;
 use link::Packed;
 use schedule::Schedule;
 
@@ -43,7 +43,7 @@ pub(crate) struct Run {
     /// The scenario's commands and the user's planned commands that are still to be executed.
     pub(crate) schedule: Schedule,
     /// Translations of the commands and refusals that the journal describes in English.
-    pub(crate) journal_words: JournalWords,
+    pub(crate) journal_translations: JournalTranslations,
     /// The user's commands: first the executed commands, then any future commands that are still to be replayed.
     commands: Vec<(Instant, Command)>,
     done: usize,
@@ -84,7 +84,7 @@ impl Run {
             cluster,
             schedule,
             commands: Vec::new(),
-            journal_words: JournalWords::default(),
+            journal_translations: JournalTranslations::default(),
             done: 0,
             least_own_r: u16::MAX,
             least_own_w: u16::MAX,
@@ -228,9 +228,9 @@ impl Run {
 
     /// Writes into the journal that a command was refused.
     fn note_refusal(&mut self, command: &Command, error: &CommandError) {
-        self.cluster.note_refusal(&self.journal_words.write(|| error.to_string()));
+        self.cluster.note_refusal(&self.journal_translations.write(|| error.to_string()));
         let reason = error.to_string();
-        let (at, command) = (self.now(), command.words());
+        let (at, command) = (self.now(), command.describe());
         self.schedule.note_refusal(Refusal { at, command, reason });
     }
 }

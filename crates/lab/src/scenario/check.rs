@@ -12,8 +12,8 @@ use super::bounds::{Check, between, known, known_or_person, not_too_long, positi
 use super::clock::Clock;
 use super::legs::check_regions;
 use super::{Cluster, FORMAT, Network, Scenario, Service, legs, names};
+use crate::format::Reason;
 use crate::scenario::ScenarioError;
-use crate::words::Reason;
 use ringside_sorted::sort_by_key;
 
 /// The maximum length of a key, in bytes.

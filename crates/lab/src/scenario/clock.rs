@@ -7,7 +7,7 @@ use ringside_language::text;
 use ringside_store::{Duration, NodeId, ParseDurationError};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::words::signed;
+use crate::format::signed;
 
 /// The inaccuracy of a node's wall clock: `{"node": "A", "skew": "-250ms", "drift_ppm": 40}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

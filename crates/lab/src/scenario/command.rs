@@ -12,11 +12,11 @@ use super::links::{check_link, check_links, check_partition, check_swizzle};
 use super::planned::Planned;
 use super::request::{DetailedRequest, UserRequest};
 use super::{Clock, LatencyModel, Legs, Service, Workload, legs};
-use crate::scenario::ScenarioError;
-use crate::words::{
-    Person, client_name, client_text, coordinator_words, few_links, joined, levels_words,
-    operation_name, update_order,
+use crate::format::{
+    Person, client_name, client_text, describe_coordinator_choice, describe_levels, few_links,
+    joined, operation_name, update_order,
 };
+use crate::scenario::ScenarioError;
 
 /// A command of the user or of a scenario's schedule. Commands are data: a run is a scenario, a seed and
 /// the commands with their times.
@@ -363,7 +363,7 @@ impl Command {
     /// The journal contains the English description of each planned command. Changing these texts therefore changes the
     /// digests of runs that plan commands.
     #[expect(clippy::too_many_lines, reason = "one arm for each command")]
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         match self {
             Self::Put { .. }
             | Self::Get { .. }
@@ -397,7 +397,7 @@ impl Command {
             Self::Quorum { n, r, w } => text!("set N, R, W to {n}, {r}, {w}"),
             Self::Levels { read, write } => text!(
                 "change the consistency levels: {levels}",
-                levels = levels_words(Levels { read: *read, write: *write })
+                levels = describe_levels(Levels { read: *read, write: *write })
             ),
             Self::Workload(workload) if workload.on => {
                 text!(
@@ -408,7 +408,7 @@ impl Command {
             Self::Workload(_) => text!("stop the workload").to_owned(),
             Self::Service(_) => text!("change the nodes\u{2019} service time").to_owned(),
             Self::Coordinator(choice) => {
-                text!("send requests to {node}", node = coordinator_words(*choice))
+                text!("send requests to {node}", node = describe_coordinator_choice(*choice))
             }
             Self::Settings(_) => text!("change the store\u{2019}s settings").to_owned(),
             Self::Latency(_) | Self::Legs(_) => text!("change the network latency").to_owned(),
@@ -461,7 +461,7 @@ impl Command {
             Self::Drop(MessageId(id)) => text!("drop message {id}"),
             Self::Duplicate(MessageId(id)) => text!("duplicate message {id}"),
             Self::Delay { message: MessageId(id), by } => text!("delay message {id} by {by}"),
-            Self::Plan(planned) => text!("schedule: {order}", order = planned.command.words()),
+            Self::Plan(planned) => text!("schedule: {order}", order = planned.command.describe()),
             Self::Cancel(number) => text!("cancel scheduled command {number}"),
         }
     }

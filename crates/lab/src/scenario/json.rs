@@ -7,7 +7,7 @@ use ringside_language::text;
 use serde_json::Value;
 
 use super::{ErrorPlace, ScenarioError};
-use crate::words::shortened;
+use crate::format::shortened;
 
 /// The quotation marks that slides and word processors put in place of straight ones.
 const CURLY_QUOTES: [char; 6] =
@@ -171,7 +171,7 @@ mod tests {
 
     #[test]
     fn mistakes_are_named() {
-        for (text, words) in [
+        for (text, expected) in [
             ("{\"a\": \u{201c}b\u{201d}}", "line 1, column 7: not JSON: replace the curly"),
             ("{\u{201e}a\u{201c}: 1}", "replace the curly"),
             ("{\"a\": \"b\u{201d},\n\"c\": 1}", "replace the curly"),
@@ -182,7 +182,7 @@ mod tests {
             ("[,]", "expected value"),
         ] {
             let error = read_json(text).expect_err(text).to_string();
-            assert!(error.contains(words), "{text}: {error}");
+            assert!(error.contains(expected), "{text}: {error}");
         }
     }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::bounds::{Check, between, known, short};
 use super::{Command, LONGEST_KEY, Scenario, ScenarioError, Tokens};
-use crate::words::Reason;
+use crate::format::Reason;
 
 /// The maximum number of declared keys.
 const MAX_DECLARED_KEYS: usize = 2_000;

@@ -5,8 +5,8 @@ use ringside_random::Latency;
 use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
+use crate::format::Reason;
 use crate::scenario::ScenarioError;
-use crate::words::Reason;
 
 /// A latency model, in the form of scenario files: `{"exponential": {"mean": "5ms"}}`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

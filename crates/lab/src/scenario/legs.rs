@@ -14,8 +14,8 @@ use serde::{Serialize, Serializer, de};
 
 use super::bounds::{Check, between, not_too_long};
 use super::latency::LatencyModel;
+use crate::format::{duration, joined, rounded};
 use crate::scenario::ScenarioError;
-use crate::words::{duration, joined, rounded};
 
 /// The number of regions in the WAN preset: one for each of the PBS paper's three replicas.
 const REGIONS_OF_WAN: u16 = 3;
@@ -71,7 +71,7 @@ impl Legs {
 
 impl Legs {
     /// Describes the mean delay of each leg that has a model, in one sentence. Empty if no leg has a model.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         // The legs were validated when they were set, so the conversion does not fail.
         let SimLegs { w, a, r, s } = self.to_sim().unwrap_or_default();
         let legs = [

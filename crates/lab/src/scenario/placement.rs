@@ -6,9 +6,9 @@ use ringside_store::{Level, Levels, NodeId, Placement, Quorum};
 
 use super::Cluster;
 use super::bounds::{Check, between};
+use crate::format::Reason;
 use crate::scenario::Command;
 use crate::scenario::ScenarioError;
-use crate::words::Reason;
 
 impl Cluster {
     /// Returns the consistency levels.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Command;
 use super::bounds::{Check, between, known};
-use crate::words::Person;
+use crate::format::Person;
 
 /// A person's request with a quorum and faults of its own:
 /// `{"person": "Ann", "operation": "put", "key": "x", "value": "v1", "lost_to": ["A"]}`.

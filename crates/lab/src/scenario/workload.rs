@@ -10,8 +10,8 @@ use serde::de::{self, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::bounds::{Check, between, positive};
+use crate::format::Reason;
 use crate::scenario::ScenarioError;
-use crate::words::Reason;
 
 /// The maximum rate of a workload, in operations per second.
 pub const MAX_RATE: f64 = 100_000.0;

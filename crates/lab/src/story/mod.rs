@@ -11,9 +11,9 @@ mod narrator;
 pub mod opening;
 pub mod pace;
 mod remarks;
+mod text;
 mod timing;
 mod watched;
-mod words;
 
 pub use moment::{Any, Change, Moment, OfNode, OfOperation};
 pub use narrator::{Cue, Narrator, Rehearsal};

@@ -4,9 +4,9 @@ use ringside_language::{count, number, text};
 use ringside_sorted::SortedSet;
 use ringside_store::{Duration, NodeId, Status};
 
+use crate::format::{describe_levels, joined, list, percent};
 use crate::observers::metrics::Outcomes;
 use crate::views::frame::{Frame, NodeFrame};
-use crate::words::{joined, levels_words, list, percent};
 
 /// The maximum number of links that are listed by name.
 const NAMED_LINKS: usize = 3;
@@ -56,13 +56,14 @@ impl FrameDiff {
     fn nodes(&mut self, from: &[NodeFrame], to: &[NodeFrame]) {
         let mut phrases: Vec<(&'static str, Vec<NodeId>)> = Vec::new();
         let mut say =
-            |node: NodeId, words: &'static str| match phrases.iter_mut().find(|it| it.0 == words) {
+            |node: NodeId, phrase: &'static str| match phrases.iter_mut().find(|it| it.0 == phrase)
+            {
                 Some((_, nodes)) => nodes.push(node),
-                None => phrases.push((words, vec![node])),
+                None => phrases.push((phrase, vec![node])),
             };
         for (from, to) in from.iter().zip(to) {
-            for words in differences(from, to, self.back) {
-                say(to.id, words);
+            for phrase in differences(from, to, self.back) {
+                say(to.id, phrase);
             }
         }
         for newcomer in to.iter().skip(from.len()) {
@@ -71,11 +72,9 @@ impl FrameDiff {
         for newcomer in from.iter().skip(to.len()) {
             say(newcomer.id, text!("had not begun to join"));
         }
-        self.parts.extend(
-            phrases
-                .into_iter()
-                .map(|(words, nodes)| text!("{nodes} {words}", nodes = joined(&nodes))),
-        );
+        self.parts.extend(phrases.into_iter().map(|(phrase, nodes)| {
+            text!("{nodes} {words}", nodes = joined(&nodes), words = phrase)
+        }));
     }
 
     fn links(&mut self, from: &Frame, to: &Frame) {
@@ -110,8 +109,13 @@ impl FrameDiff {
         );
         self.add(
             from.levels != to.levels,
-            || text!("the consistency levels are now: {levels}", levels = levels_words(to.levels)),
-            || text!("the consistency levels were: {levels}", levels = levels_words(to.levels)),
+            || {
+                text!(
+                    "the consistency levels are now: {levels}",
+                    levels = describe_levels(to.levels)
+                )
+            },
+            || text!("the consistency levels were: {levels}", levels = describe_levels(to.levels)),
         );
         let seen = |workload: &crate::scenario::Workload| {
             (workload.on, workload.on.then_some(workload.rate))
@@ -298,13 +302,13 @@ impl Ended {
     }
 
     /// Appends the numbers of stale and failed operations to a text such as "3 reads".
-    fn noted(&self, words: String, stale: u64) -> String {
+    fn noted(&self, count_text: String, stale: u64) -> String {
         let failed = self.failed;
         match (stale, failed) {
-            (0, 0) => words,
-            (_, 0) => text!("{words} ({stale} stale)"),
-            (0, _) => text!("{words} ({failed} failed)"),
-            _ => text!("{words} ({stale} stale, {failed} failed)"),
+            (0, 0) => count_text,
+            (_, 0) => text!("{words} ({stale} stale)", words = count_text),
+            (0, _) => text!("{words} ({failed} failed)", words = count_text),
+            _ => text!("{words} ({stale} stale, {failed} failed)", words = count_text),
         }
     }
 }

@@ -9,7 +9,7 @@ use ringside_store::{Instant, Key, Operation, RequestId, Response, Settings, Val
 use serde::Serialize;
 
 use super::answered::{AnswerChecker, Answered, Meter};
-use crate::words::{capital, client_name, operation_name, read_result};
+use crate::format::{capital, client_name, operation_name, read_result};
 
 /// The maximum number of ended operations of one run that wait for the other run. A limit is needed because an
 /// operation that only one run has, for example after a user's command, waits forever.
@@ -99,7 +99,7 @@ pub struct Difference {
     /// The time of the request.
     pub invoked: Instant,
     /// A description of the operation, such as `Client 2: get k7`.
-    pub words: String,
+    pub description: String,
     /// The answer in each run.
     #[serde(rename = "told")]
     pub answers: [String; 2],
@@ -229,7 +229,7 @@ fn answer_of(outcome: &Outcome) -> Answer {
     }
 }
 
-fn words(outcome: &Outcome) -> String {
+fn describe_outcome(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Answered(Response::Found { siblings, .. }) => read_result(siblings),
         Outcome::Answered(Response::Stored { version }) => {
@@ -248,8 +248,8 @@ fn difference(request: RequestId, ends: &[End; 2]) -> Difference {
     Difference {
         request,
         invoked: *at,
-        words: format!("{who}: {} {key}", operation_name(*operation)),
-        answers: [words(&a.outcome), words(&b.outcome)],
+        description: format!("{who}: {} {key}", operation_name(*operation)),
+        answers: [describe_outcome(&a.outcome), describe_outcome(&b.outcome)],
         took_ms: [a.took_us as f64 / 1e3, b.took_us as f64 / 1e3],
         both_answered_at: Instant::from_us(at.as_us() + a.took_us.max(b.took_us)),
     }

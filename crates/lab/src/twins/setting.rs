@@ -9,10 +9,10 @@ use ringside_store::Instant;
 use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
 use serde::Serialize;
 
+use crate::format::rounded;
 use crate::lab::Lab;
 use crate::scenario::{Command, Planned};
 use crate::scenario::{Legs, Scenario};
-use crate::words::rounded;
 
 /// The one setting in which a twin differs from the shown run, with its value in the twin.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]

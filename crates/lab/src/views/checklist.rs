@@ -6,15 +6,15 @@ use ringside_language::text;
 use ringside_store::settings::{Order, ReadRepair};
 use ringside_store::{NodeId, Operation};
 
+use crate::format::Person;
 use crate::scenario::Command;
 use crate::views::frame::{Frame, KeyFrame};
-use crate::words::Person;
 
 /// One user action, which the checklist offers as a button.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Act {
     /// The button's label, in the imperative: `Cut off C`.
-    pub words: String,
+    pub label: String,
     /// The commands that the action issues, all at once.
     pub commands: Vec<Command>,
 }
@@ -62,8 +62,8 @@ impl State<'_> {
         };
         let quorum = self.frame.quorum;
         let set = (quorum.r() > 1 || quorum.w() > 1).then(|| {
-            let words = text!("Set R and W to 1").to_owned();
-            Act { words, commands: vec![Command::Quorum { n: quorum.n(), r: 1, w: 1 }] }
+            let label = text!("Set R and W to 1").to_owned();
+            Act { label, commands: vec![Command::Quorum { n: quorum.n(), r: 1, w: 1 }] }
         });
         let mut acts: Vec<Act> = set.into_iter().collect();
         acts.extend((!self.is_cut(here, there)).then(|| cut_off(there)));
@@ -83,7 +83,7 @@ impl State<'_> {
         }
         let set = (quorum.w() < quorum.n()).then(|| {
             let (n, r) = (quorum.n(), quorum.r());
-            Act { words: text!("Set W to {n}"), commands: vec![Command::Quorum { n, r, w: n }] }
+            Act { label: text!("Set W to {n}"), commands: vec![Command::Quorum { n, r, w: n }] }
         });
         let mut acts: Vec<Act> = set.into_iter().collect();
         let apart = self.two_replicas().filter(|[here, there]| !self.is_cut(*here, *there));
@@ -108,7 +108,7 @@ impl State<'_> {
         let [first, second] = [0, 1].map(|index| self.coordinator(index));
         let puts = [(Person::FIRST, one, first), (Person::SECOND, other, second)];
         acts.push(Act {
-            words: text!("Write \u{201c}{one}\u{201d} and \u{201c}{other}\u{201d} at once"),
+            label: text!("Write \u{201c}{one}\u{201d} and \u{201c}{other}\u{201d} at once"),
             commands: puts
                 .map(|(person, value, node)| self.ask(person, Some(value), Some(node)))
                 .into(),
@@ -170,19 +170,19 @@ impl State<'_> {
     }
 
     fn put(&self, value: &str, through: Option<NodeId>) -> Act {
-        let words = match through {
+        let label = match through {
             Some(node) => text!("Write \u{201c}{value}\u{201d} through {node}"),
             None => text!("Write \u{201c}{value}\u{201d}"),
         };
-        Act { words, commands: vec![self.ask(Person::FIRST, Some(value), through)] }
+        Act { label, commands: vec![self.ask(Person::FIRST, Some(value), through)] }
     }
 
     fn get(&self, through: Option<NodeId>) -> Act {
-        let words = match through {
+        let label = match through {
             Some(node) => text!("Read through {node}"),
             None => text!("Read").to_owned(),
         };
-        Act { words, commands: vec![self.ask(Person::FIRST, None, through)] }
+        Act { label, commands: vec![self.ask(Person::FIRST, None, through)] }
     }
 
     /// Returns the command that writes `value`, or that reads the key if `value` is `None`.
@@ -194,9 +194,9 @@ impl State<'_> {
 }
 
 fn cut_off(node: NodeId) -> Act {
-    Act { words: text!("Cut off {node}"), commands: vec![Command::Isolate(node)] }
+    Act { label: text!("Cut off {node}"), commands: vec![Command::Isolate(node)] }
 }
 
 fn heal() -> Act {
-    Act { words: text!("Heal").to_owned(), commands: vec![Command::Heal] }
+    Act { label: text!("Heal").to_owned(), commands: vec![Command::Heal] }
 }

@@ -179,9 +179,9 @@ const EXPECTED: [Expected; 31] = [
     ),
 ];
 
-fn words(witness: Option<&WitnessFrame>) -> Vec<&str> {
+fn descriptions(witness: Option<&WitnessFrame>) -> Vec<&str> {
     let operations = witness.into_iter().flat_map(|witness| &witness.operations);
-    operations.map(|operation| operation.words.as_str()).collect()
+    operations.map(|operation| operation.description.as_str()).collect()
 }
 
 fn verdict(scenario: &str, changes: &[(&str, &str)], key: &str) -> Verdict {
@@ -203,17 +203,17 @@ fn each_broken_guarantee_and_each_remedy_has_the_expected_verdict() {
         assert_eq!((verdict.left_out, &verdict.unknown), (0, &None), "{place}");
         assert_eq!(verdict.witness.is_some(), !linearizable, "{place}");
         if !witness.is_empty() {
-            assert_eq!(&words(verdict.witness.as_ref()), witness, "{place}");
+            assert_eq!(&descriptions(verdict.witness.as_ref()), witness, "{place}");
         }
         for session in &verdict.sessions {
-            let operations = words(session.witness.as_ref()).len();
+            let operations = descriptions(session.witness.as_ref()).len();
             assert_eq!(operations, if session.holds { 0 } else { 2 }, "{place}");
         }
     }
 }
 
 #[test]
-fn a_witness_explains_the_violation_in_words() {
+fn a_witness_describes_the_violation() {
     let why = |scenario: &str, key: &str| {
         verdict(scenario, &[], key).witness.expect("a contradiction").why
     };
@@ -248,7 +248,7 @@ fn a_key_whose_value_is_read_again_after_its_expiry_is_not_linearizable() {
     let clocks = verdict("clocks", &[], "cart");
     assert_eq!(clocks.linearizable, Some(false));
     assert_eq!(
-        words(clocks.witness.as_ref()),
+        descriptions(clocks.witness.as_ref()),
         [
             "the write of milk (A1) through A",
             "the expiry of milk (A1)",

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use super::{Row, latency_model};
 use crate::latencies::{Model, Models};
 use ringside_lab::ScenarioError;
+use ringside_lab::format::duration;
 use ringside_lab::scenario::bounds::between;
 use ringside_lab::scenario::{LONGEST, LatencyModel, PlacedTokens, Tokens};
-use ringside_lab::words::duration;
 use ringside_lab::{BuiltIn, Scenario};
 
 /// The shortest mean time between two writes of a key.

@@ -6,8 +6,8 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{Advice, Band, Figures, FreshAfter, PerOperation, Percentiles, Row};
+use ringside_lab::format::duration;
 use ringside_lab::guarantees::QuorumFacts;
-use ringside_lab::words::duration;
 
 /// The JSON form of a row, in which the figures are flattened into the same object as N, R and W.
 #[derive(Serialize)]

@@ -4,8 +4,8 @@ use ringside_staleness::pbs;
 use ringside_staleness::pbs::{Delay, Preset};
 use ringside_store::Duration;
 
+use ringside_lab::format::duration;
 use ringside_lab::scenario::{LONGEST, LatencyModel, LegModels, Legs, Part, PartModel};
-use ringside_lab::words::duration;
 
 /// The quantiles between which a distribution is interpolated linearly. They give 16 intervals, the maximum for a
 /// mixture, and are denser in the tail. The last quantile is below 1, because some tails are unbounded.

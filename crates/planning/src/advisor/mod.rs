@@ -29,10 +29,10 @@ mod latency_model;
 mod predictions;
 mod ranking;
 mod row;
+mod sentences;
 mod slo;
 mod traffic;
 mod typed;
-mod words;
 
 use std::ops::{Range, RangeInclusive};
 
@@ -46,9 +46,9 @@ use crate::latencies::Ranges;
 use predictions::{Choice, Predictions};
 use ranking::rank;
 use ringside_lab::ScenarioError;
+use ringside_lab::format::Reason;
 use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::scenario::bounds::between;
-use ringside_lab::words::Reason;
 
 pub use deployment::Deployment;
 pub use row::{Band, Failure, Figures, FreshAfter, PerOperation, Percentiles, Row};

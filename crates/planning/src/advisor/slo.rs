@@ -7,7 +7,7 @@ use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::Band;
-use ringside_lab::words;
+use ringside_lab::format;
 
 /// Two replicas are the minimum for a write to survive the loss of a disk.
 const TWO_REPLICAS: Part = Part::Replicas { least: 2 };
@@ -84,7 +84,7 @@ impl AdvisorSlo {
             match slo_target.indicator {
                 Indicator::StalenessAge { quantile } => parts.push(Part::Fresh {
                     percent: percent_of(quantile),
-                    after: words::duration(target),
+                    after: format::duration(target),
                 }),
                 Indicator::StaleReadRate => parts.push(Part::Stale { percent: percent_of(target) }),
                 Indicator::LostWrites => parts.push(TWO_REPLICAS),

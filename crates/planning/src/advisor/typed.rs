@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use ringside_lab::words::shortened;
+use ringside_lab::format::shortened;
 use ringside_language::text;
 use ringside_store::Duration;
 
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn a_part_at_fault_is_named_with_the_reason() {
-        for (text, words) in [
+        for (text, expected) in [
             ("", "\"\": each part must look like"),
             ("stale <= 1%, quick", "\"quick\": each part must look like"),
             ("stale <= 1", "\"stale <= 1\": \"1\" is not a percentage"),
@@ -241,7 +241,7 @@ mod tests {
             ("write p99 >= 1s", "each part must look like"),
         ] {
             let error = text.parse::<AdvisorSlo>().expect_err(text).to_string();
-            assert!(error.contains(words), "{error} does not say {words}");
+            assert!(error.contains(expected), "{error} does not say {expected}");
         }
     }
 }

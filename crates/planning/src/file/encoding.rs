@@ -107,7 +107,7 @@ mod tests {
 
     #[test]
     fn files_that_are_no_text_are_refused_with_a_cure() {
-        for (bytes, words) in [
+        for (bytes, expected) in [
             (&b"\x1f\x8b\x08\0\0"[..], "compressed (gzip): unpack it"),
             (b"PK\x03\x04\x14\0", "export the sheet as CSV"),
             (b"\x7fELF\x02\x01\x01\0\0\0", "contains NUL bytes"),
@@ -117,7 +117,7 @@ mod tests {
         ] {
             let error = decode(bytes).expect_err("no text").to_string();
             assert!(error.starts_with("this is not a text file: "), "{error}");
-            assert!(error.contains(words), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
     }
 

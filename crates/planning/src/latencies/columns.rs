@@ -1,6 +1,6 @@
 //! The meanings of a table's columns, which come from their headers or from the user.
 
-use ringside_lab::words::list;
+use ringside_lab::format::list;
 use ringside_language::text;
 
 use super::series::{self, has_word};
@@ -92,9 +92,9 @@ pub(super) fn of_operations(
         |column: usize| rows.iter().filter(|row| series::is_plain(row.cell(column))).count();
     let headed = free().filter(has_header).find(|column| plain(*column) > 0);
     let mostly_plain = || free().find(|column| 2 * plain(*column) > rows.len());
-    let has_words =
+    let has_letters =
         |column: &usize| rows.iter().any(|row| row.cell(*column).contains(char::is_alphabetic));
-    headed.or_else(mostly_plain).or_else(|| free().filter(has_header).find(has_words))
+    headed.or_else(mostly_plain).or_else(|| free().filter(has_header).find(has_letters))
 }
 
 /// Whether a header and a cell below it, or a label and its value, say that an operation has failed.

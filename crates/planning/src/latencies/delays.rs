@@ -118,7 +118,7 @@ mod tests {
     fn a_leg_at_fault_is_named() {
         let constants = json!({"constant": "1ms"});
         let legs = |w: Value| json!({"w": w, "a": constants, "r": constants, "s": constants});
-        for (value, words) in [
+        for (value, expected) in [
             (json!([1]), "expected an object with the legs w, a, r and s"),
             (json!({"w": constants}), "leg a is missing: a prediction needs w, a, r and s"),
             (json!({"w": constants, "x": 1}), "x: unknown field `x`: the legs are"),
@@ -131,7 +131,7 @@ mod tests {
             (json!("SSD"), "\"SSD\" is not a preset"),
         ] {
             let error = read_delays(value).expect_err("impossible legs").to_string();
-            assert!(error.starts_with(words), "{error:?} is not {words:?}");
+            assert!(error.starts_with(expected), "{error:?} is not {expected:?}");
         }
     }
 }

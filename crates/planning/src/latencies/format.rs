@@ -1,8 +1,8 @@
 //! The formats of latency files, and how a file's format is detected.
 
 use ringside_lab::ScenarioError;
+use ringside_lab::format::list;
 use ringside_lab::scenario::{read_json, repeated_fields};
-use ringside_lab::words::list;
 use ringside_language::text;
 
 use super::delays::read_delays;

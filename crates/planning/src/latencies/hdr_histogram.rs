@@ -305,13 +305,13 @@ mod tests {
             let payload = BASE64.encode(bytes);
             Decoder::new().add(&payload, &mut Vec::new()).expect_err("it is not read")
         };
-        for (cookie, words) in [
+        for (cookie, expected) in [
             (0x0c72_124f_u32, "DoubleHistogram"),
             (0x1c84_9314, "damaged or incomplete"),
             (7, "damaged or incomplete"),
         ] {
             let error = refused(&[cookie.to_be_bytes(), [0; 4]].concat());
-            assert!(error.contains(words), "{cookie:x}: {error}");
+            assert!(error.contains(expected), "{cookie:x}: {error}");
         }
     }
 

@@ -1,6 +1,6 @@
 //! Converts a file's latencies into the input of a prediction, given where and how they were measured.
 
-use ringside_lab::words::percent;
+use ringside_lab::format::percent;
 use ringside_language::text;
 use ringside_staleness::pbs::{Legs, ReadsTo};
 use ringside_store::Duration;
@@ -190,17 +190,17 @@ impl RoundTrips {
                 .into(),
             );
         } else if setup.place.is_none() {
-            let words = text!(
+            let message = text!(
                 "its latencies are assumed to be measured at the coordinator, not at the client"
             );
-            notes.push(Note::on(Setting::Place, words));
+            notes.push(Note::on(Setting::Place, message));
         }
         let Some(MeasuredLevel { mut reads, writes }) = setup.level else {
-            let words = text!(
+            let message = text!(
                 "these are latencies of whole operations, which differ from one replica's latency \
                  if they wait for several replicas"
             );
-            notes.push(Note::on(Setting::Level, words));
+            notes.push(Note::on(Setting::Level, message));
             return Ok(notes);
         };
         notes.push(
@@ -233,7 +233,7 @@ fn sum(series: &[Series], what: What) -> Result<Option<Distribution>, Unread> {
 /// Returns a note if reads or writes are missing, so that the same times are used for both.
 fn alike(series: &[Series]) -> Option<String> {
     let has = |whats: [What; 2]| series.iter().any(|it| whats.contains(&it.what));
-    let words = match (has([What::Read, What::LocalRead]), has([What::Write, What::LocalWrite])) {
+    let message = match (has([What::Read, What::LocalRead]), has([What::Write, What::LocalWrite])) {
         (true, true) => return None,
         (true, false) => text!("it has no writes, so they are assumed to take as long as reads"),
         (false, true) => text!("it has no reads, so they are assumed to take as long as writes"),
@@ -241,5 +241,5 @@ fn alike(series: &[Series]) -> Option<String> {
             text!("it names no operations, so reads and writes are assumed to take equally long")
         }
     };
-    Some(words.to_owned())
+    Some(message.to_owned())
 }

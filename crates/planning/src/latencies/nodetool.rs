@@ -23,15 +23,16 @@ use super::series::{self, Series, What};
 use super::{Format, Latencies, Options, Unit, Unread};
 
 /// The words that end a column's name.
-const LAST_WORDS: [&str; 4] = ["Latency", "SSTables", "Size", "Count"];
+const COLUMN_NAME_ENDINGS: [&str; 4] = ["Latency", "SSTables", "Size", "Count"];
 /// The words that can come earlier in a column's name.
-const FIRST_WORDS: [&str; 9] =
+const COLUMN_NAME_PREFIXES: [&str; 9] =
     ["Read", "Write", "Range", "CAS", "View", "Partition", "Cell", "Row", "Column"];
 
 /// Whether a line is the header of a nodetool table.
 pub(super) fn is_header(line: &str) -> bool {
     let mut words = series::words(with_host(line).1);
-    let is_known = |word| LAST_WORDS.contains(&word) || FIRST_WORDS.contains(&word);
+    let is_known =
+        |word| COLUMN_NAME_ENDINGS.contains(&word) || COLUMN_NAME_PREFIXES.contains(&word);
     words.next() == Some("Percentile") && line.contains("Latency") && words.all(is_known)
 }
 
@@ -177,8 +178,10 @@ impl Table {
                 self.is_whole = share >= 1.0 && cells + 1 == self.columns.len();
             }
             None if cell == "Percentile" => {}
-            None if FIRST_WORDS.contains(&cell) => self.name = format!("{}{cell} ", self.name),
-            None if LAST_WORDS.contains(&cell) => {
+            None if COLUMN_NAME_PREFIXES.contains(&cell) => {
+                self.name = format!("{}{cell} ", self.name)
+            }
+            None if COLUMN_NAME_ENDINGS.contains(&cell) => {
                 self.columns.push((std::mem::take(&mut self.name) + cell, Percentiles::default()));
             }
             None if cell.starts_with('(') || Unit::find(cell).is_some() => {
@@ -321,7 +324,7 @@ Max             3.00         464228.84          74975.55               258      
         let falling =
             PROXY.replace("98%                    943.13", "98%                    545.79");
         let idle = "Percentile Read Latency\n(micros)\n50% 0.00\n99% 0.00\nMax NaN";
-        for (text, words) in [
+        for (text, expected) in [
             ("proxy histograms\n", "it has no table"),
             (&PROXY[..PROXY.len() - 30], "line 10: the table is incomplete"),
             (&falling, "Read Latency decreases at p98"),
@@ -332,8 +335,8 @@ Max             3.00         464228.84          74975.55               258      
             (&PROXY.replace("654.95", ""), "line 6: this is not a table row"),
             (idle, "all of its latencies are zero"),
         ] {
-            let error = series(text).expect_err(words);
-            assert!(error.starts_with(words), "{error}");
+            let error = series(text).expect_err(expected);
+            assert!(error.starts_with(expected), "{error}");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Records which parts of a file were used and which were left out, and summarises that in one line.
 
-use ringside_lab::words::{first_few, list};
+use ringside_lab::format::{first_few, list};
 use ringside_language::{count, text};
 
 use super::selection::distinct;
@@ -112,8 +112,10 @@ impl Reading {
 
     /// Returns the one-line summary. `uses` says which times were used for which operations.
     pub(super) fn line(&self, format: &str, uses: Vec<String>) -> String {
-        let units =
-            self.units.iter().map(|(unit, source)| format!("{} ({})", unit.name(), source.words()));
+        let units = self
+            .units
+            .iter()
+            .map(|(unit, source)| format!("{} ({})", unit.name(), source.describe()));
         let head: Vec<String> = std::iter::once(format.to_owned()).chain(units).collect();
         let mut parts = vec![head.join(", ")];
         if !self.columns.is_empty() {
@@ -141,7 +143,7 @@ impl Reading {
 }
 
 impl UnitSource {
-    fn words(self) -> &'static str {
+    fn describe(self) -> &'static str {
         match self {
             Self::Cells => text!("from the cells"),
             Self::Header => text!("from the header"),

@@ -30,7 +30,7 @@ pub enum Setting {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Note {
     /// The note, as a clause.
-    pub words: String,
+    pub message: String,
     /// The setting that replaces the assumption.
     pub setting: Option<Setting>,
     /// Whether the file was probably misread.
@@ -38,14 +38,14 @@ pub struct Note {
 }
 
 impl Note {
-    pub(super) fn on(setting: Setting, words: impl Into<String>) -> Self {
-        Self { words: words.into(), setting: Some(setting), is_doubt: false }
+    pub(super) fn on(setting: Setting, message: impl Into<String>) -> Self {
+        Self { message: message.into(), setting: Some(setting), is_doubt: false }
     }
 }
 
 impl From<String> for Note {
-    fn from(words: String) -> Self {
-        Self { words, setting: None, is_doubt: false }
+    fn from(message: String) -> Self {
+        Self { message, setting: None, is_doubt: false }
     }
 }
 

@@ -6,7 +6,7 @@ use ringside_language::text;
 use ringside_sorted::SortedSet;
 
 use super::{Setting, Unread};
-use ringside_lab::words::{first_few, list};
+use ringside_lab::format::{first_few, list};
 
 /// The maximum number of names that an error lists.
 const LISTED: usize = 12;

@@ -38,7 +38,7 @@ fn a_format_is_known_by_its_content_in_any_encoding() {
 
 #[test]
 fn files_without_latencies_are_refused() {
-    for (text, words) in [
+    for (text, expected) in [
         ("", "it contains no delays"),
         (" \n", "it contains no delays"),
         ("[]", "expected an object with the legs w, a, r and s"),
@@ -48,7 +48,7 @@ fn files_without_latencies_are_refused() {
         ("hello", "line 1: `hello` is not a time"),
     ] {
         let error = read_text(text).expect_err("no latencies");
-        assert!(error.starts_with(words), "{text:?}: {error:?} is not {words:?}");
+        assert!(error.starts_with(expected), "{text:?}: {error:?} is not {expected:?}");
     }
 }
 
@@ -56,9 +56,9 @@ fn files_without_latencies_are_refused() {
 fn two_files_complete_each_other() {
     let reads = read_text(METRICS).expect("metrics");
     let writes = read_text(&METRICS.replace("read", "write")).expect("metrics");
-    let says = |latencies: &Latencies, words: &str| {
+    let says = |latencies: &Latencies, expected: &str| {
         let models = latencies.models(&Setup::default()).expect("whole operations");
-        models.notes.iter().any(|note| note.words.contains(words))
+        models.notes.iter().any(|note| note.message.contains(expected))
     };
     assert!(says(&reads, "it has no writes") && says(&writes, "it has no reads"));
     let both = reads.join(writes).expect("both were measured");
@@ -71,7 +71,7 @@ fn options_without_an_effect_are_mentioned() {
     let options = Options { tag: Some("a".to_owned()), ..Options::default() };
     let latencies = read("x", b"ms\n1", &options).expect("a table");
     assert!(
-        latencies.notes[1].words.starts_with("the whole file is read"),
+        latencies.notes[1].message.starts_with("the whole file is read"),
         "{:?}",
         latencies.notes
     );
@@ -154,7 +154,7 @@ fn a_file_that_leaves_something_open_names_the_setting() {
 
 #[test]
 fn summaries_are_named_with_what_to_give_in_their_place() {
-    for (text, words) in [
+    for (text, expected) in [
         (
             "[OVERALL], RunTime(ms), 20\n[READ], AverageLatency(us), 811.4",
             "measurementtype=hdrhistogram",
@@ -167,7 +167,7 @@ fn summaries_are_named_with_what_to_give_in_their_place() {
         ("time,read_avg_ms\n1,2", "`read_avg_ms` is a summary column"),
     ] {
         let error = read_text(text).expect_err(text);
-        assert!(error.contains(words), "{error}");
+        assert!(error.contains(expected), "{error}");
     }
 }
 

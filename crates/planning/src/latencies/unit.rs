@@ -1,6 +1,6 @@
 //! Units of measured times.
 
-use ringside_lab::words::{duration, length, rounded};
+use ringside_lab::format::{duration, length, rounded};
 use ringside_language::text;
 
 use super::{Content, Distribution, Note, Options, Setting, Unread, What, series};
@@ -142,8 +142,8 @@ pub(super) fn doubt(content: &Content) -> Option<Note> {
     } else {
         length(duration(usual_ms))
     };
-    let words = text!("a typical time in it is {time}: is the unit right?");
-    Some(Note { is_doubt: true, ..Note::on(Setting::Unit, words) })
+    let message = text!("a typical time in it is {time}: is the unit right?");
+    Some(Note { is_doubt: true, ..Note::on(Setting::Unit, message) })
 }
 
 #[cfg(test)]

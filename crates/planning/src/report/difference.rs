@@ -2,8 +2,8 @@
 
 use super::document::Block;
 use super::side::{Side, columns, time};
+use ringside_lab::format::{count, moment, thousands};
 use ringside_lab::twins::{ComparedAnswers, Difference};
-use ringside_lab::words::{count, moment, thousands};
 
 /// Returns the section about the answers of two runs.
 pub(super) fn blocks(sides: &[Side<'_>], answers: &ComparedAnswers) -> Vec<Block> {
@@ -40,11 +40,11 @@ pub(super) fn blocks(sides: &[Side<'_>], answers: &ComparedAnswers) -> Vec<Block
 }
 
 fn table(what: &str, sides: &[Side<'_>], difference: &Difference) -> [Block; 2] {
-    let Difference { invoked, words, answers, took_ms, .. } = difference;
+    let Difference { invoked, description, answers, took_ms, .. } = difference;
     let rows = [
         ("answer", answers.to_vec()),
         ("latency", took_ms.iter().map(|ms| time(Some(*ms))).collect()),
     ];
-    let text = format!("{what}, at {}: {words}.", moment(*invoked));
+    let text = format!("{what}, at {}: {description}.", moment(*invoked));
     [Block::Text(text), Block::Table(columns(sides, rows))]
 }

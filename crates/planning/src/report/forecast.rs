@@ -3,8 +3,8 @@
 use ringside_staleness::pbs::{Prediction, PredictionReport, Share};
 
 use ringside_lab::Lab;
+use ringside_lab::format::Reason;
 use ringside_lab::staleness::CurvePoint;
-use ringside_lab::words::Reason;
 
 /// The number of trials, which leaves an uncertainty of 0.2 points.
 const TRIALS: u32 = 200_000;

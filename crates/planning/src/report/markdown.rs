@@ -32,8 +32,8 @@ fn write_block(text: &mut String, block: &Block) {
         }
         Block::Table(table) => write!(text, "{}", table_of(table)),
         Block::Chart(chart) => write!(text, "{}", image(chart)),
-        Block::Link { text: words, url } => {
-            write!(text, "[{}](<{}>)", markdown(words), escape_url(url))
+        Block::Link { text: label, url } => {
+            write!(text, "[{}](<{}>)", markdown(label), escape_url(url))
         }
         Block::Code(line) => write!(text, "```sh\n{line}\n```"),
     };

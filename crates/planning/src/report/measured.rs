@@ -4,8 +4,8 @@ use ringside_staleness::pbs::Share;
 
 use super::document::Block;
 use super::side::{NOTHING, Side, columns, share, time};
+use ringside_lab::format::{rounded, thousands};
 use ringside_lab::staleness::Operations;
-use ringside_lab::words::{rounded, thousands};
 
 /// A row of the table: its name, and its value for a run.
 type Row = (&'static str, fn(&Side<'_>) -> String);

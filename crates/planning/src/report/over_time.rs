@@ -9,8 +9,8 @@ use super::chart::{Chart, STROKES};
 use super::document::{Block, Table};
 use super::side::{NOTHING, Side, time};
 use ringside_lab::axis::{Axis, step};
+use ringside_lab::format::{duration, percent, span, thousands};
 use ringside_lab::plot::{Line, Plot};
-use ringside_lab::words::{duration, percent, span, thousands};
 
 /// The maximum number of points on a line.
 const PARTS: f64 = 75.0;

@@ -2,7 +2,7 @@
 
 use super::document::Block;
 use super::side::Side;
-use ringside_lab::words::moment;
+use ringside_lab::format::moment;
 
 /// Returns the section with the links. `base` is the URL of the app, if it is known.
 pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {

@@ -7,12 +7,12 @@ use serde_json::Value;
 use super::document::{Block, Table};
 use super::side::{NOTHING, Side, columns, listed};
 use ringside_lab::Lab;
+use ringside_lab::format::describe_intervention;
+use ringside_lab::format::{
+    capital, count, describe_levels, duration, length, moment, percent, rounded, span, thousands,
+};
 use ringside_lab::scenario::Legs;
 use ringside_lab::twins::TwinSetting;
-use ringside_lab::words::intervention_words;
-use ringside_lab::words::{
-    capital, count, duration, length, levels_words, moment, percent, rounded, span, thousands,
-};
 
 /// The maximum number of differing scenario fields that are listed.
 const MAX_FIELDS: usize = 40;
@@ -89,7 +89,7 @@ fn nothing() -> String {
 
 fn levels(lab: &Lab) -> String {
     let levels = lab.cluster().levels();
-    if levels == Levels::default() { nothing() } else { levels_words(levels) }
+    if levels == Levels::default() { nothing() } else { describe_levels(levels) }
 }
 
 fn mean(ms: Option<f64>) -> String {
@@ -101,8 +101,8 @@ fn mean(ms: Option<f64>) -> String {
 
 fn legs(legs: &Legs) -> String {
     match legs {
-        Legs::Preset(preset) => format!("{preset}. {}", legs.words()),
-        Legs::Own(_) => legs.words(),
+        Legs::Preset(preset) => format!("{preset}. {}", legs.describe()),
+        Legs::Own(_) => legs.describe(),
     }
 }
 
@@ -184,7 +184,7 @@ fn shown(value: &Value) -> String {
 fn events(side: &Side<'_>) -> Vec<Vec<String>> {
     let event = |entry: &ringside_sim::Entry| match &entry.kind {
         EntryKind::Intervention(act) => {
-            Some(vec![moment(entry.at), capital(&intervention_words(act))])
+            Some(vec![moment(entry.at), capital(&describe_intervention(act))])
         }
         _ => None,
     };

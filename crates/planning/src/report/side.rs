@@ -6,9 +6,9 @@ use ringside_staleness::pbs::{Quantile, Share};
 use super::document::Table;
 use super::forecast::Forecast;
 use ringside_lab::Lab;
+use ringside_lab::format::{duration, length, percent, thousands};
 use ringside_lab::staleness::{CurvePoint, Report as Counts};
 use ringside_lab::verdict::Verdict;
-use ringside_lab::words::{duration, length, percent, thousands};
 
 /// The text of a cell without a value.
 pub(super) const NOTHING: &str = "\u{2013}";

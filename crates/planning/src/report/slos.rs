@@ -6,7 +6,7 @@ use ringside_store::Instant;
 use super::document::Block;
 use super::side::{NOTHING, Side, listed};
 use ringside_lab::Lab;
-use ringside_lab::words::{
+use ringside_lab::format::{
     duration, indicator_name, indicator_value, moment, percent, rounded, severity_name, span,
     standing_name,
 };

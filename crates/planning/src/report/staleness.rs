@@ -7,9 +7,9 @@ use super::document::{Block, Table};
 use super::forecast::Forecast;
 use super::side::{NOTHING, Side, quantile, share, time};
 use ringside_lab::axis::Axis;
+use ringside_lab::format::{duration, length, percent, span, thousands};
 use ringside_lab::plot::{Line, Plot, Point, Points};
 use ringside_lab::staleness::{CurvePoint, Operations};
-use ringside_lab::words::{duration, length, percent, span, thousands};
 
 /// The bounds of the table's rows, as milliseconds after a write.
 const EDGES_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
@@ -55,12 +55,12 @@ fn table(sides: &[Side<'_>]) -> Table {
     for (from, to) in EDGES_MS.into_iter().zip(ends) {
         let is_between = |point: &&CurvePoint| point.from_ms >= from && point.from_ms < to;
         if sides.iter().any(|side| side.curve.iter().any(|point| is_between(&point))) {
-            let words = if to.is_finite() {
+            let label = if to.is_finite() {
                 format!("fresh from {} to {} after it", span(duration(from)), span(duration(to)))
             } else {
                 format!("fresh {} after it and later", span(duration(from)))
             };
-            rows.push(row(&words, sides, |side| {
+            rows.push(row(&label, sides, |side| {
                 fresh(side, &side.curve.iter().filter(is_between).copied().collect::<Vec<_>>())
             }));
         }
@@ -176,7 +176,7 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
         if !points.is_empty() {
             measured.push(Points { name: name("measured"), stroke, points });
         }
-        description.push(words(side));
+        description.push(describe_curve(side));
     }
     let across =
         Axis::from_zero("time from the write's acknowledgement to the read", knee_ms(sides), to);
@@ -190,7 +190,7 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
 }
 
 /// Describes the curve of a run in a sentence.
-fn words(side: &Side<'_>) -> String {
+fn describe_curve(side: &Side<'_>) -> String {
     let forecast = side.forecast.as_ref().ok();
     let at_once = forecast.and_then(|it| it.fresh_at(0.0));
     let settled = forecast.and_then(|it| it.figures.t_visibility_ms.first());

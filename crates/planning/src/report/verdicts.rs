@@ -4,9 +4,9 @@ use ringside_sorted::sort_by_key;
 
 use super::document::Block;
 use super::side::{Side, columns, listed};
+use ringside_lab::format::{client_text, count, joined, moment, thousands};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::verdict::Verdict;
-use ringside_lab::words::{client_text, count, joined, moment, thousands};
 
 /// The maximum number of keys that are listed for a run.
 const MAX_KEYS: usize = 20;
@@ -21,7 +21,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
         let of_run = |list: &Vec<InvariantStatus>| {
             let found = list.iter().find(|it| it.invariant == status.invariant);
             found.map_or("No client used any key.".to_owned(), |it| {
-                format!("{} {}", it.finding_words(), it.describe_guarantee())
+                format!("{} {}", it.describe_finding(), it.describe_guarantee())
             })
         };
         (status.invariant.name(), lists.iter().map(of_run).collect())

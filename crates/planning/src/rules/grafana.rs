@@ -80,7 +80,7 @@ fn share_panel(plan: &Plan, goal: &Goal, id: usize, top: u32) -> Value {
     json!({
         "id": id,
         "type": "timeseries",
-        "title": goal.words,
+        "title": goal.title,
         "description": about.join("\n\n").trim_end(),
         "datasource": source(),
         "gridPos": { "h": HEIGHT, "w": 18, "x": 0, "y": top },

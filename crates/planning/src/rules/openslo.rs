@@ -7,7 +7,7 @@ use super::plan::{Condition, Goal, Plan, distinct};
 use super::prometheus::severity;
 use super::sli::{Count, Sli};
 use super::yaml::{Yaml, comment};
-use ringside_lab::words::capital;
+use ringside_lab::format::capital;
 
 /// The only notification target. It is a placeholder that users replace with their own.
 const TARGET: &str = "on-call";
@@ -100,7 +100,7 @@ fn slo_objects(plan: &Plan, goal: &Goal) -> Vec<Yaml> {
     let slis = distinct([&goal.sli].into_iter().chain(goal.conditions.iter().map(|it| &it.sli)));
     let slo_object = |sli: &Sli| {
         let of_sli: Vec<&Condition> = goal.conditions.iter().filter(|it| it.sli == *sli).collect();
-        let (mut id, mut title) = (goal.id(plan), goal.words.clone());
+        let (mut id, mut title) = (goal.id(plan), goal.title.clone());
         if sli.misses.is_some() {
             title = format!("{title} ({})", plan.store.name());
         }
@@ -173,7 +173,7 @@ fn policy(plan: &Plan, goal: &Goal, condition: &Condition) -> Yaml {
         ("conditions", Yaml::List(vec![alert])),
         ("notificationTargets", Yaml::List(vec![target])),
     ];
-    object("AlertPolicy", &name, &format!("{}: {severity}", goal.words), spec)
+    object("AlertPolicy", &name, &format!("{}: {severity}", goal.title), spec)
 }
 
 /// Formats a duration for `OpenSLO`: a whole number with a single unit, rounded up to minutes.

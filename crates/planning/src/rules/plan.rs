@@ -6,8 +6,8 @@ use super::names::{decimal, duration, name};
 use super::sli::{Sli, allowed};
 use super::store::Store;
 use ringside_lab::Scenario;
+use ringside_lab::format::{capital, describe_runbook_entry, indicator_name, indicator_value};
 use ringside_lab::staleness::COMPRESSION;
-use ringside_lab::words::{capital, indicator_name, indicator_value, runbook_words};
 use ringside_staleness::slo::Timescale;
 
 /// A scenario's SLO targets in two forms: over Ringside's metrics, and over a production store's metrics.
@@ -32,7 +32,7 @@ pub(super) struct Goal {
     /// A name that is unique among the scenario's targets: `staleness-age-p95`.
     pub(super) name: String,
     /// The target as text: `Staleness age, p95: at most 500 ms`.
-    pub(super) words: String,
+    pub(super) title: String,
     /// The indicator. An event is bad if it exceeds the target.
     pub(super) sli: Sli,
     /// The share of bad events that the target allows.
@@ -160,10 +160,10 @@ impl Goal {
             && warning.lasting == page.lasting;
         let conditions = if store.is_some() && is_same { vec![page] } else { vec![warning, page] };
         let check_first =
-            slo_target.look_at.iter().map(|it| runbook_words(*it)).collect::<Vec<_>>();
+            slo_target.look_at.iter().map(|it| describe_runbook_entry(*it)).collect::<Vec<_>>();
         Self {
             name,
-            words: capital(&format!(
+            title: capital(&format!(
                 "{}: at most {}",
                 indicator_name(indicator),
                 indicator_value(indicator, slo_target.target)

@@ -71,7 +71,7 @@ fn group(plan: &Plan, name: &str, goals: &[Goal]) -> Yaml {
             let mut of_condition = alert_rules(plan, goal, condition).into_iter();
             // A comment above a target's first rule names the target.
             let first = of_condition.next().map(|rule| {
-                if place == 0 { rule.under(format!("SLO: {}.", goal.words)) } else { rule }
+                if place == 0 { rule.under(format!("SLO: {}.", goal.title)) } else { rule }
             });
             rules.extend(first.into_iter().chain(of_condition));
         }

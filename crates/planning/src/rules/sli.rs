@@ -1,6 +1,6 @@
 //! Indicators as shares of bad events.
 
-use ringside_lab::words::indicator_value;
+use ringside_lab::format::indicator_value;
 use ringside_staleness::slo::Indicator;
 
 use super::names::{self, bucket};

@@ -96,19 +96,19 @@ pub(super) fn comment(indent: usize, text: &str) -> String {
             line(paragraph);
             continue;
         }
-        let mut words = String::new();
+        let mut current_line = String::new();
         for word in paragraph.split_whitespace() {
-            let length = words.chars().count() + 1 + word.chars().count();
-            if !words.is_empty() && indent + 2 + length > COMMENT_WIDTH {
-                line(&words);
-                words.clear();
+            let length = current_line.chars().count() + 1 + word.chars().count();
+            if !current_line.is_empty() && indent + 2 + length > COMMENT_WIDTH {
+                line(&current_line);
+                current_line.clear();
             }
-            if !words.is_empty() {
-                words.push(' ');
+            if !current_line.is_empty() {
+                current_line.push(' ');
             }
-            words.push_str(word);
+            current_line.push_str(word);
         }
-        line(&words);
+        line(&current_line);
     }
     out
 }

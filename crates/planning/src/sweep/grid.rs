@@ -79,12 +79,12 @@ impl Grid {
     }
 
     /// Describes a combination, such as `cluster.r=1 cluster.w=2`.
-    pub fn words(&self, combination: u32) -> String {
+    pub fn describe(&self, combination: u32) -> String {
         let fields = self.axes.iter().map(|axis| axis.field.as_str());
         let settings =
             fields.zip(self.values(combination)).map(|(it, value)| format!("{it}={value}"));
-        let words = settings.collect::<Vec<_>>().join(" ");
-        if words.is_empty() { "the unchanged scenario".into() } else { words }
+        let description = settings.collect::<Vec<_>>().join(" ");
+        if description.is_empty() { "the unchanged scenario".into() } else { description }
     }
 
     /// Sets the fields of a scenario in its JSON form to the values of a combination.
@@ -113,9 +113,9 @@ mod tests {
     #[test]
     fn the_first_field_varies_slowest() {
         let grid = grid(&["cluster.r=1..2", "network.loss=0,0.1,0.2"]).expect("a grid");
-        let words: Vec<_> = (0..grid.combinations()).map(|it| grid.words(it)).collect();
+        let descriptions: Vec<_> = (0..grid.combinations()).map(|it| grid.describe(it)).collect();
         assert_eq!(
-            words,
+            descriptions,
             [
                 "cluster.r=1 network.loss=0",
                 "cluster.r=1 network.loss=0.1",
@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn a_grid_without_fields_has_one_combination() {
         let grid = grid(&[]).expect("a grid");
-        assert_eq!((grid.combinations(), grid.words(0)), (1, "the unchanged scenario".into()));
+        assert_eq!((grid.combinations(), grid.describe(0)), (1, "the unchanged scenario".into()));
     }
 
     #[test]

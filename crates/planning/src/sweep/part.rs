@@ -150,7 +150,7 @@ impl Cells {
             format!("combination {combination} with seed {seed} does not belong to this sweep")
         })?;
         if sweep.predicts(number) != cell.predicted.is_some() {
-            return Err(format!("{}: its prediction is invalid", sweep.words(number)));
+            return Err(format!("{}: its prediction is invalid", sweep.describe_cell(number)));
         }
         match self.find(number).or_else(|| new.find(number)) {
             // Another version of the program may write the same results in another way.
@@ -160,7 +160,10 @@ impl Cells {
                     [one, two] if one != two => format!(", from ringside {one} and {two}"),
                     _ => String::new(),
                 };
-                Err(format!("{} appears twice, with different results{of}", sweep.words(number)))
+                Err(format!(
+                    "{} appears twice, with different results{of}",
+                    sweep.describe_cell(number)
+                ))
             }
             None => {
                 let lines = new.lines.entry(header.to_owned()).or_default();

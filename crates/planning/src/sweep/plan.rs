@@ -227,7 +227,7 @@ impl Sweep {
                     return Err(PlanError::Scenario(error));
                 }
                 Err(error) => {
-                    let combination = sweep.grid.words(combination);
+                    let combination = sweep.grid.describe(combination);
                     sweep.skipped.push(Impossible { combination, reason: error.to_string() });
                 }
             }
@@ -354,8 +354,8 @@ impl Sweep {
     }
 
     /// Describes a cell, such as `cluster.r=1 seed 4`.
-    pub fn words(&self, cell: u64) -> String {
+    pub fn describe_cell(&self, cell: u64) -> String {
         let (row, seed) = self.place(cell);
-        format!("{} seed {seed}", self.grid.words(row.combination))
+        format!("{} seed {seed}", self.grid.describe(row.combination))
     }
 }

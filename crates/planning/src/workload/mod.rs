@@ -46,7 +46,7 @@ struct Given {
 
 /// The reason why a workload was refused, with its line.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[error("{}", self.words())]
+#[error("{}", self.describe())]
 pub struct WorkloadError {
     /// The invalid line, counted from 1, or `None` if the error is not about one line.
     pub line: Option<u32>,
@@ -169,7 +169,7 @@ impl WorkloadError {
         Self { line: Some(line), reason: reason.into() }
     }
 
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         let error = &self.reason;
         self.line.map_or_else(|| error.clone(), |line| text!("line {line}: {error}"))
     }

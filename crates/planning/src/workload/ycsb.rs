@@ -6,8 +6,8 @@ use ringside_language::text;
 use ringside_random::Popularity;
 
 use super::{Given, Workload, WorkloadError, limited};
+use ringside_lab::format::percent;
 use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
-use ringside_lab::words::percent;
 
 /// The exponent of YCSB's Zipf distributions.
 const ZIPF: f64 = 0.99;

@@ -1,18 +1,18 @@
 //! Turns the lines after the setup into commands, and waits for each line to finish.
 
+use ringside_lab::format::{first_few, list, span};
 use ringside_lab::scenario::{Clock, DetailedRequest, Skew};
-use ringside_lab::words::{first_few, list, span};
 use ringside_lab::{Command, Duration, Lab, NodeId, Person};
 use ringside_language::text;
 
 use super::cast::Cast;
+use super::cursor::Number;
 use super::error::ExampleError;
 use super::line::{Line, Token};
 use super::request::Request;
 use super::schedule::Scheduler;
 use super::setup::Sizes;
 use super::statement::{Fault, Parsed, Statement};
-use super::words::Number;
 
 /// Runs the action lines of a script, and holds the state that they need besides the cluster.
 pub(super) struct Actions<'script> {

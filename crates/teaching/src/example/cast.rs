@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use ringside_lab::format::first_few;
 use ringside_lab::scenario::{
     LONGEST_KEY, LONGEST_NODE_NAME, LONGEST_PERSON_NAME, LONGEST_VALUE, check_name,
 };
-use ringside_lab::words::first_few;
 use ringside_lab::{MAX_NODES, Names, NodeId, Person};
 use ringside_language::text;
 
+use super::cursor::RESERVED;
 use super::error::{ExampleError, nearest};
 use super::line::{Line, Token};
 use super::statement::{NewNode, Parsed, Statement};
-use super::words::RESERVED;
 
 /// The number of nodes if no line lists them, unless N is greater.
 const DEFAULT_NODES: u32 = 3;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ringside_lab::words::{client_text, shortened};
+use ringside_lab::format::{client_text, shortened};
 use ringside_language::text;
 
 /// An error in a line that cannot be parsed or run.
@@ -78,8 +78,8 @@ pub(super) fn nearest<'word>(word: &str, candidates: &[&'word str]) -> Option<&'
 pub(super) fn absent_feature(word: &str) -> Option<(&'static str, &'static str)> {
     let word = word.to_lowercase();
     let stem = word.split(['(', ':']).next().unwrap_or_default();
-    let is_among = |words: &str| {
-        words.split(' ').any(|known| stem == known || stem.strip_suffix('s') == Some(known))
+    let is_among = |keywords: &str| {
+        keywords.split(' ').any(|known| stem == known || stem.strip_suffix('s') == Some(known))
     };
     if is_among("cas compare compare-and-set compare-and-swap swap if") {
         let reason = text!(

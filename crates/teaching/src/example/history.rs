@@ -142,14 +142,14 @@ struct Starts {
 impl Starts {
     fn read(&mut self, number: u32, text: &str) -> Result<(), ExampleError> {
         for assignment in text.split([',', ';']).flat_map(|part| part.split(" and ")) {
-            let mut words = assignment.split('=').map(str::trim);
-            let word = words.next_back().unwrap_or_default();
+            let mut operands = assignment.split('=').map(str::trim);
+            let word = operands.next_back().unwrap_or_default();
             let differs = self.given.as_ref().is_some_and(|(value, _)| *value != datum(word));
             if word.is_empty() || word.contains(char::is_whitespace) || differs {
                 return Err(one_value(number, assignment));
             }
             self.given = Some((datum(word), number));
-            self.keys.extend(words.map(|key| Datum::Text(key.to_owned())));
+            self.keys.extend(operands.map(|key| Datum::Text(key.to_owned())));
         }
         Ok(())
     }

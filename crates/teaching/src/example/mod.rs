@@ -17,6 +17,7 @@
 
 mod actions;
 mod cast;
+mod cursor;
 mod error;
 mod history;
 mod line;
@@ -25,7 +26,6 @@ mod schedule;
 mod setup;
 mod starters;
 mod statement;
-mod words;
 
 pub use error::{ExampleError, Suggestion};
 pub use history::TextbookHistory;

@@ -3,9 +3,9 @@
 use ringside_lab::Operation;
 use ringside_language::text;
 
+use super::cursor::{Number, TokenCursor};
 use super::error::{ExampleError, nearest};
 use super::line::{Kind, Token};
-use super::words::{Number, Words};
 
 const WRITES: &str = "writes write puts put sets set";
 const READS: &str = "reads read gets get";
@@ -40,16 +40,16 @@ pub(super) fn operation(verb: &Token) -> Option<Operation> {
         ("subtracts subtract", Operation::Subtract),
         ("removes remove", Operation::Remove),
     ];
-    verbs.into_iter().find(|(words, _)| verb.is(words)).map(|(_, operation)| operation)
+    verbs.into_iter().find(|(spellings, _)| verb.is(spellings)).map(|(_, operation)| operation)
 }
 
 /// Parses the part of a request that follows the verb.
 pub(super) fn parse(
-    words: &mut Words<'_>,
+    cursor: &mut TokenCursor<'_>,
     person: Token,
     operation: Operation,
 ) -> Result<Request, ExampleError> {
-    words.sample = match operation {
+    cursor.sample = match operation {
         Operation::Put => "Ann writes x = v1 via A, lost to B",
         Operation::Get => "Ann reads x from A B",
         Operation::Delete => "Ann deletes x, lost to B",
@@ -58,9 +58,9 @@ pub(super) fn parse(
         Operation::Remove => "Ann removes milk from cart",
     };
     let (key, value) = if operation.is_update() {
-        update(words, operation)?
+        update(cursor, operation)?
     } else {
-        key_and_value(words, operation)?
+        key_and_value(cursor, operation)?
     };
     let mut request = Request {
         person,
@@ -77,16 +77,16 @@ pub(super) fn parse(
     };
     let mut is_first = true;
     loop {
-        words.separators();
-        let Some(next) = words.peek(0) else { return Ok(request) };
-        if !clause(words, &mut request)? {
+        cursor.separators();
+        let Some(next) = cursor.peek(0) else { return Ok(request) };
+        if !clause(cursor, &mut request)? {
             let is_misspelt =
                 nearest(&next.text, &CLAUSES.split(' ').collect::<Vec<_>>()).is_some();
             return Err(match &request.value {
                 Some(value) if is_first && !is_misspelt && !operation.is_update() => {
-                    words.absent_feature().unwrap_or_else(|| words.unquoted(value))
+                    cursor.absent_feature().unwrap_or_else(|| cursor.unquoted(value))
                 }
-                _ => words.unexpected(CLAUSES),
+                _ => cursor.unexpected(CLAUSES),
             });
         }
         is_first = false;
@@ -95,60 +95,60 @@ pub(super) fn parse(
 
 /// Parses `x`, or `x = v1` for a write.
 fn key_and_value(
-    words: &mut Words<'_>,
+    cursor: &mut TokenCursor<'_>,
     operation: Operation,
 ) -> Result<(Token, Option<Token>), ExampleError> {
-    let key = words.key()?;
+    let key = cursor.key()?;
     if let Some(sign) =
-        words.peek(0).filter(|token| token.kind == Kind::Equals && operation != Operation::Put)
+        cursor.peek(0).filter(|token| token.kind == Kind::Equals && operation != Operation::Put)
     {
-        let end = words.peek(1).map_or(sign.end, |value| value.end);
+        let end = cursor.peek(1).map_or(sign.end, |value| value.end);
         let reason = text!("Only a write has a value. The store supplies the answer to a read.");
-        return Err(words.line.correct(&Token { end, ..sign.clone() }, reason, ""));
+        return Err(cursor.line.correct(&Token { end, ..sign.clone() }, reason, ""));
     }
-    Ok((key, (operation == Operation::Put).then(|| words.value()).transpose()?))
+    Ok((key, (operation == Operation::Put).then(|| cursor.value()).transpose()?))
 }
 
 /// Parses the operands of an update: `2 to likes` or `milk from cart`.
 fn update(
-    words: &mut Words<'_>,
+    cursor: &mut TokenCursor<'_>,
     operation: Operation,
 ) -> Result<(Token, Option<Token>), ExampleError> {
     let reason = text!("An update names one amount or member, and then the key.");
-    let value = words.text(reason)?;
-    words
+    let value = cursor.text(reason)?;
+    cursor
         .keyword(if operation == Operation::Add { "to" } else { "from" })
-        .ok_or_else(|| words.error(reason))?;
-    Ok((words.key()?, Some(value)))
+        .ok_or_else(|| cursor.error(reason))?;
+    Ok((cursor.key()?, Some(value)))
 }
 
 /// Parses one clause into `request`. Returns `false` if the next word does not begin a clause.
-fn clause(words: &mut Words<'_>, request: &mut Request) -> Result<bool, ExampleError> {
-    let line = words.line;
+fn clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<bool, ExampleError> {
+    let line = cursor.line;
     let is_read = request.operation == Operation::Get;
     let twice = |word: &Token| {
         line.error(word, text!("This clause appears twice in the line."), "Ann reads x via A, R=2")
     };
-    if let Some(word) = words.keyword("via through") {
-        if request.via.replace(words.name()?).is_some() {
+    if let Some(word) = cursor.keyword("via through") {
+        if request.via.replace(cursor.name()?).is_some() {
             return Err(twice(word));
         }
-    } else if let Some(word) = words.keyword("from only") {
+    } else if let Some(word) = cursor.keyword("from only") {
         if !is_read {
             return Err(line.error(
                 word,
                 text!("Only a read can choose which replicas answer first."),
-                words.sample,
+                cursor.sample,
             ));
         }
         if word.is("only") {
-            words.keyword("from").ok_or_else(|| words.unexpected("from"))?;
+            cursor.keyword("from").ok_or_else(|| cursor.unexpected("from"))?;
         }
-        request.is_only_from |= word.is("only") || words.keyword("only").is_some();
-        request.from.extend(words.names()?);
-        request.is_only_from |= words.keyword("only").is_some();
-    } else if let Some(word) = words.keyword("lost late") {
-        if words.keyword("to").is_none() {
+        request.is_only_from |= word.is("only") || cursor.keyword("only").is_some();
+        request.from.extend(cursor.names()?);
+        request.is_only_from |= cursor.keyword("only").is_some();
+    } else if let Some(word) = cursor.keyword("lost late") {
+        if cursor.keyword("to").is_none() {
             return Err(line.correct(
                 word,
                 text!("This word needs \u{201c}to\u{201d} and the replicas."),
@@ -156,14 +156,14 @@ fn clause(words: &mut Words<'_>, request: &mut Request) -> Result<bool, ExampleE
             ));
         }
         let list = if word.is("lost") { &mut request.lost_to } else { &mut request.late_to };
-        list.extend(words.names()?);
-    } else if words.keyword("reply").is_some() {
-        words.sample = "Ann writes x = v1, reply lost";
-        words.keyword("is");
-        words.keyword("lost").ok_or_else(|| words.unexpected("lost"))?;
+        list.extend(cursor.names()?);
+    } else if cursor.keyword("reply").is_some() {
+        cursor.sample = "Ann writes x = v1, reply lost";
+        cursor.keyword("is");
+        cursor.keyword("lost").ok_or_else(|| cursor.unexpected("lost"))?;
         request.is_reply_lost = true;
-    } else if words.is_assignment()
-        && let Some(letter) = words.keyword("n r w")
+    } else if cursor.is_assignment()
+        && let Some(letter) = cursor.keyword("n r w")
     {
         let own = if is_read { "R" } else { "W" };
         if !letter.is(own) {
@@ -173,8 +173,8 @@ fn clause(words: &mut Words<'_>, request: &mut Request) -> Result<bool, ExampleE
                 own,
             ));
         }
-        words.sign(Kind::Equals);
-        if request.quorum.replace(words.number()?).is_some() {
+        cursor.sign(Kind::Equals);
+        if request.quorum.replace(cursor.number()?).is_some() {
             return Err(twice(letter));
         }
     } else {

@@ -1,9 +1,9 @@
 //! Assigns times to an example's lines. Each line starts after the previous line has ended, so the lines are run to
 //! find their times.
 
+use ringside_lab::format::capital;
 use ringside_lab::scenario::{Event, ExampleText, MAX_EVENTS};
 use ringside_lab::settings::Order;
-use ringside_lab::words::capital;
 use ringside_lab::{
     Command, Duration, Instant, Interest, Lab, MessageKind, NodeId, RequestId, Scenario,
 };

@@ -1,17 +1,17 @@
 //! The cluster that an example begins with: its nodes, its ring, its quorum and its mechanisms.
 
 use ringside_lab::crdt::{DataType, TypeError, Update};
+use ringside_lab::format::{Reason, capital, shortened};
 use ringside_lab::scenario::{DeclaredKey, LatencyModel, PlacedTokens, Tokens};
 use ringside_lab::settings::{Holder, Order, ReadRepair};
-use ringside_lab::words::{Reason, capital, shortened};
 use ringside_lab::{Duration, NodeId, Operation, Scenario};
 use ringside_language::text;
 
 use super::cast::Cast;
+use super::cursor::Number;
 use super::error::ExampleError;
 use super::line::{Line, Token};
 use super::statement::{Mechanism, Parsed, Statement};
-use super::words::Number;
 
 /// The latency of every message, between nodes or between a person and a node. The value is typical of a local network,
 /// so that a clock that is off by a few milliseconds has the effect that a slide expects.

@@ -6,10 +6,10 @@ use ringside_lab::scenario::Skew;
 use ringside_language::text;
 
 use super::FORMAT;
+use super::cursor::{Number, TokenCursor};
 use super::error::{ExampleError, Suggestion, nearest};
 use super::line::{Kind, Line, Token};
 use super::request::{self, Request};
-use super::words::{Number, Words};
 
 /// The keywords that begin a statement, each with a sample line for error messages.
 const KEYWORDS: [(&str, &str); 17] = [
@@ -197,13 +197,13 @@ pub(super) fn parse(line: Line) -> Result<Parsed, ExampleError> {
             suggestion: Suggestion::Nothing,
         });
     }
-    let mut words = Words::new(&line, tokens);
-    let meanwhile = if words.is_assignment() { None } else { words.keyword("meanwhile") };
+    let mut cursor = TokenCursor::new(&line, tokens);
+    let meanwhile = if cursor.is_assignment() { None } else { cursor.keyword("meanwhile") };
     if meanwhile.is_some() {
-        words.separators();
+        cursor.separators();
     }
-    let statement = statement(&mut words)?;
-    words.end()?;
+    let statement = statement(&mut cursor)?;
+    cursor.end()?;
     if let Some((mark, _)) = question
         && !matches!(
             statement,
@@ -229,63 +229,63 @@ pub(super) fn parse(line: Line) -> Result<Parsed, ExampleError> {
     Ok(Parsed { line, statement, is_meanwhile, is_question })
 }
 
-fn statement(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
-    let Some(first) = words.peek(0).filter(|token| token.is_text()) else {
-        return Err(words.error(text!("A line begins with a person, a key or a keyword.")));
+fn statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+    let Some(first) = cursor.peek(0).filter(|token| token.is_text()) else {
+        return Err(cursor.error(text!("A line begins with a person, a key or a keyword.")));
     };
-    if words.is_assignment() {
-        return if first.is("n r w") { sizes(words) } else { starting_value(words) };
+    if cursor.is_assignment() {
+        return if first.is("n r w") { sizes(cursor) } else { starting_value(cursor) };
     }
     let spelling = first.text.strip_suffix(':').unwrap_or(&first.text);
     let keyword = KEYWORDS
         .into_iter()
         .find(|(keyword, _)| first.kind == Kind::Word && spelling.eq_ignore_ascii_case(keyword));
     if let Some((keyword, sample)) = keyword {
-        words.sample = sample;
-        words.skip();
-        return after_keyword(words, keyword);
+        cursor.sample = sample;
+        cursor.skip();
+        return after_keyword(cursor, keyword);
     }
-    let second = words.peek(1);
+    let second = cursor.peek(1);
     if let Some(operation) = second.and_then(request::operation) {
-        words.skip();
-        words.skip();
-        return Ok(Statement::Request(Box::new(request::parse(words, first.clone(), operation)?)));
+        cursor.skip();
+        cursor.skip();
+        return Ok(Statement::Request(Box::new(request::parse(cursor, first.clone(), operation)?)));
     }
     if second.is_some_and(|token| token.is("is"))
-        && words.line.tokens.iter().skip(2).any(|token| token.is("a counter set"))
+        && cursor.line.tokens.iter().skip(2).any(|token| token.is("a counter set"))
     {
-        return declaration(words);
+        return declaration(cursor);
     }
     if second.is_some_and(|token| token.is("retries retry on at")) {
-        words.sample = "x on A B C";
+        cursor.sample = "x on A B C";
         let subject = if second.is_some_and(|token| token.is("on at")) {
-            words.key()?
+            cursor.key()?
         } else {
-            words.name()?
+            cursor.name()?
         };
-        return Ok(if words.keyword("on").is_some() {
-            Statement::On { key: subject, nodes: words.names()? }
-        } else if words.keyword("at").is_some() {
-            words.sample = "x at 14";
-            Statement::At { key: subject, position: words.number()? }
+        return Ok(if cursor.keyword("on").is_some() {
+            Statement::On { key: subject, nodes: cursor.names()? }
+        } else if cursor.keyword("at").is_some() {
+            cursor.sample = "x at 14";
+            Statement::At { key: subject, position: cursor.number()? }
         } else {
-            words.skip();
+            cursor.skip();
             Statement::Retry(subject)
         });
     }
-    Err(unknown_statement(words, first))
+    Err(unknown_statement(cursor, first))
 }
 
 /// Builds the error for a line whose first two words match no statement.
-fn unknown_statement(words: &mut Words<'_>, first: &Token) -> ExampleError {
-    let line = words.line;
+fn unknown_statement(cursor: &mut TokenCursor<'_>, first: &Token) -> ExampleError {
+    let line = cursor.line;
     let reason = text!("This word is not known here.");
     let mut keywords: Vec<&str> = KEYWORDS.iter().map(|(keyword, _)| *keyword).collect();
     if request::operation(first).is_some() {
         let verb = format!("Ann {}s", first.text.to_lowercase().trim_end_matches('s'));
         return line.correct(first, text!("A request begins with the person who makes it."), &verb);
     }
-    if let Some(second) = words.peek(1) {
+    if let Some(second) = cursor.peek(1) {
         if let Some(verb) = nearest(
             &second.text,
             &["writes", "reads", "deletes", "retries", "adds", "subtracts", "removes"],
@@ -302,10 +302,10 @@ fn unknown_statement(words: &mut Words<'_>, first: &Token) -> ExampleError {
             );
         }
     }
-    if let Some(error) = words.absent_feature() {
+    if let Some(error) = cursor.absent_feature() {
         return error;
     }
-    if words.line.tokens.iter().any(|token| token.is("tombstone tombstones")) {
+    if cursor.line.tokens.iter().any(|token| token.is("tombstone tombstones")) {
         let reason = text!("Tombstones are kept forever, unless the setup gives them a time.");
         return line.error(first, reason, "with tombstones kept for 10 days");
     }
@@ -319,158 +319,159 @@ fn unknown_statement(words: &mut Words<'_>, first: &Token) -> ExampleError {
     if first.is("recover recovers revive") {
         return line.correct(first, reason, "restart");
     }
-    if words.peek(1).is_some() {
-        words.skip();
+    if cursor.peek(1).is_some() {
+        cursor.skip();
     }
-    words.error(text!("A person writes, reads, deletes or retries. Any other line begins with a keyword, such as partition or show."))
+    cursor.error(text!("A person writes, reads, deletes or retries. Any other line begins with a keyword, such as partition or show."))
 }
 
-fn after_keyword(words: &mut Words<'_>, keyword: &str) -> Result<Statement, ExampleError> {
+fn after_keyword(cursor: &mut TokenCursor<'_>, keyword: &str) -> Result<Statement, ExampleError> {
     Ok(match keyword {
-        "title" => Statement::Title(words.text(text!("The title is missing."))?.text),
+        "title" => Statement::Title(cursor.text(text!("The title is missing."))?.text),
         "format" => {
-            let format = words.number()?;
+            let format = cursor.number()?;
             if format.value != FORMAT {
                 let reason = text!("This version of Ringside reads examples of format {FORMAT}.");
-                return Err(words.line.error(&format.token, reason, words.sample));
+                return Err(cursor.line.error(&format.token, reason, cursor.sample));
             }
             Statement::Format
         }
         "nodes" => {
             let mut nodes = Vec::new();
-            while nodes.is_empty() || words.peek(0).is_some_and(Token::is_text) {
-                nodes.push(new_node(words)?);
-                words.separators();
+            while nodes.is_empty() || cursor.peek(0).is_some_and(Token::is_text) {
+                nodes.push(new_node(cursor)?);
+                cursor.separators();
             }
             Statement::Nodes(nodes)
         }
-        "ring" => Statement::Ring(words.number()?),
-        "with" => Statement::With(mechanisms(words)?),
+        "ring" => Statement::Ring(cursor.number()?),
+        "with" => Statement::With(mechanisms(cursor)?),
         "partition" => {
-            let mut sides = vec![words.names()?];
-            while words.sign(Kind::Bar) {
-                sides.push(words.names()?);
+            let mut sides = vec![cursor.names()?];
+            while cursor.sign(Kind::Bar) {
+                sides.push(cursor.names()?);
             }
             if sides.len() == 1 {
                 return Err(
-                    words.error(text!("A partition needs a \u{201c}|\u{201d} between its sides."))
+                    cursor.error(text!("A partition needs a \u{201c}|\u{201d} between its sides."))
                 );
             }
             Statement::Partition(sides)
         }
         "heal" => Statement::Heal,
-        "crash" => Statement::Fault(Fault::Crash, words.names()?),
-        "restart" => Statement::Fault(Fault::Restart, words.names()?),
-        "wipe" => Statement::Fault(Fault::Wipe, words.names()?),
-        "join" => Statement::Join(new_node(words)?),
-        "leave" => Statement::Leave(words.name()?),
-        "clock" => Statement::Clock(words.name()?, words.time()?),
-        "deliver" if words.keyword("hints hint").is_some() => Statement::DeliverHints,
-        "deliver" if words.keyword("to").is_some() || words.peek(0).is_some() => {
-            Statement::Deliver(words.names()?)
+        "crash" => Statement::Fault(Fault::Crash, cursor.names()?),
+        "restart" => Statement::Fault(Fault::Restart, cursor.names()?),
+        "wipe" => Statement::Fault(Fault::Wipe, cursor.names()?),
+        "join" => Statement::Join(new_node(cursor)?),
+        "leave" => Statement::Leave(cursor.name()?),
+        "clock" => Statement::Clock(cursor.name()?, cursor.time()?),
+        "deliver" if cursor.keyword("hints hint").is_some() => Statement::DeliverHints,
+        "deliver" if cursor.keyword("to").is_some() || cursor.peek(0).is_some() => {
+            Statement::Deliver(cursor.names()?)
         }
         "deliver" => Statement::Deliver(Vec::new()),
         "sync" => {
-            let first = words.name()?;
-            words.separators();
-            words.keyword("with");
-            Statement::Sync(first, words.name()?)
+            let first = cursor.name()?;
+            cursor.separators();
+            cursor.keyword("with");
+            Statement::Sync(first, cursor.name()?)
         }
-        "wait" => Statement::Wait(words.duration()?),
-        "show" => show(words)?,
+        "wait" => Statement::Wait(cursor.duration()?),
+        "show" => show(cursor)?,
         other => unreachable!("{other} is among the keywords"),
     })
 }
 
 /// Parses `likes is a counter` or `cart is a set with milk, eggs`.
-fn declaration(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
-    words.sample = "cart is a set with milk, eggs";
-    let key = words.key()?;
-    words.skip();
-    words.keyword("a");
-    let Some(kind) = words.keyword("counter set") else {
-        return Err(words
+fn declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+    cursor.sample = "cart is a set with milk, eggs";
+    let key = cursor.key()?;
+    cursor.skip();
+    cursor.keyword("a");
+    let Some(kind) = cursor.keyword("counter set") else {
+        return Err(cursor
             .absent_feature()
-            .unwrap_or_else(|| words.error(text!("A key can be a counter or a set."))));
+            .unwrap_or_else(|| cursor.error(text!("A key can be a counter or a set."))));
     };
     let data_type = if kind.is("set") { DataType::Set } else { DataType::Counter };
     let mut values = Vec::new();
-    if words.keyword("with").is_some() {
-        while values.is_empty() || (data_type == DataType::Set && words.peek(0).is_some()) {
-            values.push(words.text(text!("The value is missing. A value with a # needs quotes."))?);
-            words.separators();
+    if cursor.keyword("with").is_some() {
+        while values.is_empty() || (data_type == DataType::Set && cursor.peek(0).is_some()) {
+            values
+                .push(cursor.text(text!("The value is missing. A value with a # needs quotes."))?);
+            cursor.separators();
         }
     }
     Ok(Statement::Type { key, data_type, values })
 }
 
 /// Parses the text after "show": `x`, `x with clocks` or `clocks of x`.
-fn show(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
+fn show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     const CLOCKS: &str = "clocks clock timestamps";
-    if words.peek(1).is_some() && words.keyword(CLOCKS).is_some() {
-        words.keyword("of");
-        return Ok(Statement::ShowClocks(words.key()?));
+    if cursor.peek(1).is_some() && cursor.keyword(CLOCKS).is_some() {
+        cursor.keyword("of");
+        return Ok(Statement::ShowClocks(cursor.key()?));
     }
-    let key = words.key()?;
-    if words.keyword("with").is_none() {
+    let key = cursor.key()?;
+    if cursor.keyword("with").is_none() {
         return Ok(Statement::Show(key));
     }
-    words.sample = "show x with clocks";
-    words.keyword(CLOCKS).ok_or_else(|| words.unexpected(CLOCKS))?;
+    cursor.sample = "show x with clocks";
+    cursor.keyword(CLOCKS).ok_or_else(|| cursor.unexpected(CLOCKS))?;
     Ok(Statement::ShowClocks(key))
 }
 
-fn new_node(words: &mut Words<'_>) -> Result<NewNode, ExampleError> {
-    let name = words.name()?;
-    let at = words.keyword("at").map(|_| words.number()).transpose()?;
+fn new_node(cursor: &mut TokenCursor<'_>) -> Result<NewNode, ExampleError> {
+    let name = cursor.name()?;
+    let at = cursor.keyword("at").map(|_| cursor.number()).transpose()?;
     Ok(NewNode { name, at })
 }
 
-fn sizes(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
-    words.sample = "N=3 R=2 W=2";
+fn sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+    cursor.sample = "N=3 R=2 W=2";
     let mut sizes = [None, None, None];
-    while words.is_assignment()
-        && let Some(letter) = words.keyword("n r w")
+    while cursor.is_assignment()
+        && let Some(letter) = cursor.keyword("n r w")
     {
-        words.sign(Kind::Equals);
+        cursor.sign(Kind::Equals);
         let index = usize::from(letter.is("r")) + 2 * usize::from(letter.is("w"));
-        if sizes[index].replace(words.number()?).is_some() {
-            return Err(words.line.error(
+        if sizes[index].replace(cursor.number()?).is_some() {
+            return Err(cursor.line.error(
                 letter,
                 text!("This clause appears twice in the line."),
-                words.sample,
+                cursor.sample,
             ));
         }
-        words.separators();
+        cursor.separators();
     }
     Ok(Statement::Sizes(sizes))
 }
 
-fn starting_value(words: &mut Words<'_>) -> Result<Statement, ExampleError> {
-    words.sample = "x = v0";
-    let key = words.key()?;
-    let value = words.value()?;
+fn starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+    cursor.sample = "x = v0";
+    let key = cursor.key()?;
+    let value = cursor.value()?;
     let has_another_key =
-        words.line.tokens.iter().filter(|token| token.kind == Kind::Equals).count() > 1;
-    if words.peek(0).is_some() && !has_another_key {
-        return Err(words.unquoted(&value));
+        cursor.line.tokens.iter().filter(|token| token.kind == Kind::Equals).count() > 1;
+    if cursor.peek(0).is_some() && !has_another_key {
+        return Err(cursor.unquoted(&value));
     }
     Ok(Statement::Value { key, value })
 }
 
 /// Parses the mechanisms after "with". A mechanism's name may be hyphenated or plural.
-fn mechanisms(words: &mut Words<'_>) -> Result<Vec<Mechanism>, ExampleError> {
+fn mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, ExampleError> {
     let letters =
         |text: &str| text.to_lowercase().replace([' ', '-'], "").trim_end_matches('s').to_owned();
     let mut found = Vec::new();
-    while found.is_empty() || words.peek(0).is_some() {
-        let absent = words.absent_feature();
-        let mut phrase = words.text(text!("The name of a mechanism is missing."))?;
+    while found.is_empty() || cursor.peek(0).is_some() {
+        let absent = cursor.absent_feature();
+        let mut phrase = cursor.text(text!("The name of a mechanism is missing."))?;
         let known = |phrase: &Token| {
             MECHANISMS.into_iter().find(|(name, _)| letters(name) == letters(&phrase.text))
         };
         while known(&phrase).is_none()
-            && let Some(next) = words.take_if(|token| token.is_text() && !token.is("and"))
+            && let Some(next) = cursor.take_if(|token| token.is_text() && !token.is("and"))
         {
             phrase.text = format!("{} {}", phrase.text, next.text);
             phrase.end = next.end;
@@ -483,27 +484,27 @@ fn mechanisms(words: &mut Words<'_>) -> Result<Vec<Mechanism>, ExampleError> {
                     "In an example, a Merkle exchange happens only where a \u{201c}sync\u{201d} \
                          line asks for it."
                 );
-                return Err(words.line.error(&phrase, reason, "sync A B"));
+                return Err(cursor.line.error(&phrase, reason, "sync A B"));
             }
             let reason = text!(
                 "The mechanisms are read repair, blocking read repair, sloppy quorum, hinted handoff, hints at the coordinator, tombstones kept for a time, last write wins and linearizable registers."
             );
             return Err(absent.unwrap_or_else(|| {
                 match nearest(&phrase.text, &MECHANISMS.map(|(name, _)| name)) {
-                    Some(name) => words.line.correct(&phrase, reason, name),
-                    None => words.line.error(&phrase, reason, words.sample),
+                    Some(name) => cursor.line.correct(&phrase, reason, name),
+                    None => cursor.line.error(&phrase, reason, cursor.sample),
                 }
             }));
         };
         found.push(match mechanism {
             Mechanism::Grace(_) => {
-                words.sample = "with tombstones kept for 10 days";
-                words.keyword("of");
-                Mechanism::Grace(words.duration()?)
+                cursor.sample = "with tombstones kept for 10 days";
+                cursor.keyword("of");
+                Mechanism::Grace(cursor.duration()?)
             }
             other => other,
         });
-        words.separators();
+        cursor.separators();
     }
     Ok(found)
 }

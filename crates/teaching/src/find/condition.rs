@@ -57,8 +57,8 @@ pub fn parse<T: AsRef<str>>(texts: &[T]) -> Result<Moment, ConditionError> {
     let moment = match texts[..] {
         [json] if json.trim_start().starts_with('{') => read(json)?,
         // A single string is split at spaces, so a filter whose value has spaces must be a separate string.
-        [all] => from_words(&all.split_whitespace().collect::<Vec<_>>())?,
-        _ => from_words(&texts)?,
+        [all] => parse_name_and_filters(&all.split_whitespace().collect::<Vec<_>>())?,
+        _ => parse_name_and_filters(&texts)?,
     };
     if matches!(moment, Moment::At(_)) { Err(ConditionError::Time) } else { Ok(moment) }
 }
@@ -103,8 +103,8 @@ fn read(json: &str) -> Result<Moment, ConditionError> {
     serde_json::from_value(value).map_err(impossible)
 }
 
-fn from_words(words: &[&str]) -> Result<Moment, ConditionError> {
-    let [name, filters @ ..] = words else { return Err(ConditionError::Empty) };
+fn parse_name_and_filters(arguments: &[&str]) -> Result<Moment, ConditionError> {
+    let [name, filters @ ..] = arguments else { return Err(ConditionError::Empty) };
     let field = known(name)?;
     let value = match (field, filters) {
         ("at", _) => return Err(ConditionError::Time),
@@ -181,6 +181,6 @@ mod tests {
     #[test]
     fn a_value_of_its_own_may_have_spaces() {
         let condition = parse(&["succeeds", "value=milk, bread"]).expect("a condition");
-        assert_eq!(condition.words(), "an operation with the value milk, bread succeeds");
+        assert_eq!(condition.describe(), "an operation with the value milk, bread succeeds");
     }
 }

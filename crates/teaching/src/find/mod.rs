@@ -15,9 +15,9 @@ pub use condition::{ConditionError, choices, conditions, parse, written};
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
+use ringside_lab::format::capital;
 use ringside_lab::frame::LogLine;
 use ringside_lab::story::{Look, Moment, Search, Step, Story, TimedStep};
-use ringside_lab::words::capital;
 
 /// The default number of seeds to try.
 pub const SEEDS: u32 = 1_000;
@@ -80,7 +80,7 @@ impl Query {
     ) -> Result<Self, ScenarioError> {
         let step = Step {
             when: condition.clone(),
-            caption: condition.words(),
+            caption: condition.describe(),
             look: Look::default(),
             over: None,
             stop: false,
@@ -149,7 +149,7 @@ impl Query {
             None => line.at == at,
         };
         let said = lines.iter().rev().find(is_it).map(|line| line.text.clone());
-        let caption = said.unwrap_or_else(|| capital(&self.condition.words()));
+        let caption = said.unwrap_or_else(|| capital(&self.condition.describe()));
         let link = lab.link();
         Ok(Found { seed, at, request, key, caption, link })
     }

@@ -171,7 +171,7 @@ impl Lesson {
             let link = self.attempt(commands).map_err(|error| error.within("challenge"))?;
             let grading = grade(&lesson, &link).map_err(|error| Flaw::new("challenge", error))?;
             if let (true, Some(failed)) = (passes, grading.failed()) {
-                let reason = format!("the solution fails at {}: {}", failed.at, failed.words);
+                let reason = format!("the solution fails at {}: {}", failed.at, failed.description);
                 flaws.push(Flaw::new("challenge", reason));
             }
             if !passes && grading.passed() {

@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 use super::figure::Figure;
 use crate::clocks::{Clocks, Relation};
 use ringside_lab::ScenarioError;
+use ringside_lab::format::{joined, list, rounded};
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::story::Moment;
-use ringside_lab::words::{joined, list, rounded};
 
 /// A condition on an interval of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -187,13 +187,13 @@ impl Condition {
     }
 
     /// Describes the condition as a clause.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         match self {
-            Self::Happens(moment) => moment.words(),
+            Self::Happens(moment) => moment.describe(),
             Self::Never(moment) => {
-                text!("it never happens that {moment}", moment = moment.words())
+                text!("it never happens that {moment}", moment = moment.describe())
             }
-            Self::Returns(returned) => returned.words(),
+            Self::Returns(returned) => returned.describe(),
             Self::Holds(Held { key, node, values }) => {
                 text!("in the end {node} holds {values} of {key}", values = quoted(values))
             }
@@ -204,7 +204,7 @@ impl Condition {
             Self::Keeps { invariant, key } => {
                 text!("\u{201c}{invariant}\u{201d} holds for {key}", invariant = invariant.name())
             }
-            Self::Figure(bounds) => bounds.words(),
+            Self::Figure(bounds) => bounds.describe(),
             Self::Clocks { first, second, are } => match are {
                 Relation::Before => text!("{first} is before {second}"),
                 Relation::After => text!("{first} is after {second}"),
@@ -215,22 +215,22 @@ impl Condition {
                 text!("N = {n}, R = {r} and W = {w} match the choice")
             }
             Self::All(all) => {
-                let words = all.iter().map(Self::words);
-                words.reduce(|all, next| text!("{all}, and {next}")).unwrap_or_default()
+                let clauses = all.iter().map(Self::describe);
+                clauses.reduce(|all, next| text!("{all}, and {next}")).unwrap_or_default()
             }
             Self::Any(all) => {
-                let words = all.iter().map(Self::words);
-                words.reduce(|all, next| text!("{all}, or {next}")).unwrap_or_default()
+                let clauses = all.iter().map(Self::describe);
+                clauses.reduce(|all, next| text!("{all}, or {next}")).unwrap_or_default()
             }
             Self::Not(condition) => {
-                text!("it is not true that {condition}", condition = condition.words())
+                text!("it is not true that {condition}", condition = condition.describe())
             }
         }
     }
 }
 
 impl Returned {
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         let values = quoted(&self.values);
         match (&self.key, self.through) {
             (Some(key), Some(node)) => {
@@ -244,11 +244,11 @@ impl Returned {
 }
 
 impl Bounds {
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         let number = |value: f64| rounded(value, 3);
         let figure = match self.of.unit() {
-            "" => self.of.words().to_owned(),
-            _ => text!("{figure}, in ms,", figure = self.of.words()),
+            "" => self.of.describe().to_owned(),
+            _ => text!("{figure}, in ms,", figure = self.of.describe()),
         };
         match (self.min.map(number), self.max.map(number)) {
             (Some(min), Some(max)) => text!("{figure} is from {min} to {max}"),

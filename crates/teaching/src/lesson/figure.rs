@@ -120,7 +120,7 @@ impl Figure {
     }
 
     /// Describes the metric in a phrase, without its unit.
-    pub fn words(self) -> &'static str {
+    pub fn describe(self) -> &'static str {
         match self {
             Self::StaleShare => text!("the share of stale reads"),
             Self::StaleReads => text!("the number of stale reads"),

@@ -12,7 +12,7 @@ use super::trial::Trial;
 use ringside_lab::Lab;
 use ringside_lab::LinkError;
 use ringside_lab::clean_link;
-use ringside_lab::words::{capital, rounded};
+use ringside_lab::format::{capital, rounded};
 
 /// The URL parameter that names the lesson.
 const PARAMETER: &str = "lesson";
@@ -45,7 +45,7 @@ pub struct Grading {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CriterionVerdict {
     /// A description of the criterion.
-    pub words: String,
+    pub description: String,
     /// Whether the criterion is met.
     pub met: bool,
     /// The time at which the verdict was decided.
@@ -175,23 +175,23 @@ impl Grader {
         if !challenge.allowed.is_empty() {
             let commands = trial.lab().commands();
             let other = commands.iter().find(|(_, command)| !challenge.allows(command));
-            let words = match other {
+            let description = match other {
                 Some((_, command)) => text!(
                     "\u{201c}{command}\u{201d} is not allowed here",
-                    command = command.words()
+                    command = command.describe()
                 ),
                 None => text!("Only allowed actions were used").to_owned(),
             };
             let at = other.map_or(trial.until(), |it| it.0);
-            verdicts.push(CriterionVerdict { words, met: other.is_none(), at });
+            verdicts.push(CriterionVerdict { description, met: other.is_none(), at });
         }
-        let words = text!("The run lasts {length}", length = challenge.lasts);
-        verdicts.push(CriterionVerdict { words, met: *moment >= end, at: end.min(*moment) });
+        let description = text!("The run lasts {length}", length = challenge.lasts);
+        verdicts.push(CriterionVerdict { description, met: *moment >= end, at: end.min(*moment) });
         let goals = challenge.goals.iter().zip(trial.findings());
         verdicts.extend(goals.map(|(goal, finding)| CriterionVerdict {
-            words: match lesson.text.find(&goal.id) {
-                Some(words) => translated(words).to_owned(),
-                None => capital(&goal.when.words()),
+            description: match lesson.text.find(&goal.id) {
+                Some(description) => translated(description).to_owned(),
+                None => capital(&goal.when.describe()),
             },
             met: finding.holds,
             at: finding.at,
@@ -200,7 +200,7 @@ impl Grader {
             let value = figure.value(trial.lab(), &Placement::default());
             let value = value
                 .map_or_else(|| text!("unknown").to_owned(), |it| rounded(it, 3) + figure.unit());
-            format!("{}: {value}", capital(figure.words()))
+            format!("{}: {value}", capital(figure.describe()))
         });
         Grading { verdicts, score }
     }

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::RequestId;
+use ringside_lab::format::operation_name;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
-use ringside_lab::words::operation_name;
 use ringside_language::text;
 
 use crate::state::layout::SidePanel;

@@ -213,7 +213,7 @@ mod tests {
     fn only_conditions_on_operations_can_be_limited_to_a_key() {
         let mut state = FindState::new(None);
         state.only_key = true;
-        assert_eq!(state.condition("cart").0.words(), "a read of cart goes back in time");
+        assert_eq!(state.condition("cart").0.describe(), "a read of cart goes back in time");
         assert!(!state.condition("").1);
         let alert = state.conditions.iter().position(|condition| condition.name() == "alert");
         state.chosen = alert.expect("it can be chosen");

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::list;
 use ringside_lab::gossip::{PeerView, PeerViews, PhiTrace};
 use ringside_lab::ring::Sentence;
-use ringside_lab::words::list;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};
 

@@ -3,11 +3,11 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::list;
 use ringside_lab::frame::{Frame, KeyFrame};
 use ringside_lab::hash_ring::{Handover, HashRingData, MemberChange};
 use ringside_lab::ring::{Join, Sentence};
 use ringside_lab::scenario::Tokens;
-use ringside_lab::words::list;
 use ringside_lab::{NodeId, Token};
 use ringside_language::{count, text};
 

@@ -50,7 +50,7 @@ impl Cuts {
     }
 
     /// Describes the cut as `A, B | C, D, E`, or link by link; returns `None` if no link is cut.
-    pub fn words(&self) -> Option<String> {
+    pub fn describe(&self) -> Option<String> {
         if self.links.is_empty() {
             return None;
         }
@@ -83,36 +83,36 @@ mod tests {
     #[test]
     fn a_clean_cut_has_sides_and_a_boundary() {
         let cuts = Cuts::new(&first(5), &between(&[0, 1], &[2, 3, 4]));
-        assert_eq!(cuts.words().as_deref(), Some("A, B | C, D, E"));
+        assert_eq!(cuts.describe().as_deref(), Some("A, B | C, D, E"));
         assert_eq!(cuts.links.len(), 6);
     }
 
     #[test]
     fn sides_need_not_be_neighbours_nor_two() {
         let cuts = Cuts::new(&first(4), &between(&[0, 2], &[1, 3]));
-        assert_eq!(cuts.words().as_deref(), Some("A, C | B, D"));
+        assert_eq!(cuts.describe().as_deref(), Some("A, C | B, D"));
         let three = [between(&[0], &[1, 2]), between(&[1], &[2])].concat();
-        assert_eq!(Cuts::new(&first(3), &three).words().as_deref(), Some("A | B | C"));
+        assert_eq!(Cuts::new(&first(3), &three).describe().as_deref(), Some("A | B | C"));
     }
 
     #[test]
     fn a_node_that_is_not_on_the_dial_is_on_no_side() {
         let members = [NodeId(0), NodeId(2), NodeId(3)];
         let cuts = Cuts::new(&members, &between(&[0, 1], &[2, 3]));
-        assert_eq!(cuts.words().as_deref(), Some("A | C, D"));
+        assert_eq!(cuts.describe().as_deref(), Some("A | C, D"));
     }
 
     #[test]
     fn links_that_form_no_clean_cut_are_listed_one_by_one() {
         let cuts = Cuts::new(&first(3), &[(NodeId(1), NodeId(0))]);
-        assert_eq!(cuts.words().as_deref(), Some("B ↛ A"));
+        assert_eq!(cuts.describe().as_deref(), Some("B ↛ A"));
         let cuts = Cuts::new(&first(3), &between(&[0], &[1]));
-        assert_eq!(cuts.words().as_deref(), Some("A ↮ B"));
+        assert_eq!(cuts.describe().as_deref(), Some("A ↮ B"));
     }
 
     #[test]
     fn no_cut_has_no_description_and_unknown_nodes_are_ignored() {
-        assert_eq!(Cuts::new(&first(3), &[]).words(), None);
-        assert_eq!(Cuts::new(&first(1), &[(NodeId(7), NodeId(9))]).words(), None);
+        assert_eq!(Cuts::new(&first(3), &[]).describe(), None);
+        assert_eq!(Cuts::new(&first(1), &[(NodeId(7), NodeId(9))]).describe(), None);
     }
 }

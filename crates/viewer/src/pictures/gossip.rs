@@ -43,22 +43,22 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
     let majority = frame.majority();
     for spot in &ring.arrangement.spots {
         let opinion = frame.opinion(spot.node);
-        let (words, bar) = match opinion {
+        let (label, bar) = match opinion {
             _ if spot.node == frame.subject => (frame.truth().to_owned(), None),
             Some(opinion) if members.len() < MANY_NODES || Some(opinion) != majority => {
                 (opinion.quote(frame.subject), lab.suspicion_level(spot.node, frame.subject))
             }
             _ => continue,
         };
-        scene.describe(&format!("{}: {words}.", spot.node));
+        scene.describe(&format!("{}: {label}.", spot.node));
         let is_bad = spot.node == frame.subject && !frame.answers();
-        let label = Text::word(ring.place(spot.centre), words).bad_if(is_bad);
+        let label = Text::word(ring.place(spot.centre), label).bad_if(is_bad);
         draw_label(&mut scene, label, bar, spot.centre, radius(spot));
     }
     if let Some(majority) = majority.filter(|_| members.len() >= MANY_NODES) {
-        let words = text!("most: {belief}", belief = majority.quote(frame.subject));
-        scene.describe(&format!("{words}."));
-        scene.try_text(Text::word(size.centre(), words));
+        let label = text!("most: {belief}", belief = majority.quote(frame.subject));
+        scene.describe(&format!("{label}."));
+        scene.try_text(Text::word(size.centre(), label));
     }
     let gossip = lab
         .in_flight()

@@ -285,13 +285,13 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ban
     if let Some(index) = frame.walk.iter().position(|(_, is_taken)| !is_taken) {
         let (range, _) = frame.walk[index];
         let node = range.owner;
-        let words = if frame.walk[..index].iter().any(|(earlier, _)| earlier.owner == node) {
+        let label = if frame.walk[..index].iter().any(|(earlier, _)| earlier.owner == node) {
             text!("{node} again: skipped")
         } else {
             text!("{node}: skipped")
         };
-        scene.describe(&format!("{words}."));
-        band.try_label(scene, range.middle(), Text::note(point, words));
+        scene.describe(&format!("{label}."));
+        band.try_label(scene, range.middle(), Text::note(point, label));
     }
 }
 
@@ -302,7 +302,7 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         (handover.share(), text!("move on this ring"), 0.0),
         (handover.modulo_share, text!("with hash mod N"), 1.0),
     ];
-    for (share, words, side) in figures {
+    for (share, label, side) in figures {
         let margin = (width / 2.0 - band.radius - 50.0) / 2.0;
         let at = if scene.size.is_narrow() {
             Point::new(width * (0.18 + 0.64 * side), height - 46.0)
@@ -310,22 +310,22 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
             Point::new(margin + side * (width - 2.0 * margin), height - 70.0)
         };
         let figure = format::whole_percent(share);
-        scene.describe(&format!("{figure} {words}."));
+        scene.describe(&format!("{figure} {label}."));
         scene.text(Text::new(Letters::Huge, at, figure));
-        scene.text(Text::note(at.moved(0.0, 30.0), words));
+        scene.text(Text::note(at.moved(0.0, 30.0), label));
     }
     if let Some(join) = frame.join.filter(|join| join.taken > 0) {
-        let words = text!("{arrived} of {taken} keys", arrived = join.arrived, taken = join.taken);
-        scene.describe(&format!("{}: {words}.", join.node));
-        scene.try_text(Text::word(band.centre, words));
+        let label = text!("{arrived} of {taken} keys", arrived = join.arrived, taken = join.taken);
+        scene.describe(&format!("{}: {label}.", join.node));
+        scene.try_text(Text::word(band.centre, label));
     }
     if handover.change.joins {
         for range in handover.transfers.iter().take(MAX_SOURCE_LABELS) {
-            let words = text!("from {node}", node = range.from);
+            let label = text!("from {node}", node = range.from);
             band.try_label(
                 scene,
                 f64::midpoint(range.start, range.end),
-                Text::note(band.centre, words),
+                Text::note(band.centre, label),
             );
         }
     }

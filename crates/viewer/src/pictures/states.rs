@@ -53,10 +53,10 @@ pub(super) fn draw(frame: &StatesFrame, marks: &ValueMarks, size: Size) -> Scene
     let more = frame.inputs.len() - inputs + frame.columns.len() - table.columns.len();
     if more > 0 {
         scene.begin("more".to_owned(), corner(inputs), false);
-        let words = text!("+{more} more");
-        scene.describe(&format!("{words}."));
+        let label = text!("+{more} more");
+        scene.describe(&format!("{label}."));
         scene.text(
-            Text::note(Point::new(table.width(), table.row_height + 14.0), words)
+            Text::note(Point::new(table.width(), table.row_height + 14.0), label)
                 .aligned(Align::End),
         );
     }
@@ -101,16 +101,16 @@ impl<'frame> Table<'frame> {
         for (place, column) in self.columns.iter().enumerate() {
             let cell = &row.cells[*column];
             let centre = Point::new((place as f64 + 0.5) * self.cell_width, middle);
-            let words = cell.words();
+            let label = cell.text();
             let width = self.cell_width - 14.0;
             let (paint, letters) = match cell {
-                Cell::Has(_) if Letters::Big.width(&words) < width => (Paint::Shade, Letters::Big),
+                Cell::Has(_) if Letters::Big.width(&label) < width => (Paint::Shade, Letters::Big),
                 Cell::Has(_) => (Paint::Shade, Letters::StrongNote),
                 Cell::Removed(_) | Cell::Unknown => (Paint::Absent, Letters::Note),
             };
             scene.rect(paint, Rect::new(centre, width, self.row_height - 14.0), 8.0);
-            scene.text(Text::new(letters, centre, letters.fit(&words, width + 10.0)));
-            facts.push(format!("{} {words}", self.frame.columns[*column]));
+            scene.text(Text::new(letters, centre, letters.fit(&label, width + 10.0)));
+            facts.push(format!("{} {label}", self.frame.columns[*column]));
         }
         let value = Point::new(self.width() - self.value_width + 18.0, middle);
         scene.value(marks, Some(&row.value), value, 24.0);
@@ -122,12 +122,12 @@ impl<'frame> Table<'frame> {
                 .aligned(Align::Start),
         );
         if let Some(clock) = &row.clock {
-            let words = text!("clock {clock}");
+            let label = text!("clock {clock}");
             scene.try_text(
-                Text::note(Point::new(self.width() - 6.0, -LABEL / 2.0), &words)
+                Text::note(Point::new(self.width() - 6.0, -LABEL / 2.0), &label)
                     .aligned(Align::End),
             );
-            facts.push(words);
+            facts.push(label);
         }
         let label = if row.label.is_empty() { String::new() } else { format!(", {}", row.label) };
         scene.describe(&format!("{}{label}: {}.", row.value, facts.join(", ")));

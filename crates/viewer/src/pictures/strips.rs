@@ -1,8 +1,8 @@
 //! A live chart: strips of values on one time axis that scrolls.
 
 use ringside_lab::axis::{Axis, Scale, Tick, Unit};
+use ringside_lab::format::span_ms;
 use ringside_lab::slo::Standing;
-use ringside_lab::words::span_ms;
 use ringside_lab::{Duration, Instant};
 
 /// The span of virtual time that the chart shows.

@@ -136,7 +136,7 @@ fn draw_answer(
 ) {
     let is_warning = answer.is_some_and(|answer| answer.is_warning);
     scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
-    let word = |words: &str| Letters::StrongNote.fit(words, 1.75 * radius);
+    let word = |text: &str| Letters::StrongNote.fit(text, 1.75 * radius);
     match answer {
         Some(Answer { values: Some(values), verb: Some(verb), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();

@@ -1,9 +1,9 @@
 //! The picture of the Versions view: a card with a vector clock for each version, from the ancestors to the current
 //! versions.
 
+use ringside_lab::format::list;
 use ringside_lab::settings::Order;
 use ringside_lab::versions::{Cell, Lineage};
-use ringside_lab::words::list;
 use ringside_language::text;
 
 use super::Point;
@@ -222,7 +222,7 @@ impl<'frame> Cards<'frame> {
         let lineage = &self.frame.lineage;
         let version = &lineage.versions[index];
         let is_sibling = lineage.current.len() > 1 && lineage.current.contains(&index);
-        let mut words = Vec::new();
+        let mut descriptions = Vec::new();
         for (column, entry) in self.entries.iter().enumerate() {
             let actor = &lineage.actors[*entry];
             let is_ahead =
@@ -237,9 +237,9 @@ impl<'frame> Cards<'frame> {
             let letters = letters.unwrap_or(Letters::StrongNote);
             let fitted = letters.fit(&count, ENTRY - 2.0);
             scene.text(Text::new(letters, centre.moved(0.0, 10.0), fitted).inverse_if(is_ahead));
-            words.push(format!("{actor} {count}"));
+            descriptions.push(format!("{actor} {count}"));
         }
-        text!("vector clock {entries}", entries = words.join(", "))
+        text!("vector clock {entries}", entries = descriptions.join(", "))
     }
 
     /// Draws the timestamp of a version, and returns its description.
@@ -265,17 +265,17 @@ impl<'frame> Cards<'frame> {
         let known = lineage.versions.iter().filter(|version| version.past.is_some()).count();
         let earlier = (known + lineage.left_out).saturating_sub(self.places.len() + hidden_living);
         if earlier > 0 {
-            let words = if lineage.since.is_some() {
+            let label = if lineage.since.is_some() {
                 text!("{earlier} or more earlier")
             } else {
                 text!("{earlier} earlier")
             };
-            scene.describe(&format!("{words}."));
+            scene.describe(&format!("{label}."));
             let first = self.places[0].1;
             let above = first.moved(self.width() / 2.0, -CARD_HEIGHT / 2.0 - 15.0);
             let edge = Point::new(4.0, scene.size.height - 10.0);
-            if !scene.try_text(Text::note(above, &words).aligned(Align::End)) {
-                scene.try_text(Text::note(edge, words).aligned(Align::Start));
+            if !scene.try_text(Text::note(above, &label).aligned(Align::End)) {
+                scene.try_text(Text::note(edge, label).aligned(Align::Start));
             }
         }
     }
@@ -294,9 +294,9 @@ impl<'frame> Cards<'frame> {
                 [upper, lower].map(|version| &lineage.versions[version].cells[*entry]);
             let sign = sign(one, other);
             let at = middle.moved(self.entry_offset(column), 0.0);
-            let words = format!("{one} {sign} {other}");
-            let has_room = Letters::Word.width(&words) < ENTRY - 4.0;
-            scene.try_text(Text::word(at, if has_room { &words } else { sign }));
+            let label = format!("{one} {sign} {other}");
+            let has_room = Letters::Word.width(&label) < ENTRY - 4.0;
+            scene.try_text(Text::word(at, if has_room { &label } else { sign }));
             for side in [-1.0, 1.0] {
                 let reach = middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0;
                 if reach > 24.0 {
@@ -307,7 +307,7 @@ impl<'frame> Cards<'frame> {
                     );
                 }
             }
-            comparisons.push(format!("{} {words}", lineage.actors[*entry]));
+            comparisons.push(format!("{} {label}", lineage.actors[*entry]));
         }
         let names = list(&[value_name(lineage, upper), value_name(lineage, lower)]);
         scene.describe(&format!("{names}: {}.", comparisons.join(", ")));

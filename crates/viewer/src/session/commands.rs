@@ -220,7 +220,7 @@ impl Session {
         if !challenge.allows(command) {
             return Some(Notice::refused(text!(
                 "\u{201c}{command}\u{201d} is not allowed here",
-                command = command.words()
+                command = command.describe()
             )));
         }
         (self.is_challenge_over() && !restarts).then(|| {
@@ -272,13 +272,13 @@ impl Session {
             }
         };
         let kept = self.run.branches.name().short();
-        let mut words = text!("You started a new branch. Click the thin line to return to {kept}.");
+        let mut text = text!("You started a new branch. Click the thin line to return to {kept}.");
         if let Some(dropped) = self.run.branches.next_to_drop() {
-            words.push(' ');
-            words.push_str(&text!("{run} was dropped to make room.", run = dropped.short()));
+            text.push(' ');
+            text.push_str(&text!("{run} was dropped to make room.", run = dropped.short()));
         }
         self.run.branches.branch(before, self.run.timeline.now());
-        self.notify(Notice::done(words));
+        self.notify(Notice::done(text));
         Ok(request)
     }
 

@@ -1,6 +1,6 @@
 //! Notices, and how long each one stays.
 
-use ringside_lab::words::{moment, shortened};
+use ringside_lab::format::{moment, shortened};
 use ringside_lab::{ClientId, Instant, Refusal};
 use ringside_language::text;
 

@@ -167,7 +167,7 @@ impl Session {
         self.note_change(Change::Seek);
         self.arrive(arrival, request);
         if let Some(landmark) = missed {
-            self.notify_of_moment(missed_words(landmark));
+            self.notify_of_moment(describe_missed_landmark(landmark));
         }
     }
 
@@ -252,7 +252,7 @@ impl Session {
 }
 
 /// Returns the notice for a landmark that was not found.
-fn missed_words(landmark: Landmark) -> &'static str {
+fn describe_missed_landmark(landmark: Landmark) -> &'static str {
     match landmark {
         Landmark::Message(_) => {
             text!("The selected operation has no further message in this direction.")

@@ -41,8 +41,8 @@ impl Checklist {
 
     /// The form that the browser stores.
     pub fn written(&self) -> String {
-        let words = self.done.iter().map(|task| task.name());
-        words.collect::<Vec<_>>().join(" ")
+        let names = self.done.iter().map(|task| task.name());
+        names.collect::<Vec<_>>().join(" ")
     }
 }
 

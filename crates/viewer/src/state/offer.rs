@@ -59,7 +59,7 @@ pub enum Offer {
 impl Offer {
     /// Returns the words on the button.
     pub fn label(self) -> String {
-        let words = match self {
+        let label = match self {
             Self::ChangeR(from, to) => return format!("R {from} \u{2192} {to}"),
             Self::ChangeW(from, to) => return format!("W {from} \u{2192} {to}"),
             Self::ReadFrom(node) => return text!("Read from {node}"),
@@ -86,6 +86,6 @@ impl Offer {
             Self::SkipAhead => text!("Skip ahead"),
             Self::EndTour => text!("End the tour"),
         };
-        words.to_owned()
+        label.to_owned()
     }
 }

@@ -33,7 +33,7 @@ impl Stride {
     }
 
     /// A description of the unit.
-    pub fn words(self) -> &'static str {
+    pub fn describe(self) -> &'static str {
         match self {
             Self::Event => text!("event"),
             Self::Message => text!("message of the selected operation"),

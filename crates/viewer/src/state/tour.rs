@@ -56,7 +56,7 @@ impl TourPlace {
     }
 
     /// Returns the part's title with its number in the tour.
-    pub fn words(self) -> String {
+    pub fn title(self) -> String {
         text!(
             "Part {part} of {parts}: {title}",
             part = self.part + 1,

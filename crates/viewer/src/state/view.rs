@@ -74,7 +74,7 @@ impl ViewKind {
     }
 
     /// Returns the tooltip of the view's tab.
-    pub fn words(self) -> &'static str {
+    pub fn tooltip(self) -> &'static str {
         match self {
             Self::Ring => text!("Nodes, messages and the selected key"),
             Self::Messages => text!("The messages of one operation, in space and time"),

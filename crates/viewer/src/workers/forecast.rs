@@ -1,9 +1,9 @@
 //! The predictor's jobs and their forecasts, as plain data.
 
+use ringside_lab::format::Reason;
 use ringside_lab::pbs::{
     Coordinator, Legs, Levels, Point, Prediction, PredictionReport, Quantile, ReadsTo, Share, Wars,
 };
-use ringside_lab::words::Reason;
 use serde::{Deserialize, Serialize};
 
 /// A prediction to compute: the model's parameters, the times and the trials.

@@ -219,9 +219,9 @@ fn a_hint_is_kept_for_a_crashed_replica_and_flies_home() {
 #[test]
 fn under_a_sloppy_quorum_a_fallback_votes_once_the_sides_suspect_each_other() {
     for mut tab in after_reset() {
-        let strict = tab.cluster().guarantee.plain_words();
+        let strict = tab.cluster().guarantee.describe_simply();
         click(&mut tab, Message::Switch(Mechanism::SloppyQuorum, true));
-        assert_ne!(tab.cluster().guarantee.plain_words(), strict);
+        assert_ne!(tab.cluster().guarantee.describe_simply(), strict);
         let seen = partition(&mut tab);
         seen.assert_read(&[
             "Time skips ahead until the nodes suspect each other.",

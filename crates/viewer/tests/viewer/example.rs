@@ -29,7 +29,7 @@ fn editor(tab: &Tab) -> Rc<ExampleFrame> {
 }
 
 fn answers(tab: &Tab) -> Vec<String> {
-    editor(tab).answers.iter().map(|answer| answer.words.clone()).collect()
+    editor(tab).answers.iter().map(|answer| answer.text.clone()).collect()
 }
 
 /// Presses the remote, and waits until the line has been played.

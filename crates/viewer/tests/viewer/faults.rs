@@ -32,7 +32,7 @@ fn a_crash_keeps_the_disk_and_a_wipe_does_not() {
     tab.send(Command::Wipe(C));
     assert_eq!(state(&tab), (false, 0));
     tab.send(Command::Restart(C));
-    assert_says(tab.read_at(C).words, "one version");
+    assert_says(tab.read_at(C).description, "one version");
     tab.play_for_ms(100);
     assert_eq!(state(&tab), (true, 1), "read repair has brought the value back");
 }
@@ -53,7 +53,7 @@ fn a_held_message_counts_once_it_is_released() {
     tab.play_for_ms(100);
     assert!(tab.operation().outcome.is_none());
     tab.send(Command::Release(held.id));
-    assert_says(tab.outcome().words, "ok: 2 of 3");
+    assert_says(tab.outcome().description, "ok: 2 of 3");
 }
 
 #[test]
@@ -72,7 +72,7 @@ fn a_delayed_message_is_overtaken() {
     let (mut tab, [late, _]) = with_write_in_flight();
     tab.send(Command::Delay { message: late.id, by: Duration::from_secs(1) });
     assert_says(tab.log(), "takes 1s longer");
-    assert_says(tab.outcome().words, "ok: 2 of 3");
+    assert_says(tab.outcome().description, "ok: 2 of 3");
     assert!(tab.model().snapshot.flights.iter().any(|flight| flight.id == late.id));
 }
 

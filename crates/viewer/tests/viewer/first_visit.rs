@@ -83,7 +83,7 @@ fn the_steps_of_each_task_tick_it_and_the_ticks_outlive_a_reload() {
     for task in Task::ALL {
         let mut tab = at_first_answer();
         for act in acts(task, &tab.cluster()).expect("the task is possible") {
-            assert!(!tab.model().checklist.has(task), "{task:?} before {}", act.words);
+            assert!(!tab.model().checklist.has(task), "{task:?} before {}", act.label);
             for command in act.commands {
                 tab.send(command);
             }

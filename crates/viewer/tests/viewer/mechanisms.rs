@@ -24,7 +24,10 @@ fn a_sloppy_quorum_withdraws_the_guarantee_once_gossip_is_on() {
     tab.change_settings(|settings| settings.quorum.sloppy = true);
     assert_eq!(tab.cluster().guarantee.strength(), Strength::Kept);
     tab.send(Message::Switch(Mechanism::Gossip, true));
-    assert_says(tab.cluster().guarantee.plain_words(), "With fallbacks, any read can be stale.");
+    assert_says(
+        tab.cluster().guarantee.describe_simply(),
+        "With fallbacks, any read can be stale.",
+    );
 }
 
 #[test]
@@ -35,7 +38,7 @@ fn a_sloppy_quorum_finds_a_fallback_once_the_nodes_suspect_each_other() {
     tab.send(Offer::SkipToSuspicion);
     assert_says(tab.caption(), "the sides suspect each other");
     assert_eq!(tab.cluster().nodes[C.index()].suspects, [A, B, E]);
-    assert_says(tab.write_at(C, "blue").words, "ok: 1 replica and 1 fallback acknowledged");
+    assert_says(tab.write_at(C, "blue").description, "ok: 1 replica and 1 fallback acknowledged");
 }
 
 #[test]

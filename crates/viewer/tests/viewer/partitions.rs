@@ -30,7 +30,10 @@ fn ben_reaches_only_the_other_side() {
     let mut tab = Tab::quiet();
     tab.click_partition();
     tab.send(Message::RequestAcross(Verb::Put));
-    assert_says(tab.outcome().words, "failed: only 1 of 3 replicas answered in time, 2 needed");
+    assert_says(
+        tab.outcome().description,
+        "failed: only 1 of 3 replicas answered in time, 2 needed",
+    );
     assert_eq!(
         (tab.operation().client, tab.operation().coordinator),
         (Person::SECOND.client(), Some(C))
@@ -91,7 +94,7 @@ fn a_read_on_the_other_side_is_stale_with_r_and_w_1() {
     tab.play_for_ms(100);
     tab.click_partition();
     assert!(tab.write_at(A, "two").ok);
-    assert_says(tab.read_at(C).words, "ok: 1 of 3 replicas answered");
+    assert_says(tab.read_at(C).description, "ok: 1 of 3 replicas answered");
     assert!(
         tab.model().snapshot.ring.answer.as_ref().is_some_and(|answer| !answer.missed.is_empty())
     );

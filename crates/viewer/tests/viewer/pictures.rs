@@ -25,8 +25,8 @@ const VIEWS: [ViewKind; 6] = [
     ViewKind::Twins,
 ];
 
-pub(crate) fn words(scene: &Scene) -> Vec<String> {
-    scene.texts().map(|(text, _)| text.words.clone()).collect()
+pub(crate) fn scene_texts(scene: &Scene) -> Vec<String> {
+    scene.texts().map(|(text, _)| text.content.clone()).collect()
 }
 
 /// Asserts that the picture of the open view has few words, all within the pane and none on top of another.
@@ -48,7 +48,7 @@ pub(crate) fn assert_readable(tab: &Tab, place: &str) {
                 && u16::from_str_radix(word, 16).is_err()
         };
         let count =
-            texts.iter().flat_map(|(text, _)| text.words.split(' ')).filter(is_word).count();
+            texts.iter().flat_map(|(text, _)| text.content.split(' ')).filter(is_word).count();
         assert!(count <= MAX_WORDS, "{place}: {count} words");
     }
 }

@@ -31,7 +31,7 @@ fn a_write_with_w_2_counts_two_votes_before_it_succeeds() {
     }
     lit.dedup();
     assert_eq!(lit, [0, 1, 2]);
-    assert_says(tab.outcome().words, "ok: 2 of 3 replicas acknowledged, 2 needed");
+    assert_says(tab.outcome().description, "ok: 2 of 3 replicas acknowledged, 2 needed");
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn n_r_and_w_act_at_once_and_impossible_ones_are_refused() {
     assert_ne!(tab.notice(), "", "a refusal does not disappear by itself");
     tab.set_quorum(5, 1, 1);
     assert_eq!(tab.notice(), "");
-    assert_says(tab.write_at(C, "blue").words, "ok: 1 of 5");
+    assert_says(tab.write_at(C, "blue").description, "ok: 1 of 5");
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn an_operation_that_no_node_accepts_says_so() {
         tab.send(Command::Crash(node));
     }
     tab.click_write();
-    assert_says(tab.outcome().words, "every coordinator that the client tried");
+    assert_says(tab.outcome().description, "every coordinator that the client tried");
 }
 
 #[test]

@@ -18,7 +18,7 @@ fn played(name: &str, until_ms: u64) -> Tab {
     tab
 }
 
-fn jump_words(tab: &Tab) -> String {
+fn describe_jump(tab: &Tab) -> String {
     let jump = tab.model().time.jump.clone().expect("a summary");
     format!("{}; {}; {}", jump.place, jump.apart, jump.parts.join("; "))
 }
@@ -59,7 +59,7 @@ fn a_past_moment_is_restored_exactly_and_so_is_the_run_after_it() {
     tab.scrub_to(then.0);
     assert_eq!(tab.moment(), then);
     tab.scrub_to(at_ms(1_000));
-    assert_says(jump_words(&tab), "B up");
+    assert_says(describe_jump(&tab), "B up");
     tab.play_until(|model| !model.snapshot.frame.nodes[B.index()].up);
     tab.send(TimeMessage::ToEnd);
     assert_eq!(tab.moment(), last);
@@ -80,7 +80,7 @@ fn a_long_seek_keeps_the_last_picture_and_shows_its_progress() {
     // The scrubber is released before the seek has arrived.
     tab.send(TimeMessage::ReleaseScrubber);
     tab.wait_until(|model| model.seeking.is_none());
-    assert_says(jump_words(&tab), "980 s later");
+    assert_says(describe_jump(&tab), "980 s later");
     tab.send(TimeMessage::ToStart);
     tab.send(TimeMessage::Scrub(at_ms(970_000)));
     tab.send(Command::Crash(B));
@@ -96,7 +96,7 @@ fn a_scrub_is_summarised_once_from_where_it_began() {
         assert!(tab.model().time.jump.is_none());
     }
     tab.send(TimeMessage::ReleaseScrubber);
-    assert_says(jump_words(&tab), "9.00 s earlier");
+    assert_says(describe_jump(&tab), "9.00 s earlier");
     tab.play();
     assert!(tab.model().time.jump.is_none());
 }
@@ -109,13 +109,13 @@ fn jumps_lead_from_mark_to_mark_of_a_kind() {
         tab.send(TimeMessage::ToPreviousMark);
         assert_eq!(tab.now(), at_ms(moment));
     }
-    assert_says(jump_words(&tab), "Fault at 2.000 s");
+    assert_says(describe_jump(&tab), "Fault at 2.000 s");
     tab.send(TimeMessage::ToPreviousMark);
     assert_eq!(tab.notice(), "No earlier fault.");
     tab.send(TimeMessage::ToNextMark);
     assert_eq!(tab.notice(), "");
-    assert_says(jump_words(&tab), "6.00 s later");
-    assert_says(jump_words(&tab), "healed");
+    assert_says(describe_jump(&tab), "6.00 s later");
+    assert_says(describe_jump(&tab), "healed");
 }
 
 #[test]
@@ -226,10 +226,10 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
         .as_ref()
         .and_then(|why| why.explanation.clone().ok())
         .expect("an explanation");
-    let words: String =
+    let text: String =
         explanation.sentences.iter().map(|sentence| sentence.text.as_str()).collect();
-    assert_says(&words, "from C to A");
-    assert_says(&words, "cut");
+    assert_says(&text, "from C to A");
+    assert_says(&text, "cut");
     tab.open_panel(SidePanel::Log);
     assert!(tab.model().time.why.is_none());
 }

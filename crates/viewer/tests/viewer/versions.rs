@@ -9,7 +9,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, Shortcut, TimeMessage};
 
 use crate::harness::{A, C, E, Tab, assert_says};
-use crate::pictures::{assert_readable, words};
+use crate::pictures::{assert_readable, scene_texts};
 
 /// Returns a tab with `red` on the user's side of a partition and its sibling `green` on the other side.
 fn in_conflict() -> Tab {
@@ -88,8 +88,8 @@ fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
     tab.send(Message::Explain(read));
     let why = tab.model().time.why.clone().expect("the read is explained");
     let sentences = why.explanation.iter().flat_map(|explanation| &explanation.sentences);
-    let words: String = sentences.map(|sentence| sentence.text.as_str()).collect();
-    assert_says(words, "no writer had read the other");
+    let text: String = sentences.map(|sentence| sentence.text.as_str()).collect();
+    assert_says(text, "no writer had read the other");
 }
 
 #[test]
@@ -100,9 +100,9 @@ fn last_write_wins_shows_timestamps_and_the_lost_write() {
     tab.take(Offer::MakeConflict);
     tab.play_for_ms(500);
     assert_says(tab.caption(), "Last write wins:");
-    let words = words(&tab.scene());
-    assert_eq!(words.iter().filter(|word| *word == "timestamp").count(), 2);
-    assert!(words.contains(&"lost".to_owned()) && tab.scene().merge_button.is_none());
+    let texts = scene_texts(&tab.scene());
+    assert_eq!(texts.iter().filter(|word| *word == "timestamp").count(), 2);
+    assert!(texts.contains(&"lost".to_owned()) && tab.scene().merge_button.is_none());
     assert_readable(&tab, "last write wins");
 }
 
@@ -118,7 +118,7 @@ fn twelve_siblings_with_long_values_are_three_cards_and_a_count() {
     }
     tab.play_for_ms(500);
     assert_says(tab.caption(), "has 12 siblings");
-    assert!(words(&tab.scene()).contains(&"+9 more".to_owned()));
+    assert!(scene_texts(&tab.scene()).contains(&"+9 more".to_owned()));
     assert_readable(&tab, "twelve siblings");
     tab.set_quorum(3, 3, 3);
     tab.take(Offer::Merge);

@@ -15,7 +15,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message, TimeMessage, ViewFrame, ViewModel};
 
 use crate::harness::{A, B, C, E, Tab, assert_says, at_ms};
-use crate::pictures::words;
+use crate::pictures::scene_texts;
 
 fn twins(tab: &Tab) -> Rc<TwinsFrame> {
     let ViewFrame::Twins(frame) = &tab.model().snapshot.view_frame else {
@@ -156,7 +156,11 @@ fn messages_shows_a_stale_read_with_the_write_that_it_missed() {
         model.snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning)
     });
     let scene = tab.scene();
-    assert_eq!(words(&scene)[..5], ["writer", "A", "C", "E", "reader"], "B and D take no part");
+    assert_eq!(
+        scene_texts(&scene)[..5],
+        ["writer", "A", "C", "E", "reader"],
+        "B and D take no part"
+    );
     for fact in ["written: 2 of 3", "read: blue", "A sent E yellow, which has not arrived."] {
         assert_says(&scene.description, fact);
     }
@@ -236,12 +240,12 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
     let mut tab = Tab::scenario("placed-tokens");
     tab.look(ViewKind::HashRing);
     tab.type_key("jack");
-    let words = words(&tab.scene());
+    let texts = scene_texts(&tab.scene());
     assert!(
         ["jack: 168", "100", "300", "500"]
             .iter()
-            .all(|number| words.iter().any(|word| word == number)),
-        "{words:?}"
+            .all(|number| texts.iter().any(|word| word == number)),
+        "{texts:?}"
     );
 }
 

@@ -30,7 +30,7 @@ fn find(tab: &mut Tab, condition: &str) {
     tab.send(FindMessage::Open(None));
     let conditions = tab.model().snapshot.find.clone().expect("the dialog is open").conditions;
     let index =
-        conditions.iter().position(|other| other.words() == condition).expect("a condition");
+        conditions.iter().position(|other| other.describe() == condition).expect("a condition");
     tab.send(FindMessage::Choose(index));
     tab.send(FindMessage::Start);
 }

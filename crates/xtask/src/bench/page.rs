@@ -128,12 +128,12 @@ fn without_aims(table: &str) -> String {
 }
 
 fn view_row(view: &Value) -> [String; 3] {
-    let words = |name: &str| view[name].as_str().unwrap_or_default().to_owned();
+    let text = |name: &str| view[name].as_str().unwrap_or_default().to_owned();
     let beside = view.get("beside").map(|other| format!("; the other site: {}", frame_work(other)));
     [
-        format!("work per frame: {} (CPU throttled {}x)", words("view"), view["throttle"]),
+        format!("work per frame: {} (CPU throttled {}x)", text("view"), view["throttle"]),
         frame_work(view) + &beside.unwrap_or_default(),
-        words("aim"),
+        text("aim"),
     ]
 }
 

@@ -45,7 +45,7 @@ const LAB: Layered = Layered {
     folder: "crates/lab/src/",
     root: "lib",
     layers: &[
-        &["words"],
+        &["format"],
         &["axis", "scenario"],
         &["plot"],
         &["run"],
@@ -268,8 +268,8 @@ mod tests {
     fn found(path: &str, text: &str) -> Vec<(usize, String)> {
         let findings = check(&file(path, text)).into_iter();
         let place = |finding: Finding| {
-            let words = finding.message.split(':').next().unwrap_or_default();
-            (finding.line, words.to_owned())
+            let subject = finding.message.split(':').next().unwrap_or_default();
+            (finding.line, subject.to_owned())
         };
         findings.map(place).collect()
     }

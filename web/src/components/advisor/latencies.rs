@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::brief;
 use ringside_lab::pbs::Preset;
-use ringside_lab::words::brief;
 use ringside_language::text;
 use ringside_planning::latencies::{Format, Note, Setting, Unit};
 use ringside_viewer::features::advisor::{
@@ -126,15 +126,16 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
     let LatencyFile { job, content, .. } = file;
     let models = content.models.as_ref().ok();
     let splittings = models.map_or(&[][..], |it| &it.all[..]);
-    let assumed = splittings.iter().map(|it| &it.assumption).filter(|words| !words.is_empty());
+    let assumed =
+        splittings.iter().map(|it| &it.assumption).filter(|assumption| !assumption.is_empty());
     let notes = || content.notes.iter().chain(models.iter().flat_map(|it| &it.notes));
     let question = content.models.as_ref().err().map(|it| &it.reason);
-    let problems = notes().filter(|it| it.is_doubt).map(|it| &it.words).chain(question);
-    let problem = |words: &String| {
-        let end = if words.ends_with('?') { "" } else { "." };
-        html! { <p class="advisor-problem" role="alert">{ brief(&format!("{}: {words}{end}", job.name)) }</p> }
+    let problems = notes().filter(|it| it.is_doubt).map(|it| &it.message).chain(question);
+    let problem = |message: &String| {
+        let end = if message.ends_with('?') { "" } else { "." };
+        html! { <p class="advisor-problem" role="alert">{ brief(&format!("{}: {message}{end}", job.name)) }</p> }
     };
-    let item = |note: &Note| html! { <li>{ brief(&note.words) }</li> };
+    let item = |note: &Note| html! { <li>{ brief(&note.message) }</li> };
     html! {
         <div class="advisor-file">
             if !content.found.is_empty() {
@@ -146,7 +147,7 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
                 <summary>{ text!("Assumptions") }</summary>
                 <ul class="advisor-notes">
                     { for notes().filter(|it| !it.is_doubt).map(item) }
-                    { for assumed.map(|words| html! { <li>{ words }</li> }) }
+                    { for assumed.map(|assumption| html! { <li>{ assumption }</li> }) }
                 </ul>
                 if splittings.len() > 1 {
                     <p>{ text!("The one-way delays were not measured. The last {ways} assumptions are ways to estimate them, and each figure is the range of their results.",

@@ -64,7 +64,7 @@ fn Acts(props: &ActsProps) -> Html {
             commands.iter().for_each(|command| runtime.send(command.clone()));
             runtime.send(TimeMessage::Play(true));
         });
-        html! { <li key={act.words.clone()}><button type="button" onclick={on_click}>{ &act.words }</button></li> }
+        html! { <li key={act.label.clone()}><button type="button" onclick={on_click}>{ &act.label }</button></li> }
     };
     html! {
         <>

@@ -61,7 +61,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
         let scope =
             rows(in_force).into_iter().find_map(|row| proofs.get(row, question)?.scope())?;
         Some(scope_details(
-            &text!("What \u{201c}never\u{201d} covers: {what}", what = question.words()),
+            &text!("What \u{201c}never\u{201d} covers: {what}", what = question.describe()),
             scope,
         ))
     };
@@ -78,7 +78,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
 fn effect(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let mut sentences = vec![format!("N = {n}, R = {r}, W = {w}: {}.", guarantee.effect(quorum))];
-    sentences.extend(guarantee.exceptions.iter().map(Exception::words));
+    sentences.extend(guarantee.exceptions.iter().map(Exception::describe));
     sentences.extend(QuorumFacts::new(n, r, w).ok().filter(|it| it.overlap <= 0).map(|facts| {
         text!(
             "Random read and write quorums fail to overlap with a chance of {chance}.",

@@ -11,10 +11,10 @@ use crate::runtime::Runtime;
 /// Renders the buttons that partition the network and crash a replica, or undo that, and the one that adds a node.
 /// `partition` is the command of the first, if a partition is possible.
 pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<Command>) -> Html {
-    let button = |words: String, message: Result<Message, &'static str>| {
+    let button = |label: String, message: Result<Message, &'static str>| {
         let reason = message.as_ref().err().copied();
         let onclick = message.ok().map(|message| runtime.sends(message));
-        html! { <button type="button" disabled={reason.is_some()} title={reason} {onclick}>{ words }</button> }
+        html! { <button type="button" disabled={reason.is_some()} title={reason} {onclick}>{ label }</button> }
     };
     let network = if frame.cuts.is_empty() {
         let command =

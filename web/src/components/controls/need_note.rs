@@ -32,7 +32,7 @@ pub(super) fn NeedNote(props: &Props) -> Html {
     let on_click = runtime.sends(command.clone());
     html! {
         <div class="need" role="status">
-            <p>{ need.words }</p>
+            <p>{ need.reason }</p>
             <button type="button" onclick={on_click}>{ need.remedy }</button>
         </div>
     }

@@ -72,7 +72,7 @@ pub(crate) fn NetworkPanel(props: &Props) -> Html {
     // The model and its mean are then those of gossip, hints, repairs and all other messages.
     let (mean_of, of_legs) = match legs {
         None => (text!("Mean"), String::new()),
-        Some(legs) => (text!("Others"), legs.words()),
+        Some(legs) => (text!("Others"), legs.describe()),
     };
     html! {
         <Panel name="network" title={text!("Network")}>

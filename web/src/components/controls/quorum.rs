@@ -107,7 +107,7 @@ fn guarantee_summary(
             if let Some(centres) = centres {
                 <b>{ centres.reads() }</b><small>{ centres.writes() }</small>
             } else {
-                <b data-term={Term::Overlap.name()}>{ guarantee.plain_words() }</b>
+                <b data-term={Term::Overlap.name()}>{ guarantee.describe_simply() }</b>
             }
             if let Some(reason) = guarantee.reason() {
                 <small>{ reason }</small>

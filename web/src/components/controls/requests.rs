@@ -26,11 +26,11 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
         }
     };
     let send = |verb, key: Option<char>| {
-        let words = form.label(verb);
+        let label = form.label(verb);
         html! {
             <button type="button" class="primary" disabled={form.key.is_empty()}
-                title={key.map(|key| format!("{words} ({key})"))} aria-keyshortcuts={key.map(|key| format!("Alt+{key} {key}"))}
-                onclick={runtime.sends(Message::Request(verb))}>{ words }</button>
+                title={key.map(|key| format!("{label} ({key})"))} aria-keyshortcuts={key.map(|key| format!("Alt+{key} {key}"))}
+                onclick={runtime.sends(Message::Request(verb))}>{ label }</button>
         }
     };
     let is_counter = form.data_type == Some(DataType::Counter);

@@ -18,7 +18,7 @@ pub(super) fn seats(frame: &RingFrame) -> Html {
     };
     let (read, written, shared) =
         (names(|it| it.is_read), names(|it| it.is_written), names(HolderFrame::is_shared));
-    let words = if frame.is_forecast {
+    let sentence = if frame.is_forecast {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")
     } else {
         text!("R: {read}. W: {written}. In both: {shared}.")
@@ -33,7 +33,7 @@ pub(super) fn seats(frame: &RingFrame) -> Html {
     };
     html! {
         <div class={classes!("seats", frame.is_forecast.then_some("is-forecast"))} role="img"
-            aria-label={words.clone()} title={words}>
+            aria-label={sentence.clone()} title={sentence}>
             if holders.len() <= NAMED {
                 <div><b />{ for holders.iter().map(|it| html! { <span>{ it.node.to_string() }</span> }) }</div>
             }

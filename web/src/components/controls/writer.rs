@@ -1,7 +1,7 @@
 //! The effect of the next put on the versions of the selected key.
 
+use ringside_lab::format::list;
 use ringside_lab::frame::{Reader, VersionFrame};
-use ringside_lab::words::list;
 use ringside_language::text;
 use yew::prelude::*;
 
@@ -19,7 +19,7 @@ pub(super) struct Props {
 /// A sentence that says what the next put replaces, and what it becomes a sibling of.
 #[component]
 pub(super) fn Writer(props: &Props) -> Html {
-    let sentence = props.reader.as_ref().map(words).unwrap_or_default();
+    let sentence = props.reader.as_ref().map(describe_write).unwrap_or_default();
     html! {
         <p class="writer"><Explained of={Term::Through}>{ sentence }</Explained></p>
     }
@@ -28,7 +28,7 @@ pub(super) fn Writer(props: &Props) -> Html {
 /// The number of versions that are named one by one.
 const NAMED: usize = 2;
 
-fn words(reader: &Reader) -> String {
+fn describe_write(reader: &Reader) -> String {
     let effect = match (reader.read.as_slice(), reader.unread.as_slice()) {
         ([], []) => text!("A write creates the first version.").to_owned(),
         (read, []) => text!("A write replaces {read}.", read = names(read)),
@@ -81,7 +81,7 @@ mod tests {
     fn the_sentence_says_what_a_put_replaces() {
         let said = |read: &[&str], unread: &[&str], is_writing| {
             let (read, unread) = (versions(read), versions(unread));
-            words(&Reader { client: ClientId::USER, read, unread, is_writing })
+            describe_write(&Reader { client: ClientId::USER, read, unread, is_writing })
         };
         assert_eq!(said(&[], &[], false), "A write creates the first version.");
         assert_eq!(said(&["blue"], &[], false), "A write replaces blue (A1).");

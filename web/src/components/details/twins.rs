@@ -134,7 +134,7 @@ fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Differen
     html! {
         <p>
             <b>{ head }</b>{ text!(" at {time}: ", time = format::moment(difference.invoked)) }
-            { format!("{}. {} ", difference.words, answers.join(" ")) }
+            { format!("{}. {} ", difference.description, answers.join(" ")) }
             <button type="button" class="link" onclick={runtime.sends(TimeMessage::ToOperation(difference.both_answered_at, difference.request))}>
                 { text!("Go there") }
             </button>
@@ -184,13 +184,13 @@ fn lacks(twins: &TwinsFrame, setting: TwinSetting) -> String {
     let Some([_, twin]) = &twins.sides else { return String::new() };
     let mut needs =
         needs(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee).into_iter();
-    needs.find(|need| need.of == of).map_or_else(String::new, |need| format!(" {}", need.words))
+    needs.find(|need| need.of == of).map_or_else(String::new, |need| format!(" {}", need.reason))
 }
 
 /// Describes the operations that are not compared, because only one of the runs has answered them.
 fn still_open([here, there]: [Unpaired; 2], other: &str) -> String {
     let mut parts = Vec::new();
-    let mut add = |number: u64, words: String| parts.extend((number > 0).then_some(words));
+    let mut add = |number: u64, text: String| parts.extend((number > 0).then_some(text));
     add(
         here.open,
         count!(
@@ -208,12 +208,12 @@ fn still_open([here, there]: [Unpaired; 2], other: &str) -> String {
         ),
     );
     let alone = here.alone + there.alone;
-    let words = count!(
+    let text = count!(
         alone,
         "# operation requested in one run only",
         "# operations requested in one run only"
     );
-    add(alone, words);
+    add(alone, text);
     if parts.is_empty() {
         return String::new();
     }

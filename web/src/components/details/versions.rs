@@ -39,7 +39,7 @@ pub(super) fn states(frame: &StatesFrame) -> Html {
             .columns
             .iter()
             .zip(&row.cells)
-            .map(|(column, cell)| format!("{column}: {}", cell.words()));
+            .map(|(column, cell)| format!("{column}: {}", cell.text()));
         let parts: Vec<String> =
             cells.chain(row.clock.iter().map(|clock| text!("clock {clock}"))).collect();
         vec![row.value.clone(), parts.join(", "), row.label.clone()]

@@ -7,7 +7,7 @@ use ringside_language::text;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct LocatedError {
     /// The message: the field or the line, and the reason.
-    pub(super) words: String,
+    pub(super) message: String,
     /// The line of the text, or `None` if the error has no place there.
     pub(super) line: Option<usize>,
 }
@@ -17,10 +17,10 @@ impl LocatedError {
     pub(super) fn new(error: &ScenarioError, text: &str) -> Self {
         let line = error.line(text);
 
-        let words = match line.filter(|_| error.field().is_some()) {
+        let message = match line.filter(|_| error.field().is_some()) {
             Some(line) => text!("Line {line}, {error}."),
             None => format!("{error}."),
         };
-        Self { words, line }
+        Self { message, line }
     }
 }

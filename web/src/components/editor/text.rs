@@ -47,7 +47,7 @@ pub(super) fn ScenarioText(props: &Props) -> Html {
             // A live region must be in the document before its text changes, or screen readers miss the change.
             <div id="editor-fault" role="alert" class="editor-fault">
                 if let Some(error) = error {
-                    <p>{ &error.words }</p>
+                    <p>{ &error.message }</p>
                 } else if let Some(warning) = repeated_fields(&props.text).first() {
                     <p>{ warning }</p>
                 }

@@ -88,14 +88,14 @@ fn row(frame: &ExampleFrame, line: &str, number: u32) -> Html {
     html! {
         <li {class} aria-current={is_shown.then_some("step")}>
             <code>{ line }{ " " }</code>
-            <span title={answer.map(|answer| answer.words.clone())}>{ answer.map(answer_text) }</span>
+            <span title={answer.map(|answer| answer.text.clone())}>{ answer.map(answer_text) }</span>
         </li>
     }
 }
 
 fn answer_text(answer: &LineAnswer) -> Html {
     if answer.values.is_empty() {
-        return answer.words.as_str().into();
+        return answer.text.as_str().into();
     }
     answer.values.iter().map(|value| html! { <b>{ value_text(value) }{ " " }</b> }).collect()
 }

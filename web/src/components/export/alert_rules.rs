@@ -54,7 +54,7 @@ pub(super) fn AlertRules(props: &Props) -> Html {
         })
     };
     let has_none = props.scenario.slo.objectives.is_empty();
-    let words = if has_none {
+    let description = if has_none {
         text!("This scenario has no SLOs.").to_owned()
     } else {
         format!("{} {}", format.describe(), store.describe())
@@ -71,7 +71,7 @@ pub(super) fn AlertRules(props: &Props) -> Html {
                     on_choose={on_store} />
                 <button type="button" disabled={has_none} onclick={on_save}>{ text!("Save rules") }</button>
             </div>
-            <p id="rules-words">{ words }</p>
+            <p id="rules-words">{ description }</p>
         </>
     }
 }

@@ -52,7 +52,7 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
         Callback::from(move |text: String| runtime.send(action(text)))
     };
     let choice =
-        |(place, condition): (usize, &Moment)| Choice::new(place.to_string(), condition.words());
+        |(place, condition): (usize, &Moment)| Choice::new(place.to_string(), condition.describe());
     let choices: Vec<Choice> = state.conditions.iter().enumerate().map(choice).collect();
     let (_, can_be_limited) = state.condition(selected);
     let on_limit = {
@@ -85,13 +85,15 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
 
 /// Renders the progress of the search and its end.
 fn progress(state: &FindState) -> Html {
-    let words = match &state.phase {
+    let status = match &state.phase {
         FindPhase::Idle => String::new(),
         FindPhase::Searching(seeds) => {
             let seeds = format::thousands(u64::from(*seeds));
-            text!("{seeds} of {all} searched", all = seeds_words())
+            text!("{seeds} of {all} searched", all = describe_seed_limit())
         }
-        FindPhase::Nothing => text!("No such run was found among {seeds}.", seeds = seeds_words()),
+        FindPhase::Nothing => {
+            text!("No such run was found among {seeds}.", seeds = describe_seed_limit())
+        }
         FindPhase::Impossible(reason) => text!("This can\u{2019}t be searched: {reason}."),
     };
     html! {
@@ -99,11 +101,11 @@ fn progress(state: &FindState) -> Html {
             if let FindPhase::Searching(seeds) = state.phase {
                 <progress aria-label={text!("Seeds searched")} max={MAX_SEEDS.to_string()} value={seeds.to_string()} />
             }
-            <p role="status">{ words }</p>
+            <p role="status">{ status }</p>
         </div>
     }
 }
 
-fn seeds_words() -> String {
+fn describe_seed_limit() -> String {
     count!(MAX_SEEDS, "# seed", "# seeds")
 }

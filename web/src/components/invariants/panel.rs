@@ -149,10 +149,10 @@ fn finding(runtime: &Runtime, status: &InvariantStatus) -> Html {
             html! {
                 <button type="button" class="link-button" title={text!("See the versions on each replica")}
                     onclick={on_click}>
-                    { status.finding_words() }
+                    { status.describe_finding() }
                 </button>
             }
         }
-        Finding::Holds | Finding::Unknown(_) => html! { status.finding_words() },
+        Finding::Holds | Finding::Unknown(_) => html! { status.describe_finding() },
     }
 }

@@ -24,7 +24,7 @@ pub(crate) fn ClockCalculator() -> Html {
                 clocks.merged().iter().map(|(name, counter)| format!("{name}:{counter}")).collect();
             html! {
                 <>
-                    <p>{ clocks.words() }</p>
+                    <p>{ clocks.describe() }</p>
                     <p>{ text!("Merged: {clock}", clock = merged.join(", ")) }</p>
                 </>
             }

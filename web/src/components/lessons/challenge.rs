@@ -86,7 +86,7 @@ fn verdict(grade: &Result<Grading, String>) -> Html {
         Ok(grading) => grading,
         Err(reason) => return html! { <p class="lesson-verdict">{ reason }</p> },
     };
-    let words = match grading.failed() {
+    let text = match grading.failed() {
         None => text!("Solved: all criteria are met.").to_owned(),
         Some(failed) => {
             text!("Not yet: a criterion fails at {moment}.", moment = format::moment(failed.at))
@@ -94,7 +94,7 @@ fn verdict(grade: &Result<Grading, String>) -> Html {
     };
     html! {
         <>
-            <p class="lesson-verdict">{ words }</p>
+            <p class="lesson-verdict">{ text }</p>
             <ul class="lesson-criteria">{ for grading.verdicts.iter().map(criterion) }</ul>
             <p class="lesson-hint">{ grading.score.clone() }</p>
         </>
@@ -110,7 +110,7 @@ fn criterion(result: &CriterionVerdict) -> Html {
     html! {
         <li {class}>
             { icon(picture) }
-            <span><span class="visually-hidden">{ word }</span>{ translated(&result.words) }</span>
+            <span><span class="visually-hidden">{ word }</span>{ translated(&result.description) }</span>
         </li>
     }
 }

@@ -130,11 +130,11 @@ mod tests {
     fn only_the_choice_that_the_run_makes_right_is_called_right() {
         for (right, is_about_run) in (0..6).flat_map(|right| [(right, false), (right, true)]) {
             for picked in 0..6 {
-                let words = verdict(Some(picked), Some(right), is_about_run);
-                assert_eq!(words.starts_with("Right."), picked == right, "{picked}, not {right}");
+                let text = verdict(Some(picked), Some(right), is_about_run);
+                assert_eq!(text.starts_with("Right."), picked == right, "{picked}, not {right}");
                 assert_eq!(
-                    words.contains("run"),
-                    is_about_run && picked == right || words.contains("Not in this run")
+                    text.contains("run"),
+                    is_about_run && picked == right || text.contains("Not in this run")
                 );
             }
             assert!(!verdict(None, Some(right), is_about_run).starts_with("Right."));

@@ -27,7 +27,7 @@ pub(super) fn InProgress(props: &Props) -> Html {
     });
     html! {
         <p class="outcome is-open">
-            <span class="outcome-words">
+            <span class="outcome-text">
                 { text!("in progress") }
                 if let Some(limit) = time_limit {
                     { format!(": {}", left(limit, *now)) }
@@ -61,7 +61,7 @@ mod tests {
     fn the_time_that_is_left_names_who_waits() {
         let (at, span) = (Instant::from_us(1_500_000), Duration::from_ms(500));
         let limit = TimeLimit { waits: Endpoint::Node(NodeId(0)), at, span };
-        let words = left(&limit, Instant::from_us(1_180_000));
-        assert_eq!(words, "320 ms left of A\u{2019}s timeout of 500 ms");
+        let text = left(&limit, Instant::from_us(1_180_000));
+        assert_eq!(text, "320 ms left of A\u{2019}s timeout of 500 ms");
     }
 }

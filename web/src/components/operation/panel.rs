@@ -1,7 +1,7 @@
 //! The panel of the selected operation.
 
+use ringside_lab::format::operation_name;
 use ringside_lab::frame::{Ask, OperationFrame, ReplicaProgress, Vote};
-use ringside_lab::words::operation_name;
 use ringside_lab::{Instant, Operation, RequestId};
 use ringside_language::text;
 use ringside_viewer::format::capital;
@@ -203,8 +203,8 @@ fn path(operation: &OperationFrame) -> String {
 
 /// Describes the anomalies of the answer.
 fn anomalies(operation: &OperationFrame) -> String {
-    let words: Vec<String> = operation.anomalies.iter().map(|it| it.words()).collect();
-    capital(&words.join("; "))
+    let descriptions: Vec<String> = operation.anomalies.iter().map(|it| it.describe()).collect();
+    capital(&descriptions.join("; "))
 }
 
 /// Renders the outcome. A placeholder reserves its space while the operation runs, so that the layout does not shift.
@@ -222,11 +222,11 @@ fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
         <>
             <p {class}>
                 { icon(picture) }
-                <span class="outcome-words">
+                <span class="outcome-text">
                     if !operation.anomalies.is_empty() {
                         <b class="anomaly">{ anomalies(operation) }</b>
                     }
-                    <span>{ &outcome.words }</span>
+                    <span>{ &outcome.description }</span>
                 </span>
                 <span class="outcome-time">{ format::after(operation.invoked, outcome.at) }</span>
             </p>

@@ -1,8 +1,8 @@
 //! The side effects of an operation: hints and repairs.
 
 use ringside_lab::Instant;
+use ringside_lab::format::loss_reason;
 use ringside_lab::frame::{HintCaused, HintStage, OperationFrame, RepairCaused};
-use ringside_lab::words::loss_reason;
 use ringside_language::text;
 use yew::prelude::*;
 

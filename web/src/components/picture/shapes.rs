@@ -41,7 +41,7 @@ fn shape(key: usize, shape: &Shape) -> Html {
                 [corner.x, corner.y, area.width, area.height, *radius].map(number);
             html! { <rect {key} class={paint.class()} {x} {y} {width} {height} {rx} /> }
         }
-        Shape::Text(words) => text(key, words),
+        Shape::Text(label) => text(key, label),
     }
 }
 
@@ -63,7 +63,7 @@ fn text(key: usize, text: &Text) -> Html {
     };
     html! {
         <text {key} class={classes!(letters, tone)} x={number(text.at.x)} y={number(text.at.y)} text-anchor={anchor}
-            font-size={number(text.letters.size())}>{ &text.words }</text>
+            font-size={number(text.letters.size())}>{ &text.content }</text>
     }
 }
 

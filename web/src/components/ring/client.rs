@@ -1,8 +1,8 @@
 //! A person on the ring: her name, the votes that her request has, and then her answer.
 
 use ringside_lab::Person;
+use ringside_lab::format::shortened;
 use ringside_lab::ring::{Answer, Votes};
-use ringside_lab::words::shortened;
 use ringside_language::text;
 use ringside_viewer::format;
 use yew::prelude::*;

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::shortened;
 use ringside_lab::ring::{HolderFrame, RingFrame};
-use ringside_lab::words::shortened;
 use ringside_lab::{Endpoint, NodeId, Person};
 use ringside_language::text;
 use ringside_viewer::format;
@@ -35,7 +35,7 @@ pub(super) struct Props {
     /// The individual links that are cut or clogged.
     pub(super) links: Vec<(NodeId, NodeId)>,
     /// The labels that name the cut and clogged links.
-    pub(super) link_words: Vec<String>,
+    pub(super) link_labels: Vec<String>,
     /// The name of the selected key, or `None` if the run has only one key.
     pub(super) key_name: Option<String>,
     /// The person who makes the next request.
@@ -49,7 +49,7 @@ pub(super) fn view_box() -> String {
 /// The ring with its nodes, and the client.
 #[component]
 pub(super) fn Drawing(props: &Props) -> Html {
-    let Props { arrangement, ring, nodes, cut, links, link_words, key_name, .. } = props;
+    let Props { arrangement, ring, nodes, cut, links, link_labels, key_name, .. } = props;
     let asked = ring.answer.as_ref().and_then(|answer| answer.coordinator);
     let way = |(from, to): &(NodeId, NodeId)| {
         Some(arrangement.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
@@ -61,13 +61,13 @@ pub(super) fn Drawing(props: &Props) -> Html {
     let node = |look: &NodeLook| {
         Some(node(props, arrangement.spot(look.id)?, look, asked == Some(look.id)))
     };
-    let link_line = |(words, line): (&String, u8)| {
-        label("soft", -320.0, 246.0 - 22.0 * f64::from(line), shortened(words, 28))
+    let link_line = |(text, line): (&String, u8)| {
+        label("soft", -320.0, 246.0 - 22.0 * f64::from(line), shortened(text, 28))
     };
     let name = text!(
         "A ring of {nodes} nodes. {cut}",
         nodes = arrangement.spots.len(),
-        cut = cut.iter().chain(link_words).map(String::as_str).collect::<Vec<_>>().join(" ")
+        cut = cut.iter().chain(link_labels).map(String::as_str).collect::<Vec<_>>().join(" ")
     );
     html! {
         <svg class={classes!("ring-drawing", ring.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
@@ -82,7 +82,7 @@ pub(super) fn Drawing(props: &Props) -> Html {
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
             <g>{ for (0..arrangement.seats.len()).map(|seat| client(arrangement, seat, ring.answer.as_ref(), props.person)) }</g>
-            <g class="is-right">{ for link_words.iter().zip(0..).map(link_line) }</g>
+            <g class="is-right">{ for link_labels.iter().zip(0..).map(link_line) }</g>
             if let Some(key) = key_name {
                 <g class="is-right key-name">
                     { label("word", -320.0, -240.0, text!("key {key}", key = shortened(&format::client_text(key), 16))) }
@@ -96,8 +96,8 @@ pub(super) fn path(class: &'static str, d: String) -> Html {
     html! { <path {class} {d} /> }
 }
 
-pub(super) fn label(class: &'static str, x: f64, y: f64, words: String) -> Html {
-    html! { <text {class} x={x.round().to_string()} y={y.round().to_string()}>{ words }</text> }
+pub(super) fn label(class: &'static str, x: f64, y: f64, text: String) -> Html {
+    html! { <text {class} x={x.round().to_string()} y={y.round().to_string()}>{ text }</text> }
 }
 
 fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {

@@ -30,10 +30,10 @@ pub(super) fn NodeMenu(Props { node, name, place, form }: &Props) -> Html {
     let (runtime, id) = (use_runtime(), node.id);
     let (menu, onkeydown) =
         use_focus_inside(id.0.into(), runtime.sends(SelectionMessage::ClearNodes));
-    let entry = |(words, message): (&'static str, Option<Message>)| {
+    let entry = |(label, message): (&'static str, Option<Message>)| {
         html! {
             <button type="button" disabled={message.is_none()} onclick={message.map(|message| runtime.sends(message))}>
-                { words }
+                { label }
             </button>
         }
     };

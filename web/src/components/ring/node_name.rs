@@ -65,7 +65,9 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
         .map(|(it, rank)| (&it.versions, format::ordinal(rank)))
         .unzip();
     parts.extend(rank.map(|rank| text!("{rank} replica of the selected key")));
-    parts.extend(held.map(|held| text!("holds {versions} of it", versions = words(held))));
+    parts.extend(
+        held.map(|held| text!("holds {versions} of it", versions = describe_versions(held))),
+    );
     if node.coordinating > 0 {
         parts.push(count!(
             node.coordinating,
@@ -85,7 +87,7 @@ fn skew(us: i64) -> String {
 }
 
 /// Describes what a replica holds: `blue`, `blue and red`, or `nothing`.
-fn words(versions: &[VersionFrame]) -> String {
+fn describe_versions(versions: &[VersionFrame]) -> String {
     let value = |version: &VersionFrame| match &version.value {
         Some(value) => format::client_text(value),
         None => text!("a delete").to_owned(),

@@ -52,7 +52,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
         .then(|| text!("It is partitioned: {sides}.", sides = sides.join(" | ")));
     let links: Vec<_> =
         frame.cuts.iter().filter(|_| cut.is_none()).chain(&frame.clogs).copied().collect();
-    let link_words = link_words(frame, &snapshot.members, cut.is_some());
+    let link_labels = link_labels(frame, &snapshot.members, cut.is_some());
     let key_name = if snapshot.has_several_keys {
         frame.key.as_ref().map(|key| key.key.clone())
     } else {
@@ -71,11 +71,11 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
             if !is_watched {
                 <Ground ring={ring.clone()} />
             }
-            if invites && frame.cuts.is_empty() && link_words.is_empty() {
+            if invites && frame.cuts.is_empty() && link_labels.is_empty() {
                 <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
             }
             <div class="ring-box">
-                <Drawing arrangement={ring.clone()} ring={snapshot.ring.clone()} {nodes} {cut} {links} {link_words}
+                <Drawing arrangement={ring.clone()} ring={snapshot.ring.clone()} {nodes} {cut} {links} {link_labels}
                     {key_name} person={model.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, model, &ring, node, is_watched)) }</div>
                 if let Some((request, seat)) = asked {
@@ -93,8 +93,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Returns labels for the cut and clogged links. Cut links are left out during a partition, which the ring already shows.
-fn link_words(frame: &Frame, members: &[NodeId], in_pieces: bool) -> Vec<String> {
-    let cuts = Cuts::new(members, &frame.cuts).words().filter(|_| !in_pieces);
+fn link_labels(frame: &Frame, members: &[NodeId], in_pieces: bool) -> Vec<String> {
+    let cuts = Cuts::new(members, &frame.cuts).describe().filter(|_| !in_pieces);
     let clogs = (!frame.clogs.is_empty()).then(|| clogged(&frame.clogs));
     cuts.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clogs).collect()
 }

@@ -29,7 +29,7 @@ pub(super) struct Card {
     title: String,
     note: String,
     /// The text that a search is matched against, in lower case.
-    words: String,
+    search_text: String,
     opens: Opens,
     has_picture: bool,
 }
@@ -59,26 +59,33 @@ impl Card {
     fn of_example() -> Self {
         let title = text!("My example").to_owned();
         let note = text!("Type the example from your slide, and the store answers it.").to_owned();
-        let words = format!("example editor history {title} {note}").to_lowercase();
-        Self { name: "example", title, note, words, opens: Opens::Example, has_picture: false }
+        let search_text = format!("example editor history {title} {note}").to_lowercase();
+        Self {
+            name: "example",
+            title,
+            note,
+            search_text,
+            opens: Opens::Example,
+            has_picture: false,
+        }
     }
 
     fn of_tour() -> Self {
         let title = text!("The ten-minute tour").to_owned();
         let note =
             text!("Votes, CAP, a conflict, three repairs, a sloppy quorum and a join.").to_owned();
-        let words = format!("tour demo {title} {note}").to_lowercase();
-        Self { name: "tour", title, note, words, opens: Opens::Tour, has_picture: false }
+        let search_text = format!("tour demo {title} {note}").to_lowercase();
+        Self { name: "tour", title, note, search_text, opens: Opens::Tour, has_picture: false }
     }
 
     fn of_lesson(name: &'static str) -> Option<Self> {
         let lesson = built_in(name)?.ok()?;
         let title = translated(lesson.text.get("title")).to_owned();
         let questions = count!(lesson.questions() as u64, "# question", "# questions");
-        let words =
+        let search_text =
             format!("{name} {title} {}", translated(lesson.text.get("goal"))).to_lowercase();
         let note = format!("{questions}, {} min", lesson.minutes);
-        Some(Self { name, title, note, words, opens: Opens::Lesson, has_picture: false })
+        Some(Self { name, title, note, search_text, opens: Opens::Lesson, has_picture: false })
     }
 
     /// Returns the card of a scenario; `shows` is what its picture shows, if it has one.
@@ -87,12 +94,12 @@ impl Card {
         let (title, about) =
             (translated(&scenario.title).to_owned(), translated(&scenario.description));
         let note = shows.map(translated).or_else(|| about.split_inclusive(". ").next())?.to_owned();
-        let words = format!("{name} {title} {note} {about}").to_lowercase();
+        let search_text = format!("{name} {title} {note} {about}").to_lowercase();
         Some(Self {
             name,
             title,
             note,
-            words,
+            search_text,
             opens: Opens::Scenario(built_in),
             has_picture: shows.is_some(),
         })
@@ -100,7 +107,7 @@ impl Card {
 
     /// Whether it has all words of a search in lower case.
     pub(super) fn has(&self, search: &str) -> bool {
-        search.split_whitespace().all(|word| self.words.contains(word))
+        search.split_whitespace().all(|word| self.search_text.contains(word))
     }
 
     /// Renders the card as a link, which another tab can open as well.

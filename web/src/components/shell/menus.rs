@@ -25,8 +25,8 @@ fn menu(id: &'static str, name: &'static str, entries: Html) -> Html {
 }
 
 /// Renders an entry, which also closes its menu.
-fn entry(menu: &'static str, words: &'static str, onclick: Callback<MouseEvent>) -> Html {
-    html! { <button type="button" popovertarget={menu} popovertargetaction="hide" {onclick}>{ words }</button> }
+fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>) -> Html {
+    html! { <button type="button" popovertarget={menu} popovertargetaction="hide" {onclick}>{ label }</button> }
 }
 
 /// Renders the further views, and the panels that change the cluster.
@@ -59,9 +59,9 @@ pub(super) fn more(runtime: &Runtime) -> Html {
 
 /// Renders the menu of the bar.
 pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
-    let entry = |words, message: Message| entry(MAIN_MENU, words, runtime.sends(message));
+    let entry = |label, message: Message| entry(MAIN_MENU, label, runtime.sends(message));
     let theme = model.layout.theme.other();
-    let theme_words =
+    let theme_label =
         if theme == Theme::Dark { text!("Dark colours") } else { text!("Light colours") };
     let languages = Language::ALL.into_iter().filter(|language| *language != model.language);
     let entries = html! {
@@ -71,7 +71,7 @@ pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             if offline::is_possible() {
                 { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.on(keep_offline)) }
             }
-            { entry(theme_words, LayoutMessage::SetTheme(theme).into()) }
+            { entry(theme_label, LayoutMessage::SetTheme(theme).into()) }
             { for languages.map(|language| html! {
                 <button type="button" lang={language.tag()} onclick={runtime.sends(UrlMessage::SetLanguage(language))}>
                     { language.own_name() }

@@ -34,7 +34,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
             <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if is_busy { "off" } else { "polite" }}>{ words(model, shown) }</div>
+                aria-live={if is_busy { "off" } else { "polite" }}>{ caption_content(model, shown) }</div>
             <div class="caption-acts">
                 { story_bar }
                 <div id={CHOICES} />
@@ -46,7 +46,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
     }
 }
 
-fn words(model: &ViewModel, shown: &Sentence) -> Html {
+fn caption_content(model: &ViewModel, shown: &Sentence) -> Html {
     if let Some(slide) = &model.slide {
         return question(slide, model.embedding == Some(Embedding::Screen));
     }
@@ -125,7 +125,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
             if let Some(tour) = model.tour {
-                <span class="tour-part">{ tour.words() }</span>
+                <span class="tour-part">{ tour.title() }</span>
             } else if snapshot.opening.is_some() && matches!(snapshot.offers[..], [Offer::ChangeR(..)]) {
                 <span>{ text!("What if one more replica had to answer?") }</span>
             } else if let Some(jump) = jump {

@@ -46,7 +46,7 @@ pub(crate) fn ViewTabs(props: &Props) -> Html {
         let on_click = runtime.sends(LayoutMessage::ShowView(view));
         html! {
             <button key={view.name()} type="button" role="tab" id={view.tab_id()}
-                title={format!("{} ({})", view.words(), view.key())}
+                title={format!("{} ({})", view.tooltip(), view.key())}
                 aria-keyshortcuts={format!("Alt+{0} {0}", view.key())}
                 aria-selected={chosen.to_string()} aria-controls={VIEW_BODY}
                 tabindex={if chosen { "0" } else { "-1" }} onclick={on_click}>

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::{
+    alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
+};
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::{Alert, RunbookEntry, TargetStatus};
 use ringside_lab::staleness::{Measured, runbook};
-use ringside_lab::words::{
-    alert_end, indicator_name, indicator_value, runbook_words, severity_name,
-};
 use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::format::{capital, length_ms, moment_ms};
@@ -94,7 +94,7 @@ fn runbook_list(status: &TargetStatus, frame: &Frame, measured: &Measured) -> Ht
     let line = |look: &RunbookEntry| {
         html! {
             <li key={*look as u8}>
-                <span class="look-at">{ capital(runbook_words(*look)) }</span>
+                <span class="look-at">{ capital(describe_runbook_entry(*look)) }</span>
                 <span class="look-figures">{ runbook::figures(*look, frame, measured) }</span>
             </li>
         }

@@ -85,7 +85,7 @@ pub(super) fn CurveDetails(props: &Props) -> Html {
             if !exceptions.is_empty() {
                 <p class="caveats is-broken">
                     <b>{ text!("The prediction does not hold now. ") }</b>
-                    { exceptions.iter().map(Exception::words).collect::<Vec<_>>().join(" ") }
+                    { exceptions.iter().map(Exception::describe).collect::<Vec<_>>().join(" ") }
                 </p>
             }
             <p class="curve-sentence">{ freshness.sentence(*read_out_ms) }</p>

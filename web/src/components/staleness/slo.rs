@@ -1,7 +1,7 @@
 //! The status and the numbers of an SLO, as the chart and the panel show them.
 
+use ringside_lab::format::{indicator_value, standing_name};
 use ringside_lab::slo::{Indicator, Severity, Standing, TargetStatus};
-use ringside_lab::words::{indicator_value, standing_name};
 use ringside_language::text;
 use yew::prelude::*;
 

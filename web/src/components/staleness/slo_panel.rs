@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::{indicator_name, indicator_value, severity_name};
 use ringside_lab::slo::{AlertRule, Lasting, Severity, SloTarget, TargetStatus};
 use ringside_lab::staleness::Timescale;
-use ringside_lab::words::{indicator_name, indicator_value, severity_name};
 use ringside_language::text;
 use ringside_viewer::format::{capital, moment_ms, span_ms};
 use ringside_viewer::state::speed::Speed;
@@ -50,7 +50,7 @@ pub(crate) fn SloPanel(props: &Props) -> Html {
     html! {
         <Panel name="slos" title={text!("Service level objectives")} {aside}>
             <p id="window-words" class="sentence">
-                { window_words(slo_status.window_ms, slo_status.compression, *speed) }
+                { describe_window(slo_status.window_ms, slo_status.compression, *speed) }
             </p>
             <ul class="slo-list">{ for slo_status.objectives.iter().enumerate().map(row) }</ul>
             <Alerts snapshot={snapshot.clone()} />
@@ -59,7 +59,7 @@ pub(crate) fn SloPanel(props: &Props) -> Html {
 }
 
 /// Describes the window in force, and how long it takes to pass at the current speed.
-fn window_words(window_ms: f64, compression: f64, speed: Option<Speed>) -> String {
+fn describe_window(window_ms: f64, compression: f64, speed: Option<Speed>) -> String {
     let window = if compression > 1.0 {
         text!(
             "{window} of the run represents {whole} ({compression}×).",
@@ -108,7 +108,7 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
             </p>
             <p class="slo-budget" data-term={Term::Budget.name()}>
                 { budget_bar(status) }
-                <span>{ budget_words(status) }</span>
+                <span>{ describe_budget(status) }</span>
             </p>
             <p class="slo-rules">
                 { rule(Severity::Warning, slo_target, slo_target.warning, compression) }
@@ -120,7 +120,7 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
 }
 
 /// Describes the remaining error budget, and what it was spent on.
-fn budget_words(status: &TargetStatus) -> String {
+fn describe_budget(status: &TargetStatus) -> String {
     let budget = budget(status);
     if status.events == 0 {
         return budget;

@@ -35,16 +35,16 @@ pub(crate) fn VerdictPanel(props: &Props) -> Html {
         runtime.send(TimeMessage::ToMark(breach.into()));
         back_to_ring(runtime);
     });
-    let empty = |words: &'static str| html! { <p class="empty">{ words }</p> };
+    let empty = |text: &'static str| html! { <p class="empty">{ text }</p> };
     let (key, body) = match &props.verdict {
         KeyVerdict::NoKey => (None, empty(text!("Type a key to check its history."))),
         KeyVerdict::Checking(key) => (Some(key), empty(text!("Checking its history\u{2026}"))),
         KeyVerdict::Unused(key) => {
-            let words = text!(
+            let text = text!(
                 "No operations on this key yet: click Write or Read, or select a workload key (k0, \
                  k1…)."
             );
-            (Some(key), empty(words))
+            (Some(key), empty(text))
         }
         KeyVerdict::Now(verdict) | KeyVerdict::UpTo(_, verdict) => {
             let body = html! {
@@ -81,7 +81,7 @@ fn linearizable(
     if let KeyVerdict::UpTo(at, _) = shown {
         checked = text!("{checked} up to {time}", time = format::seconds(*at));
     }
-    let (class, picture, words) = match verdict.linearizable {
+    let (class, picture, text) = match verdict.linearizable {
         Some(true) => ("is-fine", Picture::Fine, text!("Linearizable so far, after {checked}.")),
         Some(false) => ("is-page", Picture::Page, text!("Not linearizable, after {checked}.")),
         None => {
@@ -91,7 +91,7 @@ fn linearizable(
     };
     html! {
         <>
-            <p class={classes!("finding", class)}>{ icon(picture) }<span>{ words }</span></p>
+            <p class={classes!("finding", class)}>{ icon(picture) }<span>{ text }</span></p>
             if let Some(frame) = &verdict.witness {
                 { witness(frame, on_select) }
             }
@@ -163,7 +163,7 @@ fn witness(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
         html! {
             <li key={format!("{:?}", operation.request)}>
                 <button type="button" class="witness-operation" title={text!("Show its steps")} onclick={on_click}>
-                    <span class="witness-words">{ &operation.words }</span>
+                    <span class="witness-text">{ &operation.description }</span>
                     <span class="witness-time">{ lasted }</span>
                     <span class={classes!("witness-bar", operation.returned.is_none().then_some("is-open"))}
                         style={format!("--from:{from:.4};--to:{to:.4}")} />

@@ -42,7 +42,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
         use_callback(runtime.clone(), |request, runtime| runtime.send(Message::Explain(request)));
     let ahead = position.furthest > *now;
     let furthest = format::seconds(position.furthest);
-    let words = ahead_words(*now, position.furthest, *seeking);
+    let description = describe_time_ahead(*now, position.furthest, *seeking);
     html! {
         <section class="time-bar" aria-labelledby="time-bar-heading">
             <h2 id="time-bar-heading" class="visually-hidden">{ text!("The run") }</h2>
@@ -55,11 +55,11 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
             <button type="button" class="time-end is-furthest" title={text!("To the latest time (End)")}
                 onclick={on_end}>
                 <span class="visually-hidden">
-                    { text!("To the latest time, {furthest}, {words}") }
+                    { text!("To the latest time, {furthest}, {words}", words = description) }
                 </span>
                 <span class="time-furthest" aria-hidden="true">
                     <span>{ furthest }</span>
-                    <span class="time-ahead">{ words }</span>
+                    <span class="time-ahead">{ description }</span>
                 </span>
                 { icon(Picture::ToEnd) }
             </button>
@@ -80,7 +80,7 @@ pub(crate) fn TimeBar(props: &Props) -> Html {
 }
 
 /// Describes how much of the run lies ahead, or that this is its furthest moment.
-fn ahead_words(now: Instant, furthest: Instant, seeking: Option<Seeking>) -> String {
+fn describe_time_ahead(now: Instant, furthest: Instant, seeking: Option<Seeking>) -> String {
     if seeking.is_some_and(|seeking| seeking.part.is_some()) {
         return text!("seeking\u{2026}").to_owned();
     }

@@ -82,5 +82,5 @@ fn ways(stride: Stride) -> [&'static str; 2] {
 }
 
 fn strides() -> Vec<Choice> {
-    Stride::ALL.map(|stride| Choice::new(stride.name(), stride.words())).to_vec()
+    Stride::ALL.map(|stride| Choice::new(stride.name(), stride.describe())).to_vec()
 }

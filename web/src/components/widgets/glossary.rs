@@ -3,9 +3,9 @@
 //! Elements name their term in the attribute [`ATTRIBUTE`], and one component explains them all on hover, focus and
 //! tap. An explanation that depends on settings describes the current settings of the run.
 
+use ringside_lab::format::span;
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
-use ringside_lab::words::span;
 use ringside_language::{Label, count, label, number, text};
 
 /// The attribute of an element that names the term to explain.
@@ -322,8 +322,9 @@ impl Term {
     fn now(self, frame: &Frame) -> Option<String> {
         let (n, r, w) = (frame.quorum.n(), frame.quorum.r(), frame.quorum.w());
         let settings = &frame.settings;
-        let quorum =
-            |least: u16| text!("Now {least} of {n}. {promise}", promise = frame.guarantee.words());
+        let quorum = |least: u16| {
+            text!("Now {least} of {n}. {promise}", promise = frame.guarantee.describe())
+        };
         Some(match self {
             Self::N => {
                 count!(frame.nodes.len() as u64, "Now {n}, on # node.", "Now {n}, on # nodes.")
@@ -335,7 +336,7 @@ impl Term {
                     .guarantee
                     .reason()
                     .filter(|_| frame.guarantee.strength() == Strength::Broken);
-                [Some(frame.guarantee.words()), reason]
+                [Some(frame.guarantee.describe()), reason]
                     .into_iter()
                     .flatten()
                     .collect::<Vec<_>>()

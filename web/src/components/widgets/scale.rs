@@ -1,7 +1,7 @@
 //! The scale of a slider: the values at which it stops, and their unit.
 
 use ringside_lab::Duration;
-use ringside_lab::words::rounded;
+use ringside_lab::format::rounded;
 use ringside_language::{Label, count};
 
 use ringside_viewer::format;

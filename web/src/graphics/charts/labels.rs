@@ -18,7 +18,7 @@ pub(super) enum Anchor {
 
 /// A writer of text on a canvas, in device pixels.
 #[derive(Debug)]
-pub(super) struct Words {
+pub(super) struct TextWriter {
     context: CanvasRenderingContext2d,
     colour: String,
     ground: String,
@@ -26,7 +26,7 @@ pub(super) struct Words {
     rim: f64,
 }
 
-impl Words {
+impl TextWriter {
     /// Prepares to write on a canvas, or returns `None` if it has no 2D context.
     pub(super) fn on(canvas: &HtmlCanvasElement, palette: &Palette, density: f64) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??;
@@ -35,7 +35,7 @@ impl Words {
         context.set_font(&format!("{size}px {}", palette.face));
         context.set_text_baseline("middle");
         context.set_line_join("round");
-        let (colour, ground) = (palette.words.clone(), palette.ground.clone());
+        let (colour, ground) = (palette.text_colour.clone(), palette.ground.clone());
         Some(Self { context, colour, ground, size, rim: 3.0 * density })
     }
 

@@ -13,15 +13,15 @@ use plotters_canvas::CanvasBackend;
 use ringside_lab::sorted::sort_by;
 use web_sys::HtmlCanvasElement;
 
-use super::labels::{Anchor, Words};
+use super::labels::{Anchor, TextWriter};
 use super::palette::Palette;
 use super::surface::{Chart, Painted, Surface};
 use ringside_lab::plot::{Line, Plot, Point, Stroke};
 
 /// Paints a plot on a canvas.
 pub(crate) fn paint(canvas: &HtmlCanvasElement, plot: &Plot) {
-    if let Some(Surface { area, palette, words, density }) = Surface::of(canvas) {
-        let painter = Painter { plot, palette: &palette, words: &words, density };
+    if let Some(Surface { area, palette, text_writer, density }) = Surface::of(canvas) {
+        let painter = Painter { plot, palette: &palette, text_writer: &text_writer, density };
         let _ = painter.paint(&area);
     }
 }
@@ -29,7 +29,7 @@ pub(crate) fn paint(canvas: &HtmlCanvasElement, plot: &Plot) {
 struct Painter<'a> {
     plot: &'a Plot,
     palette: &'a Palette,
-    words: &'a Words,
+    text_writer: &'a TextWriter,
     /// The number of device pixels per CSS pixel.
     density: f64,
 }
@@ -38,7 +38,7 @@ impl Painter<'_> {
     fn paint(&self, area: &DrawingArea<CanvasBackend, Shift>) -> Painted {
         let plot = self.plot;
         let (left, right) = self.margins();
-        let line = self.words.height();
+        let line = self.text_writer.height();
         let mut chart = ChartBuilder::on(area)
             .margin_left(left)
             .margin_right(right)
@@ -64,13 +64,14 @@ impl Painter<'_> {
     /// pixels.
     fn margins(&self) -> (i32, i32) {
         let widest = |texts: &mut dyn Iterator<Item = &str>| {
-            texts.map(|text| self.words.width(text)).fold(0.0, f64::max)
+            texts.map(|text| self.text_writer.width(text)).fold(0.0, f64::max)
         };
         let ticks = widest(&mut self.plot.up.ticks.iter().map(|tick| tick.text.as_str()));
         let names = widest(&mut self.drawn().map(|line| line.name.as_str()));
         let names = names.max(widest(&mut self.points().filter_map(|it| it.label.as_deref())));
         let gap = 8.0 * self.density;
-        let end = self.plot.across.ticks.last().map_or(0.0, |tick| self.words.width(&tick.text));
+        let end =
+            self.plot.across.ticks.last().map_or(0.0, |tick| self.text_writer.width(&tick.text));
         ((ticks + gap) as i32, (names + gap).max(end / 2.0) as i32)
     }
 
@@ -196,15 +197,15 @@ impl Painter<'_> {
 
     /// Writes the labels of the points, skipping any label that would overlap an earlier label.
     fn labels(&self, chart: &Chart<'_>) {
-        let (gap, height) = (5.0 * self.density, self.words.height());
+        let (gap, height) = (5.0 * self.density, self.text_writer.height());
         let mut taken: Vec<[f64; 3]> = Vec::new();
         for point in self.points() {
             let Some(label) = &point.label else { continue };
             let (x, y) = pixels(chart, self.place(point.at, point.value));
-            let end = x + gap + self.words.width(label);
+            let end = x + gap + self.text_writer.width(label);
             if taken.iter().all(|[from, to, at]| end < *from || x > *to || (y - at).abs() > height)
             {
-                self.words.write(label, x + gap, y - height / 2.0, Anchor::Left);
+                self.text_writer.write(label, x + gap, y - height / 2.0, Anchor::Left);
                 taken.push([x, end, y]);
             }
         }
@@ -212,25 +213,30 @@ impl Painter<'_> {
 
     /// Writes the tick labels and the names of the axes.
     fn axes(&self, chart: &Chart<'_>) {
-        let (plot, words) = (self.plot, self.words);
+        let (plot, text_writer) = (self.plot, self.text_writer);
         let (first, least) = (plot.across.ends().0, plot.up.ends().0);
         let gap = 5.0 * self.density;
         for tick in &plot.up.ticks {
             let (x, y) = pixels(chart, (first, plot.up.scale.place(tick.value)));
-            words.write(&tick.text, x - gap, y, Anchor::Right);
+            text_writer.write(&tick.text, x - gap, y, Anchor::Right);
         }
         let mut end = f64::NEG_INFINITY;
         for tick in &plot.across.ticks {
             let (x, y) = pixels(chart, (plot.across.scale.place(tick.value), least));
-            let half = words.width(&tick.text) / 2.0;
+            let half = text_writer.width(&tick.text) / 2.0;
             if x - half > end + gap {
-                words.write(&tick.text, x, y + words.height() * 0.8, Anchor::Middle);
+                text_writer.write(&tick.text, x, y + text_writer.height() * 0.8, Anchor::Middle);
                 end = x + half;
             }
         }
         let (right, bottom) = pixels(chart, (plot.across.ends().1, least));
-        words.write(&plot.across.name, right, bottom + words.height() * 2.0, Anchor::Right);
-        words.write(&plot.up.name, gap, words.height() * 0.6, Anchor::Left);
+        text_writer.write(
+            &plot.across.name,
+            right,
+            bottom + text_writer.height() * 2.0,
+            Anchor::Right,
+        );
+        text_writer.write(&plot.up.name, gap, text_writer.height() * 0.6, Anchor::Left);
     }
 
     /// Writes each line's name at the end of the line, and each threshold's name above the threshold.
@@ -244,14 +250,18 @@ impl Painter<'_> {
             let height = if shown { self.place(0.0, limit.value).1 } else { y_max };
             let (left, y) = pixels(chart, (first, height));
             let (text, y) = if shown {
-                (limit.name.clone(), y - self.words.height() * 0.5)
+                (limit.name.clone(), y - self.text_writer.height() * 0.5)
             } else {
-                (format!("\u{2191} {}", limit.name), y + self.words.height() * 0.6)
+                (format!("\u{2191} {}", limit.name), y + self.text_writer.height() * 0.6)
             };
             // If two thresholds are close together, their names go side by side.
-            x = if (y - last_y).abs() < self.words.height() { x + gap * 3.0 } else { left + gap };
-            self.words.write(&text, x, y, Anchor::Left);
-            x += self.words.width(&text);
+            x = if (y - last_y).abs() < self.text_writer.height() {
+                x + gap * 3.0
+            } else {
+                left + gap
+            };
+            self.text_writer.write(&text, x, y, Anchor::Left);
+            x += self.text_writer.width(&text);
             last_y = y;
         }
         let mut names: Vec<(f64, f64, &Line)> = self
@@ -264,9 +274,9 @@ impl Painter<'_> {
             .collect();
         sort_by(&mut names, |(_, one, _), (_, other, _)| one.total_cmp(other));
         let bottom = pixels(chart, (first, plot.up.ends().0)).1;
-        let heights = apart(names.iter().map(|(_, y, _)| *y), self.words.height(), bottom);
+        let heights = apart(names.iter().map(|(_, y, _)| *y), self.text_writer.height(), bottom);
         for ((x, _, line), y) in names.iter().zip(heights) {
-            self.words.write(&line.name, x + gap, y, Anchor::Left);
+            self.text_writer.write(&line.name, x + gap, y, Anchor::Left);
         }
     }
 }

@@ -11,7 +11,7 @@ pub(super) struct Palette {
     /// The background colour, in CSS notation.
     pub(super) ground: String,
     /// The colour of text, in CSS notation.
-    pub(super) words: String,
+    pub(super) text_colour: String,
     /// The colour of thresholds and intervals.
     pub(super) soft: RGBColor,
     /// The colour of the grid lines at the ticks.
@@ -38,7 +38,7 @@ impl Palette {
         let size = read("font-size");
         Some(Self {
             ground: read("--page"),
-            words: read("--ink-soft"),
+            text_colour: read("--ink-soft"),
             soft: colour("--ink-soft"),
             rule: colour("--rule"),
             ink: colour("--ink"),

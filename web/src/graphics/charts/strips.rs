@@ -34,7 +34,7 @@ struct Painter<'a> {
 
 impl Painter<'_> {
     fn paint(&self) -> Painted {
-        let Surface { area, palette, words, .. } = self.surface;
+        let Surface { area, palette, text_writer, .. } = self.surface;
         // Both axes run from 0 to 1 in all charts.
         let mut whole = ChartBuilder::on(area)
             .margin_right(self.pixels(TIP))
@@ -50,7 +50,7 @@ impl Painter<'_> {
         let count = self.strips.strips.len() as u32;
         for (index, strip) in (0..).zip(&self.strips.strips) {
             let mut chart = ChartBuilder::on(area)
-                .margin_top(height * index / count + (words.height() * GAP_LINES) as u32)
+                .margin_top(height * index / count + (text_writer.height() * GAP_LINES) as u32)
                 .margin_bottom(height - height * (index + 1) / count + self.pixels(TIP))
                 .margin_right(self.pixels(TIP))
                 .build_cartesian_2d(0.0..1.0, 0.0..1.0)?;
@@ -100,9 +100,14 @@ impl Painter<'_> {
 
     /// Writes a label at the left end of a height, moved down by a number of lines.
     fn label(&self, chart: &Chart<'_>, text: &str, height: f64, lines: f64) {
-        let words = &self.surface.words;
+        let text_writer = &self.surface.text_writer;
         let (x, y) = chart.backend_coord(&(0.0, height));
-        words.write(text, f64::from(x) + 2.0, f64::from(y) + lines * words.height(), Anchor::Left);
+        text_writer.write(
+            text,
+            f64::from(x) + 2.0,
+            f64::from(y) + lines * text_writer.height(),
+            Anchor::Left,
+        );
     }
 
     /// Fills spans of time from a height up to the top.

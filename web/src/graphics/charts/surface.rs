@@ -6,7 +6,7 @@ use plotters::prelude::{Cartesian2d, ChartContext, DrawingArea, IntoDrawingArea}
 use plotters_canvas::CanvasBackend;
 use web_sys::HtmlCanvasElement;
 
-use super::labels::Words;
+use super::labels::TextWriter;
 use super::palette::Palette;
 
 /// The chart context of plotters.
@@ -20,7 +20,7 @@ pub(super) type Painted = Result<(), Box<dyn std::error::Error>>;
 pub(super) struct Surface {
     pub(super) area: DrawingArea<CanvasBackend, Shift>,
     pub(super) palette: Palette,
-    pub(super) words: Words,
+    pub(super) text_writer: TextWriter,
     /// The device pixels for each CSS pixel.
     pub(super) density: f64,
 }
@@ -42,8 +42,8 @@ impl Surface {
         }
         let palette = Palette::of(canvas)?;
         let area = CanvasBackend::with_canvas_object(canvas.clone())?.into_drawing_area();
-        let words = Words::on(canvas, &palette, density)?;
-        words.clear(width, height);
-        Some(Self { area, palette, words, density })
+        let text_writer = TextWriter::on(canvas, &palette, density)?;
+        text_writer.clear(width, height);
+        Some(Self { area, palette, text_writer, density })
     }
 }

@@ -154,9 +154,9 @@ impl Drawing {
     /// Draws a text node, line by line.
     fn letters(&mut self, node: &Node, style: &CssStyleDeclaration) {
         let text = node.text_content().unwrap_or_default();
-        let mut words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let mut collapsed_text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         let range = gloo::utils::document().create_range();
-        let (Ok(range), false) = (range, words.is_empty()) else { return };
+        let (Ok(range), false) = (range, collapsed_text.is_empty()) else { return };
         if range.select_node_contents(node).is_err() {
             return;
         }
@@ -168,14 +168,14 @@ impl Drawing {
         let parent = node.parent_node().filter(|_| read(style, "display") == "inline");
         let before = node.previous_sibling().or_else(|| parent?.previous_sibling());
         if text.starts_with(char::is_whitespace) && before.is_some() {
-            words.insert(0, ' ');
+            collapsed_text.insert(0, ' ');
         }
         let size = number(&read(style, "font-size")).max(1.0);
         // The browser wraps long text. Estimate the number of lines from the height, and wrap the text into that many
         // lines.
         let count = ((height / (size * 1.5)).round() as usize).max(1);
         let step = height / count as f64;
-        let lines = if count == 1 { vec![words] } else { lines(&words, count) };
+        let lines = if count == 1 { vec![collapsed_text] } else { lines(&collapsed_text, count) };
         for (place, line) in lines.into_iter().enumerate() {
             let middle = y + step * (place as f64 + 0.5);
             let long = if count == 1 {
@@ -246,10 +246,10 @@ fn is_clear(colour: &str) -> bool {
 }
 
 /// Breaks a text into at most `count` lines of about the same length.
-fn lines(words: &str, count: usize) -> Vec<String> {
-    let target_length = words.chars().count().div_ceil(count.max(1)).max(1);
+fn lines(text: &str, count: usize) -> Vec<String> {
+    let target_length = text.chars().count().div_ceil(count.max(1)).max(1);
     let mut lines: Vec<String> = vec![String::new()];
-    for word in words.split(' ') {
+    for word in text.split(' ') {
         let is_last = lines.len() >= count;
         let Some(line) = lines.last_mut() else { break };
         let length = line.chars().count() + 1 + word.chars().count();

@@ -6,8 +6,8 @@ use ringside_sorted::{SortedMap, SortedSet, sort_few};
 use ringside_sim::{Entry, Intervention};
 use ringside_store::{Duration, Instant, NodeId};
 
+use crate::format::joined;
 use crate::lab::Lab;
-use crate::words::joined;
 use ringside_sorted::sort_by_key;
 
 /// A fault of nodes or links over a span of time.

@@ -7,9 +7,9 @@ use ringside_store::version::{Siblings, Version};
 
 use super::evidence::{Evidence, Known};
 use super::{Explanation, contains, name};
+use crate::format::{capital, client_name, moment};
 use crate::lab::Lab;
 use crate::observers::Anomaly;
-use crate::words::{capital, client_name, moment};
 
 impl Explanation {
     /// Adds the versions that the client of a read knew before, and that the answer lacks.

@@ -7,8 +7,8 @@ use ringside_store::{Event, NodeId, RequestId};
 
 use super::evidence::Evidence;
 use super::{name, writes};
+use crate::format::moment;
 use crate::views::frame::OperationFrame;
-use crate::words::moment;
 
 /// A sentence of an explanation, and the journal entries that support it.
 pub(super) type Cause<'lab> = (String, Vec<&'lab Entry>);
@@ -302,10 +302,10 @@ fn lost<'lab>(
                     EntryKind::Intervention(Intervention::LossyLink { share: Some(share), .. }),
                 )) => {
                     let (share, since) = (share * 100.0, moment(entry.at));
-                    let words = text!(
+                    let text = text!(
                         "because its link has been losing {share:.1}% of messages since {since}"
                     );
-                    (words, vec![entry])
+                    (text, vec![entry])
                 }
                 _ => (text!("because the network lost it at random").to_owned(), Vec::new()),
             }

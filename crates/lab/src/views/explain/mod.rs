@@ -13,10 +13,10 @@ use ringside_store::version::{Siblings, Version};
 use ringside_store::{Instant, NodeId, Operation, RequestId, Response};
 use serde::Serialize;
 
+use crate::format::{capital, client_name, joined, length, moment, operation_name, read_result};
 use crate::lab::Lab;
 use crate::observers::Anomaly;
 use crate::views::frame::{OperationFrame, ReplicaProgress, Vote, operation_frame};
-use crate::words::{capital, client_name, joined, length, moment, operation_name, read_result};
 use delivery::Cause;
 use evidence::Evidence;
 use ringside_sorted::sort_by_key;
@@ -253,8 +253,12 @@ impl Explanation {
             Outcome::Refused => text!("no node accepted the request"),
             Outcome::Answered(_) => text!("this operation did not reach its quorum"),
         };
-        let words = frame.outcome.as_ref().map_or("", |outcome| outcome.words.as_str());
-        self.add(text!("At {at}: {words}.", at = moment(entry.at)), &[entry], &[]);
+        let description = frame.outcome.as_ref().map_or("", |outcome| outcome.description.as_str());
+        self.add(
+            text!("At {at}: {words}.", at = moment(entry.at), words = description),
+            &[entry],
+            &[],
+        );
         self.missing(evidence, frame);
     }
 

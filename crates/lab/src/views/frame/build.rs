@@ -108,7 +108,7 @@ impl Lab {
     fn plans(&self) -> Vec<PlanFrame> {
         let plan = |due: &Due| {
             let Due { number, at, command } = due;
-            PlanFrame { number: *number, at: *at, what: command.words() }
+            PlanFrame { number: *number, at: *at, what: command.describe() }
         };
         self.run.schedule.iter().take(MAX_PLANS).map(plan).collect()
     }

@@ -356,7 +356,7 @@ pub struct OutcomeFrame {
     /// The time that the client waited.
     pub latency: Duration,
     /// The description of the outcome, such as `ok: 2 of 3 replicas acknowledged, 2 needed`.
-    pub words: String,
+    pub description: String,
     /// The versions that a read returned, sorted by dot.
     pub versions: Vec<VersionFrame>,
 }

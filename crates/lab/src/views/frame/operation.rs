@@ -14,7 +14,7 @@ use super::{
     Ask, CountedVote, HintCaused, HintStage, OperationFrame, OutcomeFrame, RepairCaused,
     ReplicaProgress, VersionFrame, Vote,
 };
-use crate::words::{hint_refusal_reason, loss_reason};
+use crate::format::{hint_refusal_reason, loss_reason};
 
 const fn progress(coordinator: NodeId, node: NodeId, ask: Ask) -> ReplicaProgress {
     ReplicaProgress {
@@ -287,9 +287,10 @@ impl OperationFrame {
             Outcome::Answered(Response::Found { siblings, .. }) => versions(siblings),
             _ => Vec::new(),
         };
-        let words = self.words(outcome);
+        let description = self.describe_outcome(outcome);
         let latency = at.since(self.invoked);
-        self.outcome = Some(OutcomeFrame { ok: outcome.is_ok(), at, latency, words, versions });
+        self.outcome =
+            Some(OutcomeFrame { ok: outcome.is_ok(), at, latency, description, versions });
     }
 
     /// Counts the fallbacks whose votes counted towards the quorum.
@@ -301,7 +302,7 @@ impl OperationFrame {
         self.counted_votes.iter().filter(is_one).count()
     }
 
-    fn words(&self, outcome: &Outcome) -> String {
+    fn describe_outcome(&self, outcome: &Outcome) -> String {
         let asked = self.replicas.len();
         let lit = self.counted_votes.len();
         let needed = self.needed;

@@ -21,8 +21,8 @@ pub use invariants::{Evidence, Finding, Invariant, InvariantStatus, Outcome};
 pub use needs::{Dependent, Need, needs};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
 
+use crate::format::{list, span};
 use crate::lab::Lab;
-use crate::words::{list, span};
 
 /// The maximum number of nodes that a sentence lists by name.
 const NAMED: usize = 3;
@@ -77,7 +77,7 @@ pub enum Exception {
 
 impl Exception {
     /// Describes the reason in a sentence.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         match self {
             Self::Fallbacks(down) if down.is_empty() => {
                 text!("Sloppy quorum: fallbacks vote in place of suspected nodes.").to_owned()
@@ -156,11 +156,11 @@ impl ReadGuarantee {
                 text!("While ranges move, writes go to their old and new owners.").to_owned()
             })
         };
-        self.exceptions.first().map(Exception::words).or_else(moves)
+        self.exceptions.first().map(Exception::describe).or_else(moves)
     }
 
     /// Describes the guarantee in a sentence without technical terms.
-    pub fn plain_words(&self) -> &'static str {
+    pub fn describe_simply(&self) -> &'static str {
         match self.strength() {
             _ if self.is_sloppy => text!("With fallbacks, any read can be stale."),
             Strength::Absent => text!("A read can miss the last write."),
@@ -170,7 +170,7 @@ impl ReadGuarantee {
     }
 
     /// Describes the guarantee in a sentence, without listing the exceptions.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         match (self.strength(), self.shared) {
             (Strength::Absent, _) => {
                 text!("Read and write quorums may not overlap, so a read can be stale.").to_owned()

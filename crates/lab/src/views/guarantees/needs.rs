@@ -30,7 +30,7 @@ pub struct Need {
     /// The ineffective setting.
     pub of: Dependent,
     /// The reason why the setting is ineffective, in a sentence.
-    pub words: &'static str,
+    pub reason: &'static str,
     /// The description of the fix, in the imperative: `Switch gossip on`.
     pub remedy: &'static str,
     change: Change,
@@ -95,7 +95,7 @@ fn sloppy(settings: &Settings) -> Option<Need> {
          place."
     );
     let Settings { quorum, gossip, hints, .. } = settings;
-    let (words, remedy) = match () {
+    let (reason, remedy) = match () {
         () if !quorum.sloppy => return None,
         () if !gossip.on && !hints.on => (gossip_off_reason, text!("Switch gossip and hints on")),
         () if !gossip.on => (gossip_off_reason, text!("Switch gossip on")),
@@ -118,14 +118,14 @@ fn sloppy(settings: &Settings) -> Option<Need> {
         ),
         () => return None,
     };
-    Some(Need { of: Dependent::Sloppy, words, remedy, change: Change::Fallbacks })
+    Some(Need { of: Dependent::Sloppy, reason, remedy, change: Change::Fallbacks })
 }
 
 fn digests(settings: &Settings, quorum: Quorum) -> Option<Need> {
     let asked = if settings.quorum.ask == Ask::All { quorum.n() } else { quorum.r() };
     (settings.quorum.digests && asked == 1 && quorum.n() > 1).then_some(Need {
         of: Dependent::Digests,
-        words: text!(
+        reason: text!(
             "It has no effect while a read asks only one replica, which must send its versions."
         ),
         remedy: text!("Ask all N replicas"),
@@ -137,7 +137,7 @@ fn speculation(settings: &Settings) -> Option<Need> {
     let rules = &settings.quorum;
     (rules.speculation.is_some() && rules.ask == Ask::All).then_some(Need {
         of: Dependent::Speculation,
-        words: text!(
+        reason: text!(
             "It has no effect while a read asks all N replicas, because there is no other replica \
              to ask."
         ),
@@ -154,7 +154,7 @@ fn register(
 ) -> Option<Need> {
     let rules = &settings.quorum;
     let shared = centres.map(|it| it.shared());
-    let (words, remedy, change) = match () {
+    let (reason, remedy, change) = match () {
         () if !rules.register => return None,
         () if shared.is_some_and(|shared| shared <= 0) => (
             text!("Keys are not linearizable: a read can miss the last write of a data centre."),
@@ -178,14 +178,14 @@ fn register(
         ),
         () => return None,
     };
-    Some(Need { of: Dependent::Register, words, remedy, change })
+    Some(Need { of: Dependent::Register, reason, remedy, change })
 }
 
 fn truncation(settings: &Settings) -> Option<Need> {
     let versions = &settings.versions;
     (versions.truncation.is_some() && versions.order == Order::LastWriteWins).then_some(Need {
         of: Dependent::Truncation,
-        words: text!("It has no effect with last write wins, which does not compare vectors."),
+        reason: text!("It has no effect with last write wins, which does not compare vectors."),
         remedy: text!("Use dotted vectors"),
         change: Change::DottedVectors,
     })
@@ -194,7 +194,7 @@ fn truncation(settings: &Settings) -> Option<Need> {
 fn membership(settings: &Settings) -> Option<Need> {
     (!settings.gossip.on).then_some(Need {
         of: Dependent::Membership,
-        words: text!("Nodes can\u{2019}t join, leave or be removed while gossip is off."),
+        reason: text!("Nodes can\u{2019}t join, leave or be removed while gossip is off."),
         remedy: text!("Switch gossip on"),
         change: Change::Gossip,
     })

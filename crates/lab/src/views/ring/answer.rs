@@ -4,9 +4,9 @@ use ringside_language::text;
 use ringside_store::{NodeId, Operation, RequestId};
 
 use super::requests::Request;
+use crate::format::{Person, capital, length};
 use crate::lab::Lab;
-use crate::observers::{Anomaly, joined_words};
-use crate::words::{Person, capital, length};
+use crate::observers::{Anomaly, describe_anomalies};
 
 /// An operation as its client sees it.
 #[derive(Clone, Debug, PartialEq)]
@@ -102,7 +102,7 @@ impl Request<'_> {
                 (_, [Anomaly::Stale { age, .. }]) => {
                     text!("A newer write was confirmed {time} earlier.", time = length(*age))
                 }
-                (_, anomalies) => format!("{}.", capital(&joined_words(anomalies))),
+                (_, anomalies) => format!("{}.", capital(&describe_anomalies(anomalies))),
             },
         }
     }

@@ -8,9 +8,9 @@ use ringside_store::{Instant, NodeId};
 use super::holdings::Holdings;
 use super::join::Join;
 use super::repairs::Repair;
+use crate::format::{client_text, first_few, list, shortened};
 use crate::lab::Lab;
 use crate::views::frame::{Frame, OperationFrame};
-use crate::words::{client_text, first_few, list, shortened};
 
 /// The maximum number of nodes or values that a caption lists by name.
 const NAMED: usize = 3;

@@ -7,9 +7,9 @@ use ringside_store::{NodeId, Settings};
 
 use super::caption::{Sentence, names, short, values_of};
 use super::holdings::Holdings;
+use crate::format::Person;
 use crate::lab::Lab;
 use crate::views::frame::Frame;
-use crate::words::Person;
 
 impl Lab {
     pub(super) fn has_caption(&self, entry: &Entry, change: &Intervention) -> bool {
@@ -42,21 +42,25 @@ impl Lab {
                     r = frame.quorum.r(),
                     w = frame.quorum.w()
                 ),
-                shortage().unwrap_or_else(|| frame.guarantee.plain_words().to_owned()),
+                shortage().unwrap_or_else(|| frame.guarantee.describe_simply().to_owned()),
             ),
             Intervention::Crash(node) => Sentence::new(
                 text!("{node} is down. Its disk stays."),
-                shortage().or_else(|| self.suspicion(*node)).unwrap_or_else(|| holdings.words()),
+                shortage()
+                    .or_else(|| self.suspicion(*node))
+                    .unwrap_or_else(|| holdings.describe_agreement()),
             ),
             Intervention::Wipe(node) => Sentence::new(
                 text!("{node} is down, and its disk is empty."),
-                shortage().unwrap_or_else(|| holdings.words()),
+                shortage().unwrap_or_else(|| holdings.describe_agreement()),
             ),
             Intervention::Restart(node) => {
-                Sentence::new(text!("{node} is back."), holdings.words())
+                Sentence::new(text!("{node} is back."), holdings.describe_agreement())
             }
             Intervention::Cut(_) if !frame.cuts.is_empty() => self.partition_sentence(holdings),
-            Intervention::Heal => Sentence::new(text!("The network is healed."), holdings.words()),
+            Intervention::Heal => {
+                Sentence::new(text!("The network is healed."), holdings.describe_agreement())
+            }
             Intervention::Settings(settings)
                 if let Some(sentence) = self.switch_sentence(entry, settings) =>
             {
@@ -75,7 +79,7 @@ impl Lab {
             "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
             "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}."
         );
-        Sentence::new(point, holdings.words())
+        Sentence::new(point, holdings.describe_agreement())
     }
 
     /// Describes whether the other nodes suspect a crashed node. Returns `None` if there is no failure detector.
@@ -94,7 +98,7 @@ impl Lab {
     fn partition_sentence(&self, holdings: &Holdings) -> Sentence {
         let sides = self.sides();
         let [first, second, ..] = sides.as_slice() else {
-            return Sentence::new(text!("Some links are cut."), holdings.words());
+            return Sentence::new(text!("Some links are cut."), holdings.describe_agreement());
         };
         let reached = |side: &[NodeId]| {
             holdings.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
@@ -129,7 +133,7 @@ impl Lab {
         {
             text!("Both have read {value}.", value = values_of(&holdings.newest))
         } else {
-            holdings.words()
+            holdings.describe_agreement()
         };
         Sentence::new(point, detail)
     }

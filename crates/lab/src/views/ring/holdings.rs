@@ -52,7 +52,7 @@ impl Holdings {
     }
 
     /// Describes whether the replicas agree, in a sentence.
-    pub(super) fn words(&self) -> String {
+    pub(super) fn describe_agreement(&self) -> String {
         let stale = self.stale();
         let value = values_of(&self.newest);
         if stale.is_empty() && self.newest.is_live() {

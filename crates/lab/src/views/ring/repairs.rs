@@ -209,7 +209,7 @@ impl Holdings {
 
 impl Repair {
     /// Describes the step in one line, which names the mechanism.
-    pub(super) fn words(self, lab: &Lab, key: &Key) -> String {
+    pub(super) fn describe(self, lab: &Lab, key: &Key) -> String {
         let Self { from, to, .. } = self;
         let receiver = lab.cluster().node(to);
         let value =
@@ -266,6 +266,6 @@ impl Repair {
                 text!("The trees of {from} and {to} showed that this key differed.")
             }
         };
-        Sentence::new(self.words(lab, key), detail)
+        Sentence::new(self.describe(lab, key), detail)
     }
 }

@@ -11,10 +11,10 @@ use super::HolderFrame;
 use super::caption::{Sentence, names, short, values, values_of};
 use super::history::History;
 use super::repairs::Repair;
+use crate::format::{Person, capital, update_clause};
 use crate::lab::Lab;
-use crate::observers::{Anomaly, joined_words};
+use crate::observers::{Anomaly, describe_anomalies};
 use crate::views::frame::{Ask, OperationFrame, OutcomeFrame, Vote};
-use crate::words::{Person, capital, update_clause};
 
 /// An operation, with the context needed to write its caption.
 pub(super) struct Request<'run> {
@@ -58,7 +58,7 @@ impl Request<'_> {
         if let Some(repair) = repair
             && self.counted(|ask| ask == Ask::Hint).is_empty()
         {
-            sentence.detail = repair.words(lab, &lab.key(&self.operation.key));
+            sentence.detail = repair.describe(lab, &lab.key(&self.operation.key));
         }
         sentence
     }
@@ -258,7 +258,7 @@ impl Request<'_> {
             self.holders.iter().filter(|holder| holder.is_shared()).map(|holder| holder.node);
         let shared: Vec<NodeId> = shared.collect();
         let detail = if !self.operation.anomalies.is_empty() {
-            format!("{}.", capital(&joined_words(&self.operation.anomalies)))
+            format!("{}.", capital(&describe_anomalies(&self.operation.anomalies)))
         } else if shared.is_empty() || shared.len() == voters.len() {
             text!("The answer came from {nodes}.")
         } else {

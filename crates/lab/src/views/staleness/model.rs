@@ -8,9 +8,9 @@ use ringside_staleness::pbs::{Coordinator, Delay, Layout, Legs, ReadsTo, Wars};
 use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
 use ringside_store::{Duration, Level, Node, NodeId, PreferenceList, Quorum, Range, Status};
 
+use crate::format::{Reason, joined};
 use crate::lab::Lab;
 use crate::scenario::{Distribution, Workload};
-use crate::words::{Reason, joined};
 
 /// A caveat mentions timeouts if more than this share of round trips exceed the timeout.
 const RARE: f64 = 0.001;
@@ -163,9 +163,9 @@ impl Lab {
     fn present_faults(&self) -> Vec<String> {
         let cluster = &self.run.cluster;
         let mut caveats = Vec::new();
-        let mut add = |nodes: Vec<NodeId>, words: fn(String) -> String| {
+        let mut add = |nodes: Vec<NodeId>, describe: fn(String) -> String| {
             if !nodes.is_empty() {
-                caveats.push(words(joined(&nodes)));
+                caveats.push(describe(joined(&nodes)));
             }
         };
         let which = |is: &dyn Fn(&NodeView<'_>) -> bool| {
@@ -218,9 +218,9 @@ impl Lab {
 /// Returns the caveats for network behaviour that the model ignores.
 fn network(channels: &Channels) -> Vec<String> {
     let mut caveats = Vec::new();
-    let mut add = |share: f64, words: fn(f64) -> String| {
+    let mut add = |share: f64, describe: fn(f64) -> String| {
         if share > 0.0 {
-            caveats.push(words(share * 100.0));
+            caveats.push(describe(share * 100.0));
         }
     };
     add(channels.loss, |share| text!("{share:.1}% of messages between nodes are lost."));
@@ -265,7 +265,7 @@ fn store(settings: &Settings) -> Vec<String> {
             text!("Slow reads ask one more replica."),
         ),
     ];
-    caveats.into_iter().filter(|(is, _)| *is).map(|(_, words)| words.to_owned()).collect()
+    caveats.into_iter().filter(|(is, _)| *is).map(|(_, caveat)| caveat.to_owned()).collect()
 }
 
 /// Returns the share of a workload's operations that goes to each of its most popular keys. If a skewed workload has

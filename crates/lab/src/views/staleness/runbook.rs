@@ -5,8 +5,8 @@ use ringside_staleness::Measured;
 use ringside_staleness::slo::RunbookEntry;
 use ringside_store::{Duration, NodeId};
 
+use crate::format::{bytes, duration, fixed, length, list, percent, rounded, span};
 use crate::views::frame::{Frame, NodeFrame};
-use crate::words::{bytes, duration, fixed, length, list, percent, rounded, span};
 
 /// The maximum number of nodes or links that an entry lists by name.
 const NAMED: usize = 4;
@@ -138,28 +138,29 @@ fn write_load(frame: &Frame, measured: &Measured) -> String {
 fn hint_queues(frame: &Frame, measured: &Measured) -> String {
     let queue = &measured.hint_queue;
     let size = bytes(queue.bytes);
-    let mut words = count!(queue.held, "# hint held ({size})", "# hints held ({size})");
+    let mut summary = count!(queue.held, "# hint held ({size})", "# hints held ({size})");
     if let Some(age_ms) = queue.oldest_ms {
-        words = text!("{words}, the oldest for {age}", age = length(duration(age_ms)));
+        summary =
+            text!("{words}, the oldest for {age}", age = length(duration(age_ms)), words = summary);
     }
     if frame.settings.hints.on {
-        words
+        summary
     } else {
-        format!("{words}; {}", text!("hinted handoff is off"))
+        format!("{summary}; {}", text!("hinted handoff is off"))
     }
 }
 
 fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
     let (found, fixed) = (measured.repairs.merkle_found, measured.repairs.merkle_fixed);
-    let words = count!(
+    let summary = count!(
         found,
         "# key found to differ, {fixed} fixed",
         "# keys found to differ, {fixed} fixed"
     );
     if frame.settings.anti_entropy.on {
-        words
+        summary
     } else {
-        format!("{words}; {}", text!("anti-entropy is off"))
+        format!("{summary}; {}", text!("anti-entropy is off"))
     }
 }
 

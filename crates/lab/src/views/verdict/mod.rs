@@ -21,11 +21,11 @@
 //! clock claims, which may be more than its writer had seen. An expired value is the same version as before.
 
 mod breach;
+mod descriptions;
 mod register;
 mod sessions;
 mod siblings;
 mod versions;
-mod words;
 
 pub use breach::Breach;
 
@@ -34,9 +34,9 @@ use ringside_sim::ClientId;
 use ringside_store::{Instant, RequestId};
 use serde::Serialize;
 
+use crate::format::client_text;
 use crate::lab::Lab;
 use crate::observers::verdict::{History, KeyOperation};
-use crate::words::client_text;
 
 /// The checkers' verdict on one key so far.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -101,7 +101,8 @@ pub struct WitnessOperation {
     /// The request ID of the operation.
     pub request: RequestId,
     /// The operation as text, such as `client 2's read of v17 (A4)`.
-    pub words: String,
+    #[serde(rename = "words")]
+    pub description: String,
     /// The time of the request.
     pub invoked: Instant,
     /// The time at which the operation ended for its client, or `None` if it has not ended.
@@ -191,10 +192,10 @@ fn unknown(key: &str, why: String) -> Verdict {
 fn witness(history: &History, numbers: &[usize], why: &str) -> WitnessFrame {
     let show = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,
-        words: words::name(key_operation),
+        description: descriptions::name(key_operation),
         invoked: key_operation.invoked,
         returned: key_operation.returned,
     };
     let operations = numbers.iter().map(|&number| show(&history.operations[number])).collect();
-    WitnessFrame { why: words::sentence(why), operations }
+    WitnessFrame { why: descriptions::sentence(why), operations }
 }

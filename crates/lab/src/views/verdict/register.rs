@@ -8,9 +8,9 @@ use ringside_language::text;
 use ringside_store::version::{Dot, Version};
 use ringside_store::{Operation, RequestId};
 
-use super::{WitnessFrame, WitnessOperation, words};
+use super::{WitnessFrame, WitnessOperation, descriptions};
+use crate::format::Reason;
 use crate::observers::verdict::{Answer, History, HistoryEvent, KeyOperation, Versions};
-use crate::words::Reason;
 
 /// The limits of the search, for histories to which the zone check does not apply. They are low because the app waits
 /// for the result.
@@ -100,10 +100,10 @@ pub(super) fn check(history: &History, until: usize) -> RegisterVerdict {
     let report = register::check(&translation.register, &Value::Nothing, LIMITS);
     match (report.keys.into_iter().next().map(|key| key.verdict), translation.siblings) {
         (Some(Verdict::Violated(witness)), _) => {
-            let words = Words { history, translation: &translation };
-            let why = words.why(&witness.contradiction, witness.operations.len());
-            let operations = witness.operations.iter().map(|id| words.operation(*id)).collect();
-            violated(WitnessFrame { why: words::sentence(&why), operations })
+            let explainer = WitnessExplainer { history, translation: &translation };
+            let why = explainer.why(&witness.contradiction, witness.operations.len());
+            let operations = witness.operations.iter().map(|id| explainer.operation(*id)).collect();
+            violated(WitnessFrame { why: descriptions::sentence(&why), operations })
         }
         (_, Some(read)) => violated(siblings(history, read)),
         (Some(Verdict::Unknown(exhausted)), None) => {
@@ -128,8 +128,8 @@ fn siblings(history: &History, read: usize) -> WitnessFrame {
     };
     let why = text!(
         "a register holds one value, and {name} returned {count}",
-        name = words::name(key_operation),
-        count = words::number(count)
+        name = descriptions::name(key_operation),
+        count = descriptions::number(count)
     );
     super::witness(history, &[read], &why)
 }
@@ -180,12 +180,12 @@ fn translate<'log>(history: &History<'log>, until: usize) -> Translation<'log> {
 }
 
 /// The data needed to describe a witness.
-struct Words<'checked, 'log> {
+struct WitnessExplainer<'checked, 'log> {
     history: &'checked History<'log>,
     translation: &'checked Translation<'log>,
 }
 
-impl Words<'_, '_> {
+impl WitnessExplainer<'_, '_> {
     fn operation(&self, id: OperationId) -> WitnessOperation {
         let origin = self.translation.origins[id.0 as usize];
         let (Origin::Asked(number) | Origin::Expiry(number)) = origin;
@@ -195,14 +195,14 @@ impl Words<'_, '_> {
             Origin::Expiry(_) => None,
         };
         let (request, invoked) = (key_operation.request, key_operation.invoked);
-        WitnessOperation { request, words: self.name(id), invoked, returned }
+        WitnessOperation { request, description: self.name(id), invoked, returned }
     }
 
     fn name(&self, id: OperationId) -> String {
         match self.translation.origins[id.0 as usize] {
-            Origin::Asked(number) => words::name(&self.history.operations[number]),
+            Origin::Asked(number) => descriptions::name(&self.history.operations[number]),
             Origin::Expiry(number) => {
-                let value = words::written(&self.history.operations[number]);
+                let value = descriptions::written(&self.history.operations[number]);
                 text!("the expiry of {value}")
             }
         }
@@ -257,7 +257,7 @@ impl Words<'_, '_> {
                 text!(
                     "no order explains these {count} operations: the longest valid order is \
                      {order}, which leaves {value}, and {next} cannot come next",
-                    count = words::number(count),
+                    count = descriptions::number(count),
                     order = names.join(", "),
                     value = last.unwrap_or_else(|| text!("nothing").to_owned())
                 )

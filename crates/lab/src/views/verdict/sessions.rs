@@ -9,7 +9,7 @@ use ringside_store::version::Version;
 use ringside_store::{Operation, RequestId};
 
 use super::versions::{Seen, Standing};
-use super::{Breach, SessionVerdict, words};
+use super::{Breach, SessionVerdict, descriptions};
 use crate::observers::verdict::{Answer, History, HistoryEvent, Versions};
 
 /// The versions that an operation returned or wrote, which are its value for the session checker.
@@ -24,7 +24,7 @@ struct Had<'log> {
 
 impl fmt::Display for Had<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.versions.map_or_else(|| "nothing".to_owned(), words::found))
+        f.write_str(&self.versions.map_or_else(|| "nothing".to_owned(), descriptions::found))
     }
 }
 
@@ -160,7 +160,7 @@ fn proof<'log>(history: &History<'log>, later: usize, seen: &Seen<'log>) -> Opti
 /// Explains how operations violate a guarantee.
 fn why(history: &History, guarantee: Guarantee, numbers: &[usize]) -> String {
     let name = |number: Option<&usize>| {
-        number.map_or_else(String::new, |number| words::name(&history.operations[*number]))
+        number.map_or_else(String::new, |number| descriptions::name(&history.operations[*number]))
     };
     let fault = match guarantee {
         Guarantee::ReadYourWrites => {

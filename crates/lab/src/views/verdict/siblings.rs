@@ -7,7 +7,7 @@ use ringside_sim::ClientId;
 use ringside_store::Operation;
 use ringside_store::version::{Dot, Version};
 
-use super::{Breach, RelatedSiblings, words};
+use super::{Breach, RelatedSiblings, descriptions};
 use crate::observers::verdict::{Answer, History, HistoryEvent};
 
 /// The versions that clients had received and written, by the positions of the events.
@@ -53,13 +53,13 @@ pub(super) fn related(history: &History) -> Option<RelatedSiblings> {
                     let why = text!(
                         "{read} returned both {newer} and {older}, although the writer of the first \
                          had seen the second",
-                        read = words::name(operation),
-                        newer = words::version(newer),
-                        older = words::version(older)
+                        read = descriptions::name(operation),
+                        newer = descriptions::version(newer),
+                        older = descriptions::version(older)
                     );
                     return Some(RelatedSiblings {
                         read: Breach::of(operation)?,
-                        why: words::sentence(&why),
+                        why: descriptions::sentence(&why),
                     });
                 }
                 for version in versions.iter() {

@@ -13,7 +13,7 @@
 
 mod columns;
 
-use ringside_lab::words::joined;
+use ringside_lab::format::joined;
 use ringside_language::{count, text};
 use ringside_staleness::pbs::{Delay, Legs};
 
@@ -81,9 +81,9 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread
         notes.push(text!("its times are read in the units that they give").to_owned().into());
     }
     if above == 0 || columns.iter().any(|it| it.legs == LEGS) {
-        let words =
+        let message =
             text!("its times are read as one-way delays, and an operation takes two of them");
-        notes.push(Note::on(Setting::Format, words));
+        notes.push(Note::on(Setting::Format, message));
     }
     if above == 0 && columns.len() == 4 {
         notes.extend(doubt(sheet, mark));
@@ -104,12 +104,12 @@ fn doubt(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
         sheet.separator == b',' && mark == DecimalMark::Point && sheet.rows().all(is_whole);
     let first = sheet.rows().next().filter(|_| is_unclear)?;
     let cells: Vec<&str> = first.filled().map(|(_, cell)| cell).collect();
-    let words = text!(
+    let message = text!(
         "{cells} are read as the delays of w, a, r and s; if they are two numbers with a decimal comma, \
          write them with a point",
         cells = quoted(&cells.join(","))
     );
-    Some(Note { is_doubt: true, ..Unread::at(first.line, &words).reason.into() })
+    Some(Note { is_doubt: true, ..Unread::at(first.line, &message).reason.into() })
 }
 
 /// Returns the columns of a table and the number of rows above its delays.

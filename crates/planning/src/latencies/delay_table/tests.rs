@@ -59,12 +59,12 @@ fn tables_of_spreadsheets_have_one_meaning() {
 #[test]
 fn whole_delays_without_a_header_are_read_with_a_doubt() {
     let doubt = |text: &str| {
-        parse(text).expect("a table").notes.pop().filter(|it| it.is_doubt).map(|it| it.words)
+        parse(text).expect("a table").notes.pop().filter(|it| it.is_doubt).map(|it| it.message)
     };
-    let words = doubt("# two, or four?\n1,5,2,5\n1,7,2,2").expect("it has two meanings");
+    let message = doubt("# two, or four?\n1,5,2,5\n1,7,2,2").expect("it has two meanings");
     assert!(
-        words.starts_with("line 2: `1,5,2,5` are read as the delays of w, a, r and s"),
-        "{words}"
+        message.starts_with("line 2: `1,5,2,5` are read as the delays of w, a, r and s"),
+        "{message}"
     );
     for clear in ["1,5,2,5\n1.5,7,2,2", "w,a,r,s\n1,5,2,5", "1;5;2;5", "1\n5"] {
         assert_eq!(doubt(clear), None, "{clear:?}");

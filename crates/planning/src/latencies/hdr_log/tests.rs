@@ -195,9 +195,9 @@ fn logs_of_odd_forms_are_refused_with_the_line() {
         (format!("{good}Tag=READ-st,1700"), "line 62: this is not an interval"),
         (format!("{good}1700.000,1.000"), "line 62: this is not an interval"),
     ];
-    for (text, words) in cases {
+    for (text, expected) in cases {
         let error = error(&text, &plain);
-        assert!(error.starts_with(words), "{error:?} is not {words:?}");
+        assert!(error.starts_with(expected), "{error:?} is not {expected:?}");
     }
     let unnamed = good.replace("Cassandra Stress", "tests");
     let error = read("x", &unnamed, &plain).expect_err("no unit");
@@ -242,7 +242,7 @@ fn the_intervals_without_a_tag_can_be_chosen() {
 }
 
 #[test]
-fn a_log_is_the_same_after_a_spreadsheet_and_between_words() {
+fn a_log_is_the_same_after_a_spreadsheet_and_inside_other_text() {
     let plain = series(&stress(), &Options::default());
     let quoted: Vec<String> =
         stress().lines().map(|it| format!("\"{}\",,", it.replace(',', "\",\""))).collect();

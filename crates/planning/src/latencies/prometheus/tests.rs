@@ -146,7 +146,7 @@ fn odd_forms_are_refused_with_the_place() {
         let error = read_exposition("x", text, &Options::default()).expect_err("an odd form");
         error.to_string()
     };
-    for (text, words) in [
+    for (text, expected) in [
         ("# TYPE a gauge\na 1\n", "it contains no histogram"),
         ("a_ms_bucket{le=\"1\"} 1\n", "a_ms: the bucket le=\"+Inf\" is missing"),
         ("a_ms_bucket{le=\"1\"} 1\na_ms_bucket{le=\"+In", "line 2: this is not a bucket"),
@@ -156,7 +156,7 @@ fn odd_forms_are_refused_with_the_place() {
         ("a_ms_bucket{le=\"+Inf\"} 0\n", "it contains no measurements"),
     ] {
         let error = read(text);
-        assert!(error.contains(words), "{error:?} does not say {words:?}");
+        assert!(error.contains(expected), "{error:?} does not say {expected:?}");
     }
     let answer =
         |json: Value| read_api("x", &json, &Options::default()).expect_err("odd").to_string();

@@ -4,7 +4,7 @@ mod number;
 mod separator;
 
 use csv::{ReaderBuilder, StringRecord};
-use ringside_lab::words::shortened;
+use ringside_lab::format::shortened;
 use ringside_language::text;
 
 use super::{Unit, Unread};
@@ -170,7 +170,7 @@ impl Row {
         unit: Option<Unit>,
     ) -> Result<f64, Unread> {
         let ms = delay_ms(cell, mark, unit.map_or(1.0, Unit::ms));
-        ms.map_err(|no| Unread::at(self.line, &no.words(&quoted(cell))))
+        ms.map_err(|no| Unread::at(self.line, &no.describe(&quoted(cell))))
     }
 }
 

@@ -29,7 +29,7 @@ pub(super) enum NoDelay {
 
 impl NoDelay {
     /// Describes the error in `cell`, and how to fix it.
-    pub(super) fn words(self, cell: &str) -> String {
+    pub(super) fn describe(self, cell: &str) -> String {
         match self {
             Self::NoNumber => {
                 text!("{cell} is not a time; leave a cell empty if it has no time")

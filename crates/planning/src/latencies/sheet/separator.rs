@@ -6,14 +6,18 @@ use crate::latencies::Unit;
 ///
 /// A comma is the separator only if the header has a comma too. Below a single column name, it is a decimal mark.
 pub(super) fn find(lines: &[&str]) -> u8 {
-    let is_words =
+    let starts_with_letter =
         |line: &str| line.trim_start_matches(['"', ' ', '(', '[']).starts_with(char::is_alphabetic);
     let has_digits = |line: &str| line.contains(|it: char| it.is_ascii_digit());
     // A title may begin with a date, and a row with the name of an operation.
-    let below_words = (1..lines.len())
-        .find(|at| is_words(lines[at - 1]) && !is_words(lines[*at]) && has_digits(lines[*at]));
-    let is_headless = lines.iter().take(2).all(|line| !is_words(line));
-    let first = if is_headless { 0 } else { below_words.unwrap_or(lines.len().saturating_sub(1)) };
+    let first_data_row = (1..lines.len()).find(|at| {
+        starts_with_letter(lines[at - 1])
+            && !starts_with_letter(lines[*at])
+            && has_digits(lines[*at])
+    });
+    let is_headless = lines.iter().take(2).all(|line| !starts_with_letter(line));
+    let first =
+        if is_headless { 0 } else { first_data_row.unwrap_or(lines.len().saturating_sub(1)) };
     let Some(row) = lines.get(first) else { return b',' };
     let header = lines[first.saturating_sub(1)];
     let near = || lines.iter().skip(first.saturating_sub(1)).take(3);

@@ -1,8 +1,8 @@
 //! Playback of a typed example: which line is shown, which answers are hidden, and how a line is played.
 
 use ringside_lab::answers::{Answer, Status, answers_of};
+use ringside_lab::format::capital;
 use ringside_lab::ring::Sentence;
-use ringside_lab::words::capital;
 use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation, RequestId};
 use ringside_language::text;
 use ringside_teaching::example::{Example, Step};
@@ -271,14 +271,14 @@ impl Lines {
         {
             let mut shown = LineAnswer {
                 line: answer.line.unwrap_or_default(),
-                words: answer.words.clone(),
+                text: answer.summary.clone(),
                 values: Vec::new(),
                 is_warning: false,
             };
             if self.is_hidden(answer.at) {
-                text!("hidden").clone_into(&mut shown.words);
+                text!("hidden").clone_into(&mut shown.text);
             } else if frame.is_presenting && answer.ended.is_none_or(|ended| ended > now) {
-                text!("waiting").clone_into(&mut shown.words);
+                text!("waiting").clone_into(&mut shown.text);
             } else if let Some(requested) = answer.request() {
                 shown.values.clone_from(&requested.values);
                 shown.is_warning = requested.status != Status::Ok;

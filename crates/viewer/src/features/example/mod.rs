@@ -87,7 +87,7 @@ pub struct LineAnswer {
     /// The number of the line.
     pub line: u32,
     /// The answer in a few words.
-    pub words: String,
+    pub text: String,
     /// The values that a read has returned.
     pub values: Vec<String>,
     /// Whether the request has failed or has no answer.

@@ -1,10 +1,10 @@
 //! The two charts of the last minute, "Over time" and "SLOs", and their captions.
 
 use ringside_lab::axis::{Scale, Unit};
+use ringside_lab::format::{indicator_name, indicator_value};
 use ringside_lab::ring::Sentence;
 use ringside_lab::slo::{Indicator, Severity, SloStatus, Standing, TargetStatus};
 use ringside_lab::staleness::{ClusterChange, Window};
-use ringside_lab::words::{indicator_name, indicator_value};
 use ringside_lab::{Instant, Lab, Levels, Quorum};
 use ringside_language::text;
 

@@ -225,7 +225,7 @@ fn compare_sentence(frame: &Frame) -> Sentence {
             "R {}, W {}: {}",
             frame.quorum.r(),
             frame.quorum.w(),
-            frame.guarantee.plain_words()
+            frame.guarantee.describe_simply()
         ),
         text!("Shares and times are predicted. Click a row to apply it."),
     )
@@ -236,7 +236,7 @@ fn compare_sentence(frame: &Frame) -> Sentence {
 fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Sentence> {
     let guarantee = &frame.guarantee;
     if guarantee.strength() != Strength::Absent {
-        return Some(Sentence::new(guarantee.plain_words(), ""));
+        return Some(Sentence::new(guarantee.describe_simply(), ""));
     }
     let forecast = predictions.row(frame.quorum)?;
     let stale = 1.0 - forecast.fresh.first()?.1.value;

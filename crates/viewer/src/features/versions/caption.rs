@@ -1,10 +1,10 @@
 //! The captions of Versions.
 
 use ringside_lab::Person;
+use ringside_lab::format::list;
 use ringside_lab::ring::Sentence;
 use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
-use ringside_lab::words::list;
 use ringside_language::text;
 
 use super::{Stage, VersionsFrame};

@@ -53,9 +53,9 @@ pub enum Cell {
 
 impl Cell {
     /// Returns the text of the cell.
-    pub fn words(&self) -> String {
+    pub fn text(&self) -> String {
         match self {
-            Self::Has(words) => words.clone(),
+            Self::Has(text) => text.clone(),
             Self::Removed(dot) => text!("{dot} removed"),
             Self::Unknown => "\u{2013}".to_owned(),
         }

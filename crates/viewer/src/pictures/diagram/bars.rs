@@ -2,7 +2,7 @@
 
 use ringside_lab::Endpoint;
 use ringside_lab::diagram::{Bar, BarEnd};
-use ringside_lab::words::operation_name;
+use ringside_lab::format::operation_name;
 use ringside_sorted::SortedMap;
 
 use super::highlight::Emphasis;

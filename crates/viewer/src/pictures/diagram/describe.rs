@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::diagram::{Causality, Diagram, Fate, Message};
-use ringside_lab::words::operation_name;
+use ringside_lab::format::operation_name;
 use ringside_lab::{Endpoint, Instant, Lab, RequestId};
 use ringside_language::text;
 
@@ -103,7 +103,7 @@ pub fn describe(lab: &Lab, diagram: &Diagram, place: usize) -> Option<Descriptio
         number: event.number,
         at: event.at,
         host: event.host.map(host_name),
-        text: lab.event_words(event.number)?,
+        text: lab.describe_entry(event.number)?,
         message: message.map(|message| describe_message(message, diagram.now)),
         request: event.request,
         operation: event.request.map(|request| operation(diagram, request)),
@@ -123,7 +123,7 @@ impl Row {
             number: event.number,
             at: format::log_time(event.at),
             host: event.host.map_or_else(|| text!("the cluster").to_owned(), host_name),
-            text: lab.event_words(event.number)?,
+            text: lab.describe_entry(event.number)?,
             lamport: event.is_counted().then_some(event.lamport),
             order: match causality {
                 None => "",

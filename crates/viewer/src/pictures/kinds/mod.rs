@@ -102,7 +102,7 @@ const fn answers(family: Family, shape: Shape, meaning: Label) -> MessageStyle {
 
 #[cfg(test)]
 mod tests {
-    use ringside_lab::words::kind_name;
+    use ringside_lab::format::kind_name;
 
     use super::*;
 

@@ -4,7 +4,7 @@ mod layout;
 
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{DifferingFrame, ExchangeFrame, TreeNode};
-use ringside_lab::{Contents, Endpoint, Lab, MessageKind, words};
+use ringside_lab::{Contents, Endpoint, Lab, MessageKind};
 use ringside_language::{count, text};
 
 use super::Point;
@@ -138,14 +138,14 @@ impl Trees<'_> {
                 let found = self.keys_below(node).count() as u64;
                 let paint = if differs { Paint::Ink } else { Paint::Shade };
                 scene.path(paint, triangle(at.moved(0.0, 8.0), BOX_WIDTH + 6.0, 25.0));
-                let words = if differs && found > 0 {
+                let label = if differs && found > 0 {
                     count!(found, "# differs", "# differ")
                 } else {
                     keys
                 };
                 // The count of an empty subtree would only be noise.
                 if differs || node.keys[side] > 0 {
-                    scene.try_text(Text::note(at.moved(0.0, 43.0), words));
+                    scene.try_text(Text::note(at.moved(0.0, 43.0), label));
                 }
             }
         }
@@ -160,11 +160,11 @@ impl Trees<'_> {
         let held = if key.brought.is_empty() { &key.held } else { &key.held_now };
         scene.values(marks, &values(&held[side]), at, 27.0);
         let name = Letters::Note.fit(&key.key, 80.0);
-        let words = match self.keys_below(leaf.node).count() - 1 {
+        let label = match self.keys_below(leaf.node).count() - 1 {
             0 => name,
             others => format!("{name} +{others}"),
         };
-        scene.try_text(Text::note(at.moved(0.0, 27.0), words));
+        scene.try_text(Text::note(at.moved(0.0, 27.0), label));
     }
 
     /// Draws an "equal" or "not equal" sign between the trees, for the comparison of the roots.
@@ -272,9 +272,9 @@ fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
         scene.text(Text::note(start.moved(-12.0, 0.0), name).aligned(Align::End));
         scene.rect(paint, Rect::from_left(start, length, 14.0), 3.0);
         scene.text(
-            Text::note(start.moved(length + 10.0, 0.0), words::bytes(bytes)).aligned(Align::Start),
+            Text::note(start.moved(length + 10.0, 0.0), format::bytes(bytes)).aligned(Align::Start),
         );
-        scene.describe(&format!("{}: {}.", format::capital(name), words::bytes(bytes)));
+        scene.describe(&format!("{}: {}.", format::capital(name), format::bytes(bytes)));
     }
 }
 

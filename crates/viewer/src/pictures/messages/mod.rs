@@ -242,7 +242,7 @@ impl Diagram<'_> {
     fn draw_outcome(&self, scene: &mut Scene, operation: &OperationFrame) {
         let outcome = operation.outcome.as_ref().filter(|outcome| outcome.at <= self.now);
         let is_read = operation.operation == Operation::Get;
-        let words = match outcome {
+        let label = match outcome {
             None if is_read => text!("reads" in "a client").to_owned(),
             None => text!("writes" in "a client").to_owned(),
             Some(outcome) if !outcome.ok => text!("failed").to_owned(),
@@ -266,17 +266,17 @@ impl Diagram<'_> {
             ),
         };
         let client = Endpoint::Client(operation.client);
-        scene.describe(&format!("{}: {words}.", format::capital(&format::endpoint_name(client))));
+        scene.describe(&format!("{}: {label}.", format::capital(&format::endpoint_name(client))));
         let is_selected = Some(operation.request) == self.frame.selected;
         let is_bad =
             outcome.is_some_and(|outcome| !outcome.ok || (is_selected && self.frame.is_stale));
         let at = self.place(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
-        let half = Letters::Word.width(&words) / 2.0 + 1.0;
+        let half = Letters::Word.width(&label) / 2.0 + 1.0;
         let x = at.x.min(scene.size.width - half).max(half);
         let away = if at.y < scene.size.height / 2.0 { -1.0 } else { 1.0 };
         for distance in [20.0, 40.0] {
             if scene
-                .try_text(Text::word(Point::new(x, at.y + away * distance), &words).bad_if(is_bad))
+                .try_text(Text::word(Point::new(x, at.y + away * distance), &label).bad_if(is_bad))
             {
                 break;
             }

@@ -23,7 +23,7 @@ pub(super) fn draw(
     let width = width(scene.size);
     let left = scene.size.width - width + 6.0;
     let note =
-        |x: f64, y: f64, words: String| Text::note(Point::new(x, y), words).aligned(Align::Start);
+        |x: f64, y: f64, label: String| Text::note(Point::new(x, y), label).aligned(Align::Start);
     let mut top: Option<f64> = None;
     for held in &holdings.nodes {
         let Some((_, y)) = diagram.lanes.iter().find(|(end, _)| *end == Endpoint::Node(held.node))
@@ -36,7 +36,7 @@ pub(super) fn draw(
             hint.filter(|_| held.values.is_empty()).map_or(&held.values, |hint| &hint.values);
         let mut marks: Vec<Option<&str>> =
             values.iter().map(|value| Some(value.as_str())).collect();
-        let words = if held.is_deleted {
+        let label = if held.is_deleted {
             marks.push(None);
             text!("deleted").to_owned()
         } else if values.is_empty() {
@@ -45,8 +45,8 @@ pub(super) fn draw(
             values.join(" | ")
         };
         scene.values(diagram.marks, &marks, Point::new(left + 12.0, *y), 22.0);
-        scene.try_text(note(left + 32.0, *y, Letters::Note.fit(&words, width - 40.0)));
-        scene.describe(&text!("{node} holds {words}.", node = held.node));
+        scene.try_text(note(left + 32.0, *y, Letters::Note.fit(&label, width - 40.0)));
+        scene.describe(&text!("{node} holds {words}.", node = held.node, words = label));
         let remark = match hint {
             _ if !held.is_up => text!("down").to_owned(),
             Some(hint) => text!("hint for {replica}", replica = hint.replica),
@@ -59,8 +59,8 @@ pub(super) fn draw(
     }
     if !sides.is_empty() {
         let sides: Vec<String> = sides.iter().map(|side| format::first_few(side, 4)).collect();
-        let words = text!("It is partitioned: {sides}.", sides = sides.join(" | "));
-        scene.describe(&words);
-        scene.try_text(note(2.0, scene.size.height - 10.0, words).bad_if(true));
+        let label = text!("It is partitioned: {sides}.", sides = sides.join(" | "));
+        scene.describe(&label);
+        scene.try_text(note(2.0, scene.size.height - 10.0, label).bad_if(true));
     }
 }

@@ -1,6 +1,6 @@
 //! The texts of a scene, and the room that they take.
 
-use ringside_lab::words::{client_text, shortened};
+use ringside_lab::format::{client_text, shortened};
 
 use super::Rect;
 use crate::pictures::Point;
@@ -11,7 +11,7 @@ pub struct Text {
     /// The point that it is aligned with, at half its height.
     pub at: Point,
     /// The text.
-    pub words: String,
+    pub content: String,
     /// Its size and weight.
     pub letters: Letters,
     /// Its colour.
@@ -71,8 +71,8 @@ impl Letters {
     }
 
     /// Estimates the width of a text. The estimate is generous, because the font is the reader's.
-    pub(crate) fn width(self, words: &str) -> f64 {
-        let ems = words.chars().map(|letter| match letter {
+    pub(crate) fn width(self, content: &str) -> f64 {
+        let ems = content.chars().map(|letter| match letter {
             _ if self == Self::Hash => 0.61,
             ' ' | ',' | '.' | ':' | 'i' | 'l' | 'j' => 0.3,
             'f' | 'r' | 't' => 0.4,
@@ -88,25 +88,27 @@ impl Letters {
         let whole = shortened(&client_text(users_text), 40);
         let lengths = (2..=whole.chars().count()).rev();
         let mut candidates = lengths.map(|length| shortened(&whole, length));
-        candidates.find(|words| self.width(words) <= width).unwrap_or_else(|| shortened(&whole, 2))
+        candidates
+            .find(|candidate| self.width(candidate) <= width)
+            .unwrap_or_else(|| shortened(&whole, 2))
     }
 }
 
 impl Text {
-    pub(crate) fn new(letters: Letters, at: Point, words: impl Into<String>) -> Self {
-        Self { at, words: words.into(), letters, tone: Tone::Plain, align: Align::Middle }
+    pub(crate) fn new(letters: Letters, at: Point, content: impl Into<String>) -> Self {
+        Self { at, content: content.into(), letters, tone: Tone::Plain, align: Align::Middle }
     }
 
-    pub(crate) fn note(at: Point, words: impl Into<String>) -> Self {
-        Self::new(Letters::Note, at, words)
+    pub(crate) fn note(at: Point, content: impl Into<String>) -> Self {
+        Self::new(Letters::Note, at, content)
     }
 
-    pub(crate) fn word(at: Point, words: impl Into<String>) -> Self {
-        Self::new(Letters::Word, at, words)
+    pub(crate) fn word(at: Point, content: impl Into<String>) -> Self {
+        Self::new(Letters::Word, at, content)
     }
 
-    pub(crate) fn big(at: Point, words: impl Into<String>) -> Self {
-        Self::new(Letters::Big, at, words)
+    pub(crate) fn big(at: Point, content: impl Into<String>) -> Self {
+        Self::new(Letters::Big, at, content)
     }
 
     /// Makes a note bold.
@@ -128,7 +130,7 @@ impl Text {
 
     /// Returns the area that the text takes.
     pub(crate) fn area(&self) -> Rect {
-        let width = self.letters.width(&self.words);
+        let width = self.letters.width(&self.content);
         let to_centre = match self.align {
             Align::Start => width / 2.0,
             Align::Middle => 0.0,

@@ -112,8 +112,8 @@ impl Laws {
             ("No later marks", &|| self.notice.1 == position(lab)),
             ("No earlier marks", &|| self.notice.1 == position(lab)),
         ];
-        for (words, holds) in causes {
-            assert!(!notice.contains(words) || holds(), "the notice {notice:?} is no longer true");
+        for (text, holds) in causes {
+            assert!(!notice.contains(text) || holds(), "the notice {notice:?} is no longer true");
         }
         let disappears = model.notice.as_ref().is_some_and(|notice| notice.tone == Tone::Done);
         assert!(!disappears || tab.has_timer(Timer::Notice), "{notice:?} would stay for ever");

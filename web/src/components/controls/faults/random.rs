@@ -32,7 +32,7 @@ pub(super) fn RandomFaults(props: &FaultScope) -> Html {
         if nodes.is_empty() { Vec::new() } else { vec![Command::Swizzle { nodes, every }] };
     html! {
         <>
-            <p class="sentence" id="chaos-words">{ chaos_words(&props.snapshot.frame) }</p>
+            <p class="sentence" id="chaos-words">{ describe_chaos(&props.snapshot.frame) }</p>
             <DetentSlider label={text!("Chaos")} scale={&CHAOS} value={props.snapshot.frame.chaos}
                 described_by="chaos-words" on_set={on_chaos} />
             <p class="sentence">
@@ -49,7 +49,7 @@ pub(super) fn RandomFaults(props: &FaultScope) -> Html {
 }
 
 /// Describes what chaos does at its current level.
-fn chaos_words(frame: &Frame) -> String {
+fn describe_chaos(frame: &Frame) -> String {
     let what = text!(
         "It crashes, pauses and slows nodes, cuts and clogs links, and loses and duplicates messages"
     );

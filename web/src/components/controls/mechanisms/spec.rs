@@ -46,8 +46,8 @@ impl CounterLine {
     }
 
     /// Appends a piece of text, if there is one.
-    pub(super) fn and_so(mut self, words: Option<String>) -> Self {
-        self.0.extend(words);
+    pub(super) fn and_so(mut self, text: Option<String>) -> Self {
+        self.0.extend(text);
         self
     }
 

@@ -4,10 +4,10 @@ use ringside_language::{count, text};
 use ringside_store::{Event, HintCause, NodeId, Status};
 
 use super::Tone;
-use crate::words::{hint_refusal_reason, joined, operation_name, read_result};
+use crate::format::{hint_refusal_reason, joined, operation_name, read_result};
 
 /// Describes what a node did and why. Returns `None` if the description would repeat another line.
-pub(crate) fn words(node: NodeId, event: &Event) -> Option<(Tone, String)> {
+pub(crate) fn describe(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     vote(node, event).or_else(|| side_effect(node, event)).or_else(|| background(node, event))
 }
 
@@ -210,7 +210,7 @@ fn background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 
 /// Describes what a node learned about the status of a member. The member may be the node itself.
 fn membership(node: NodeId, member: NodeId, status: Status) -> String {
-    let words = match status {
+    let status_text = match status {
         Status::Removed if member == node => return text!("{node} hears that it was removed"),
         Status::Joining => text!("joining"),
         Status::Normal => text!("in the ring"),
@@ -219,9 +219,9 @@ fn membership(node: NodeId, member: NodeId, status: Status) -> String {
         Status::Removed => text!("removed"),
     };
     if member == node {
-        text!("{node} is {words} now")
+        text!("{node} is {words} now", words = status_text)
     } else {
-        text!("{node} learned that {member} is {words}")
+        text!("{node} learned that {member} is {words}", words = status_text)
     }
 }
 

@@ -9,12 +9,12 @@ use ringside_sim::{ClientId, Entry, EntryKind, Envelope, Intervention, Loss, Out
 use ringside_store::version::Siblings;
 use ringside_store::{Instant, Operation, RequestId, Response, UnavailableReason};
 
-use crate::lab::Lab;
-use crate::observers::{Anomaly, joined_words};
-use crate::words::{
+use crate::format::{
     capital, client_name, endpoint_name, kind_name, loss_reason, read_result, update_order,
 };
-use crate::words::{intervention_words, operation_name};
+use crate::format::{describe_intervention, operation_name};
+use crate::lab::Lab;
+use crate::observers::{Anomaly, describe_anomalies};
 
 /// A line of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,7 +79,7 @@ impl Lab {
     ) -> Option<LogLine> {
         let mut line = line(entry)?;
         if let EntryKind::Intervention(intervention) = &entry.kind {
-            line.text = self.run.journal_words.translate(intervention, line.text);
+            line.text = self.run.journal_translations.translate(intervention, line.text);
         }
         let EntryKind::Returned { request, outcome } = &entry.kind else { return Some(line) };
         // A read's line already describes its siblings.
@@ -97,13 +97,13 @@ impl Lab {
         anomalies.retain(|it| !(has_siblings && matches!(it, Anomaly::Conflict { .. })));
         let mut text = line.text;
         if !anomalies.is_empty() {
-            text = format!("{text}; {}", joined_words(&anomalies));
+            text = format!("{text}; {}", describe_anomalies(&anomalies));
         }
         Some(LogLine { tone: Tone::Anomaly, text, ..line })
     }
 
     /// Describes a journal entry, even if the log omits it. Returns `None` if the journal no longer has the entry.
-    pub fn event_words(&self, number: u64) -> Option<String> {
+    pub fn describe_entry(&self, number: u64) -> Option<String> {
         let entry = self.journal(number..number + 1).next()?;
         Some(match &entry.kind {
             EntryKind::Sent { message, .. } => {
@@ -157,11 +157,11 @@ pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
             };
             (Tone::Failure, text!("{kind} from {from} to {to} lost: {why}"))
         }
-        EntryKind::Node { node, event } => events::words(*node, event)?,
+        EntryKind::Node { node, event } => events::describe(*node, event)?,
         EntryKind::Intervention(intervention) => {
             let is_refused = matches!(intervention, Intervention::Refused(_));
             let tone = if is_refused { Tone::Failure } else { Tone::Command };
-            (tone, intervention_words(intervention))
+            (tone, describe_intervention(intervention))
         }
     };
     let request = entry.kind.request();

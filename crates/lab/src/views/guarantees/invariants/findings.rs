@@ -5,10 +5,10 @@ use ringside_language::text;
 use ringside_sim::ClientId;
 
 use super::{Evidence, Finding, Invariant};
+use crate::format::Person;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
 use crate::views::verdict::{Breach, Verdict};
-use crate::words::Person;
 
 impl Lab {
     /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
@@ -109,7 +109,7 @@ fn evidence(verdict: &Verdict, breach: Breach, why: &str) -> Evidence {
 impl From<FirstAnomaly> for Evidence {
     fn from(FirstAnomaly { at, entry, request, anomaly }: FirstAnomaly) -> Self {
         let is_write = matches!(anomaly, Anomaly::Lost { .. } | Anomaly::Overwritten { .. });
-        let anomaly = anomaly.words();
+        let anomaly = anomaly.describe();
         let why = match (request.map(ClientId::of), is_write) {
             (Some(client), true) if let Some(person) = Person::of(client) => {
                 text!("{who}\u{2019}s write: {anomaly}.", who = person.name())

@@ -12,9 +12,9 @@ use ringside_store::{Instant, RequestId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use crate::format::{client_text, moment};
 use crate::lab::Lab;
 use crate::views::verdict::Verdict;
-use crate::words::{client_text, moment};
 
 /// A property of a run that a configuration can guarantee.
 #[derive(
@@ -181,7 +181,7 @@ impl InvariantStatus {
     }
 
     /// Describes whether the invariant has held so far.
-    pub fn finding_words(&self) -> String {
+    pub fn describe_finding(&self) -> String {
         match &self.finding {
             Finding::Holds if self.invariant == Invariant::Agreement => {
                 text!("All agree now.").to_owned()
@@ -207,7 +207,7 @@ impl InvariantStatus {
 
     /// Describes whether the invariant is guaranteed now, in a sentence or two.
     pub fn describe_guarantee(&self) -> String {
-        let words = match (&self.exception, &self.finding) {
+        let text = match (&self.exception, &self.finding) {
             (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
             // A guaranteed invariant cannot break, so the guarantee did not apply at that time.
             (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
@@ -216,7 +216,7 @@ impl InvariantStatus {
             }
             (None, _) => text!("Guaranteed."),
         };
-        words.to_owned()
+        text.to_owned()
     }
 }
 

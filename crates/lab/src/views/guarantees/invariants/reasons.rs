@@ -91,7 +91,7 @@ impl Lab {
         if let Some(grace) = settings.deletes.grace
             && quorum.w() < quorum.n()
         {
-            return Some(Exception::Tombstones(grace).words());
+            return Some(Exception::Tombstones(grace).describe());
         }
         let (disks, min_replicas) = (self.lost_disks(), u64::from(self.least_w()));
         (disks >= min_replicas).then(|| {
@@ -154,7 +154,7 @@ impl Lab {
     fn shows_unfinished_writes(&self) -> Option<String> {
         let (settings, quorum) = (self.run.cluster.settings(), self.run.cluster.quorum());
         if self.run.least_own_r < quorum.r() {
-            return Some(Exception::OwnQuorums.words());
+            return Some(Exception::OwnQuorums.describe());
         }
         let all = |quorum: Quorum| quorum.r() == quorum.n();
         // A blocking repair updates only the replicas that the read asked, so it helps only if any two reads overlap.
@@ -170,7 +170,7 @@ impl Lab {
             )
         } else {
             // A read can also see a failed delete, no matter how high W is.
-            return settings.deletes.grace.map(|grace| Exception::Tombstones(grace).words());
+            return settings.deletes.grace.map(|grace| Exception::Tombstones(grace).describe());
         };
         Some(reason.to_owned())
     }
@@ -230,7 +230,7 @@ impl Lab {
     fn why_clocks_misorder(&self) -> Option<String> {
         let off = self.clocks_off();
         let by_clocks = self.run.cluster.settings().versions.order == Order::LastWriteWins;
-        (by_clocks && !off.is_empty()).then(|| Exception::Clocks(off).words())
+        (by_clocks && !off.is_empty()).then(|| Exception::Clocks(off).describe())
     }
 
     /// Returns the reason why a version can become a sibling of a version that its writer had seen.

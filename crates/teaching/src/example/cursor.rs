@@ -21,14 +21,14 @@ pub(super) struct Number {
 }
 
 /// A cursor over the tokens of a line that have not been read yet.
-pub(super) struct Words<'line> {
+pub(super) struct TokenCursor<'line> {
     pub(super) line: &'line Line,
     tokens: &'line [Token],
     /// A valid line of the kind that is being parsed, which errors suggest.
     pub(super) sample: &'static str,
 }
 
-impl<'line> Words<'line> {
+impl<'line> TokenCursor<'line> {
     pub(super) const fn new(line: &'line Line, tokens: &'line [Token]) -> Self {
         Self { line, tokens, sample: "Ann writes x = v1" }
     }

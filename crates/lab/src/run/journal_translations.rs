@@ -8,13 +8,13 @@ use ringside_store::Names;
 /// Maps the English texts in the journal to their translations. The journal is always in English and uses the default
 /// names, so that its digest does not depend on the reader's language.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct JournalWords(SortedMap<String, String>);
+pub(crate) struct JournalTranslations(SortedMap<String, String>);
 
-impl JournalWords {
+impl JournalTranslations {
     /// Returns the English text for the journal, and remembers its translation.
-    pub(crate) fn write(&mut self, words: impl Fn() -> String) -> String {
-        let english = Names::default().in_texts(|| in_english(&words));
-        let own = words();
+    pub(crate) fn write(&mut self, describe: impl Fn() -> String) -> String {
+        let english = Names::default().in_texts(|| in_english(&describe));
+        let own = describe();
         if english != own {
             self.0.insert(english.clone(), own);
         }

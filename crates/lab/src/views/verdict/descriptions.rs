@@ -4,8 +4,8 @@ use ringside_language::{Label, label, text};
 use ringside_store::Operation;
 use ringside_store::version::Version;
 
+use crate::format::Person;
 use crate::observers::verdict::{Answer, KeyOperation, Versions};
-use crate::words::Person;
 
 /// Names an operation, as `client 2's read of v17 (A4)` or `the write of blue (B1) through B`.
 pub(super) fn name(key_operation: &KeyOperation) -> String {
@@ -50,7 +50,7 @@ pub(super) fn version(version: &Version) -> String {
 
 /// Returns a number below ten as a word, and any other in digits.
 pub(super) fn number(number: usize) -> String {
-    const WORDS: [Label; 10] = [
+    const NUMBER_NAMES: [Label; 10] = [
         label!("no" in "number"),
         label!("one" in "number"),
         label!("two"),
@@ -62,12 +62,12 @@ pub(super) fn number(number: usize) -> String {
         label!("eight"),
         label!("nine"),
     ];
-    WORDS.get(number).map_or_else(|| number.to_string(), |word| word.text().to_owned())
+    NUMBER_NAMES.get(number).map_or_else(|| number.to_string(), |word| word.text().to_owned())
 }
 
 /// Makes a sentence: capitalises the first letter and appends a full stop.
-pub(super) fn sentence(words: &str) -> String {
-    let mut letters = words.chars();
+pub(super) fn sentence(clause: &str) -> String {
+    let mut letters = clause.chars();
     let first = letters.next().map(char::to_uppercase);
     first.into_iter().flatten().chain(letters).chain(['.']).collect()
 }

@@ -10,7 +10,7 @@
 //! - [`endpoint_name`]: a sender or receiver, `A`, `Ann` or `client 3`
 //! - a node is named by its `Display`, `A`
 //! - [`client_text`]: a key or a value, `colour`
-//! - [`levels_words`]: consistency levels, `reads at ONE, writes at QUORUM`
+//! - [`describe_levels`]: consistency levels, `reads at ONE, writes at QUORUM`
 //! - [`setting_changes`]: fields of the store's settings, `hints.on` and `true`
 //! - [`indicator_name`], [`severity_name`], [`standing_name`]: an SLO's, `staleness age, p95`
 //!
@@ -33,16 +33,17 @@ pub use format::{
     brief, bytes, capital, count, duration, first_few, fixed, joined, length, length_ms, list,
     moment, moment_ms, percent, rounded, share_of, shortened, span, span_ms,
 };
-pub use interventions::intervention_words;
-pub(crate) use interventions::{coordinator_words, few_links, signed};
+pub use interventions::describe_intervention;
+pub(crate) use interventions::{describe_coordinator_choice, few_links, signed};
 pub use people::Person;
 pub use phrases::{
-    client_name, client_text, endpoint_name, kind_name, levels_words, loss_reason, operation_name,
-    setting_changes,
+    client_name, client_text, describe_levels, endpoint_name, kind_name, loss_reason,
+    operation_name, setting_changes,
 };
 pub(crate) use phrases::{hint_refusal_reason, read_result, update_clause, update_order};
 pub use reasons::Reason;
 pub use ringside_language::grouped as thousands;
 pub use slo::{
-    alert_end, indicator_name, indicator_value, runbook_words, severity_name, standing_name,
+    alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
+    standing_name,
 };

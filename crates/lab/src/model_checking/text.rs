@@ -6,7 +6,7 @@ use ringside_sim::MessageKind;
 use ringside_store::{NodeId, Operation};
 
 use super::Script;
-use crate::words::{Person, client_text, kind_name};
+use crate::format::{Person, client_text, kind_name};
 
 /// Describes a move in a sentence. `is_behind` tells whether a write is on its way to a node.
 pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) -> bool) -> String {

@@ -5,11 +5,11 @@ use ringside_random::Latency;
 use ringside_sim::{ClockSkew, CoordinatorChoice, Intervention, Legs, MessageId, Regions, Service};
 use ringside_store::{Duration, NodeId, Settings};
 
-use super::{joined, levels_words, list, setting_changes};
+use super::{describe_levels, joined, list, setting_changes};
 
 /// Describes an intervention.
 #[expect(clippy::too_many_lines, reason = "one arm for each intervention")]
-pub fn intervention_words(intervention: &Intervention) -> String {
+pub fn describe_intervention(intervention: &Intervention) -> String {
     match intervention {
         Intervention::Crash(node) => text!("{node} crashed: its memory is lost, its disk stays"),
         Intervention::Restart(node) => text!("{node} restarted from its disk"),
@@ -80,7 +80,7 @@ pub fn intervention_words(intervention: &Intervention) -> String {
         Intervention::Latency(latency) => {
             text!("messages between nodes now take {time}", time = average(latency))
         }
-        Intervention::Legs(legs) => legs_words(legs),
+        Intervention::Legs(legs) => describe_legs(legs),
         Intervention::Regions(Some(Regions { count, apart })) if *count > 1 => {
             text!(
                 "the nodes are in {count} regions, and a message between regions takes {apart} longer"
@@ -108,7 +108,7 @@ pub fn intervention_words(intervention: &Intervention) -> String {
             text!("N, R, W are now {n}, {r}, {w}")
         }
         Intervention::Levels { levels, .. } => {
-            text!("the consistency levels are now: {levels}", levels = levels_words(*levels))
+            text!("the consistency levels are now: {levels}", levels = describe_levels(*levels))
         }
         Intervention::Load(None) => text!("the workload is off").to_owned(),
         Intervention::Load(Some(workload)) => text!(
@@ -122,9 +122,9 @@ pub fn intervention_words(intervention: &Intervention) -> String {
         ),
         Intervention::Service(_) => text!("nodes handle messages instantly").to_owned(),
         Intervention::Coordinator(choice) => {
-            text!("clients ask {node}", node = coordinator_words(*choice))
+            text!("clients ask {node}", node = describe_coordinator_choice(*choice))
         }
-        Intervention::Settings(settings) => settings_words(settings),
+        Intervention::Settings(settings) => describe_settings(settings),
         Intervention::Planned { at, what } => {
             text!("scheduled for {at}: {what}", at = number(&at.to_string()))
         }
@@ -136,7 +136,7 @@ pub fn intervention_words(intervention: &Intervention) -> String {
 }
 
 /// Describes which node clients choose as the coordinator.
-pub(crate) fn coordinator_words(choice: CoordinatorChoice) -> &'static str {
+pub(crate) fn describe_coordinator_choice(choice: CoordinatorChoice) -> &'static str {
     match choice {
         CoordinatorChoice::Replica => text!("one of the key's replicas"),
         CoordinatorChoice::Any => text!("any node" in "clients ask"),
@@ -156,7 +156,7 @@ pub(crate) fn few_links(links: &[(NodeId, NodeId)]) -> String {
     list(&names)
 }
 
-fn legs_words(legs: &Legs) -> String {
+fn describe_legs(legs: &Legs) -> String {
     let time = |leg: &Option<Latency>| leg.as_ref().map(average);
     let parts = [
         time(&legs.w).map(|time| text!("writes take {time}")),
@@ -179,7 +179,7 @@ fn average(latency: &Latency) -> String {
 }
 
 /// Describes the store's settings that differ from their defaults.
-fn settings_words(settings: &Settings) -> String {
+fn describe_settings(settings: &Settings) -> String {
     let changes = setting_changes(&Settings::default(), settings);
     if changes.is_empty() {
         return text!("the store's settings are the defaults").to_owned();

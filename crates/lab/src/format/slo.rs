@@ -78,7 +78,7 @@ pub fn standing_name(standing: Standing) -> &'static str {
 }
 
 /// Describes what an entry of the runbook checks: "nodes that are down".
-pub fn runbook_words(entry: RunbookEntry) -> &'static str {
+pub fn describe_runbook_entry(entry: RunbookEntry) -> &'static str {
     match entry {
         RunbookEntry::LaggingReplicas => text!("replicas that lag behind"),
         RunbookEntry::Network => text!("delays, losses and cut links"),
@@ -248,7 +248,7 @@ mod tests {
         let rate = |value| end(Indicator::StaleReadRate, 0.001, Lasting::AtOnce, value);
         let pending = Indicator::Convergence { quantile: 0.999 };
         let pending = end(pending, 5_000.0, Lasting::AtOnce, None);
-        for (end, words) in [
+        for (end, expected) in [
             (
                 within,
                 "p95 of staleness age was above 500 ms for 4 min within the window, which is less than 5 min",
@@ -266,7 +266,7 @@ mod tests {
                 "no write converged, and the pending writes were only just acknowledged",
             ),
         ] {
-            assert_eq!(alert_end(&end), words);
+            assert_eq!(alert_end(&end), expected);
         }
     }
 }

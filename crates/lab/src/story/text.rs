@@ -27,7 +27,7 @@ impl Moment {
     }
 
     /// Describes the condition as a clause: `a read of cart goes back in time`.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         let any = |of| subject(of, text!("an operation"));
         let read = |of| subject(of, text!("a read"));
         let write = |of| subject(of, text!("a write"));
@@ -101,7 +101,7 @@ impl Moment {
 /// Describes the operations that a filter matches: `a read of cart through A`. `usual` is used if the filter names no
 /// kind of operation.
 fn subject(of: &OfOperation, usual: &str) -> String {
-    let mut words = match of.operation {
+    let mut phrase = match of.operation {
         Some(Operation::Get) => text!("a read"),
         Some(Operation::Put) => text!("a write"),
         Some(Operation::Delete) => text!("a delete"),
@@ -112,15 +112,15 @@ fn subject(of: &OfOperation, usual: &str) -> String {
     }
     .to_owned();
     if let Some(key) = &of.key {
-        words = text!("{words} of {key}");
+        phrase = text!("{words} of {key}", words = phrase);
     }
     if let Some(value) = &of.value {
-        words = text!("{words} with the value {value}");
+        phrase = text!("{words} with the value {value}", words = phrase);
     }
     if let Some(node) = of.through {
-        words = text!("{words} through {node}");
+        phrase = text!("{words} through {node}", words = phrase);
     }
-    words
+    phrase
 }
 
 /// Describes an event at a node. If the filter names a peer, the peer follows `towards`.

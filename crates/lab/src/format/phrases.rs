@@ -79,7 +79,7 @@ pub fn loss_reason(loss: Loss) -> &'static str {
 }
 
 /// Returns consistency levels: `reads at LOCAL_QUORUM, writes at EACH_QUORUM`, or `none`.
-pub fn levels_words(levels: Levels) -> String {
+pub fn describe_levels(levels: Levels) -> String {
     match (levels.read, levels.write) {
         (Some(read), Some(write)) => text!("reads at {read}, writes at {write}"),
         (Some(read), None) => text!("reads at {read}"),

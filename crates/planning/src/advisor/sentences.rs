@@ -3,7 +3,7 @@
 use ringside_language::{count, text};
 
 use super::{Advice, Band, Failure, Part, Percentiles, Row};
-use ringside_lab::words::{duration, length, percent, span};
+use ringside_lab::format::{duration, length, percent, span};
 
 impl Advice {
     /// Returns a sentence that lists what the predictions do not model.
@@ -24,7 +24,7 @@ impl Row {
 
     /// Describes the reasons why the choice does not meet the SLO.
     pub fn reasons(&self) -> Vec<String> {
-        self.failures.iter().map(Failure::words).collect()
+        self.failures.iter().map(Failure::describe).collect()
     }
 
     /// Answers the four questions that are asked of every choice, each in a sentence or two: are reads consistent, how
@@ -98,7 +98,7 @@ impl Row {
 
 impl Failure {
     /// Describes the reason, as a clause: `read p99 <= 2ms: 4.12 ms`.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         match self {
             Self::Missed { part, value, down } | Self::Unknown { part, value, down } => {
                 let value = match part {

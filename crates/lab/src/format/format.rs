@@ -155,8 +155,8 @@ pub fn bytes(bytes: u64) -> String {
 }
 
 /// Returns the text with its first letter in upper case.
-pub fn capital(words: &str) -> String {
-    let mut letters = words.chars();
+pub fn capital(text: &str) -> String {
+    let mut letters = text.chars();
     letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
 }
 
