@@ -8,7 +8,7 @@ use std::{env, fs};
 struct Folder {
     name: String,
     group: String,
-    place: u32,
+    sort_order: u32,
 }
 
 impl Folder {
@@ -23,11 +23,12 @@ impl Folder {
             let value = line.unwrap_or_else(|| panic!("{}: no \"{name}\"", expected.display()));
             value.trim().trim_end_matches(',').trim_matches('"').to_owned()
         };
-        let place = field("place").parse();
+        let sort_order = field("place").parse();
         Self {
             name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
             group: field("group"),
-            place: place.unwrap_or_else(|error| panic!("{}: place: {error}", expected.display())),
+            sort_order: sort_order
+                .unwrap_or_else(|error| panic!("{}: place: {error}", expected.display())),
         }
     }
 }
@@ -39,7 +40,7 @@ fn main() {
     let folders = folders.map(|entry| entry.expect("it can be listed").path());
     let mut found: Vec<Folder> =
         folders.filter(|path| path.is_dir()).map(|path| Folder::read(&path)).collect();
-    found.sort_by(|a, b| (a.place, &a.name).cmp(&(b.place, &b.name)));
+    found.sort_by(|a, b| (a.sort_order, &a.name).cmp(&(b.sort_order, &b.name)));
     // A group is where its first scenario is.
     let groups: Vec<String> = found.iter().map(|folder| folder.group.clone()).collect();
     found.sort_by_key(|folder| groups.iter().position(|group| *group == folder.group));

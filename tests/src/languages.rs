@@ -69,10 +69,10 @@ impl Texts {
         let missing = self.0.iter().filter(|text| !translations.contains_key(*text));
         let unused = translations.keys().filter(|text| !self.0.contains(*text) && !singular(text));
         let damaged = translations.iter().filter(|(text, translation)| {
-            let places = places(text);
-            places.iter().filter(|it| it.is_empty()).count()
-                != self::places(translation).iter().filter(|it| it.is_empty()).count()
-                || self::places(translation).iter().any(|place| !places.contains(place))
+            let expected = placeholders(text);
+            expected.iter().filter(|it| it.is_empty()).count()
+                != placeholders(translation).iter().filter(|it| it.is_empty()).count()
+                || placeholders(translation).iter().any(|name| !expected.contains(name))
         });
         Gaps {
             missing: missing.cloned().collect(),
@@ -98,7 +98,7 @@ pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, Str
 }
 
 /// Returns the names of the placeholders in a text, without their format specifiers.
-fn places(text: &str) -> Vec<&str> {
+fn placeholders(text: &str) -> Vec<&str> {
     let inside = |after| str::split(after, ['}', ':']).next().unwrap_or_default();
     text.split('{').skip(1).map(inside).collect()
 }
@@ -141,10 +141,10 @@ fn texts_of(scenario: &Scenario) -> [String; 2] {
 /// Adds the text of every translation macro in `tokens` to `texts`.
 fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
-    for (place, token) in tokens.iter().enumerate() {
+    for (position, token) in tokens.iter().enumerate() {
         let TokenTree::Group(group) = token else { continue };
-        let name = place.checked_sub(2).map(|place| tokens[place].to_string());
-        let is_macro = place > 0 && tokens[place - 1].to_string() == "!";
+        let name = position.checked_sub(2).map(|name_position| tokens[name_position].to_string());
+        let is_macro = position > 0 && tokens[position - 1].to_string() == "!";
         let known = MACROS.into_iter().find(|(it, _)| is_macro && name.as_deref() == Some(it));
         if let Some((_, index)) = known {
             texts.extend(text(group.stream(), index));
@@ -157,10 +157,11 @@ fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
 fn text(input: TokenStream, index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();
-    let places = input.iter().enumerate().filter_map(|(place, it)| Some((place, literal(it)?)));
-    let (place, text) = places.into_iter().nth(index)?;
-    let context = input.get(place + 1).filter(|it| it.to_string() == "in");
-    let context = context.and_then(|_| literal(input.get(place + 2)?));
+    let literals =
+        input.iter().enumerate().filter_map(|(position, it)| Some((position, literal(it)?)));
+    let (position, text) = literals.into_iter().nth(index)?;
+    let context = input.get(position + 1).filter(|it| it.to_string() == "in");
+    let context = context.and_then(|_| literal(input.get(position + 2)?));
     Some(context.map_or_else(|| text.value(), |it| format!("{} [{}]", text.value(), it.value())))
 }
 

@@ -66,10 +66,10 @@ pub(crate) fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
     let mut likeness = vec![0.0_f64; bodies.len()];
     let mut left: Vec<usize> = (0..bodies.len()).collect();
     let mut order = Vec::new();
-    while let Some(place) =
+    while let Some(position) =
         (0..left.len()).max_by(|one, other| likeness[left[*one]].total_cmp(&likeness[left[*other]]))
     {
-        let next = left.remove(place);
+        let next = left.remove(position);
         order.push(next);
         left.iter().for_each(|index| likeness[*index] *= FADING);
         for holders in &shared[next] {
@@ -135,9 +135,9 @@ mod tests {
             b"x 0123456789",
         ];
         let order = by_likeness(&bodies);
-        let place = |body: usize| order.iter().position(|index| *index == body).unwrap();
-        assert_eq!(place(0).abs_diff(place(3)), 1, "{order:?}");
-        assert_eq!(place(1).abs_diff(place(4)), 1, "{order:?}");
+        let position_of = |body: usize| order.iter().position(|index| *index == body).unwrap();
+        assert_eq!(position_of(0).abs_diff(position_of(3)), 1, "{order:?}");
+        assert_eq!(position_of(1).abs_diff(position_of(4)), 1, "{order:?}");
         assert!(order.len() == 5 && order.contains(&2), "{order:?}");
     }
 }

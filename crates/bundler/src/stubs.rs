@@ -40,13 +40,15 @@ struct Inliner(BTreeMap<FunctionId, [Instr; 2]>);
 
 impl VisitorMut for Inliner {
     fn end_instr_seq_mut(&mut self, sequence: &mut InstrSeq) {
-        for (instruction, place) in std::mem::take(&mut sequence.instrs) {
+        for (instruction, location) in std::mem::take(&mut sequence.instrs) {
             if let Instr::Call(call) = &instruction
                 && let Some(replacement) = self.0.get(&call.func)
             {
-                sequence.instrs.extend(replacement.clone().map(|instruction| (instruction, place)));
+                sequence
+                    .instrs
+                    .extend(replacement.clone().map(|instruction| (instruction, location)));
             } else {
-                sequence.instrs.push((instruction, place));
+                sequence.instrs.push((instruction, location));
             }
         }
     }

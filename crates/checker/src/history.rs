@@ -139,7 +139,7 @@ impl<K, V> History<K, V> {
     /// Records that a client gave up on an operation, which may take effect at any time, or never. Does nothing if the
     /// operation already has a result.
     pub fn info(&mut self, id: OperationId) {
-        self.end(id, |place| Completion::Info(Some(place)));
+        self.end(id, |position| Completion::Info(Some(position)));
     }
 
     /// Names a process. Descriptions then use the name instead of the process's number.
@@ -177,10 +177,10 @@ impl<K, V> History<K, V> {
 
     /// Iterates over the events, oldest first.
     pub fn events(&self) -> impl Iterator<Item = Event<'_, K, V>> {
-        self.events.iter().zip(1..).map(|(&id, place)| {
+        self.events.iter().zip(1..).map(|(&id, position)| {
             let operation = &self.operations[id.0 as usize];
             let phase = match operation.end {
-                _ if operation.invoked == place => Phase::Invoke,
+                _ if operation.invoked == position => Phase::Invoke,
                 Completion::Ok(_) => Phase::Ok,
                 Completion::Fail(_) => Phase::Fail,
                 Completion::Info(_) => Phase::Info,
@@ -202,8 +202,8 @@ impl<K, V> History<K, V> {
 
     fn end(&mut self, id: OperationId, end: impl FnOnce(u32) -> Completion) {
         if self.get_open(id).is_some() {
-            let place = self.push_event(id);
-            self.operations[id.0 as usize].end = end(place);
+            let position = self.push_event(id);
+            self.operations[id.0 as usize].end = end(position);
         }
     }
 }

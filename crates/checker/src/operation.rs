@@ -92,7 +92,7 @@ impl<K, V> Operation<K, V> {
     /// Returns the position at which the operation succeeded, or `u32::MAX` for any other outcome.
     pub const fn returned(&self) -> u32 {
         match self.end {
-            Completion::Ok(place) => place,
+            Completion::Ok(position) => position,
             Completion::Fail(_) | Completion::Info(_) => u32::MAX,
         }
     }

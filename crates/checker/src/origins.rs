@@ -38,7 +38,7 @@ impl<'history, V: Ord> Origins<'history, V> {
         // For each write, the position of the first acknowledgement of that write or of a write invoked later.
         let mut first_end = vec![u32::MAX; writes.len() + 1];
         for (index, (write, _)) in writes.iter().enumerate().rev() {
-            let end = if let Completion::Ok(place) = write.end { place } else { u32::MAX };
+            let end = if let Completion::Ok(position) = write.end { position } else { u32::MAX };
             first_end[index] = end.min(first_end[index + 1]);
         }
         let mut origins: BTreeMap<&V, Writes> = BTreeMap::new();
@@ -62,11 +62,11 @@ impl<'history, V: Ord> Origins<'history, V> {
     /// write that was not yet overwritten when the read began. Returns `None` if several writes are possible.
     pub(crate) fn find<K>(&self, value: &V, read: &Operation<K, V>) -> Option<Origin> {
         let Some(writes) = self.0.get(value) else { return Some(0) };
-        let begun = writes.invoked.partition_point(|place| *place < read.returned()) as u64;
+        let begun = writes.invoked.partition_point(|position| *position < read.returned()) as u64;
         if begun <= 1 {
             return Some(begun);
         }
-        let gone = writes.overwritten.partition_point(|(place, _)| *place < read.invoked);
+        let gone = writes.overwritten.partition_point(|(position, _)| *position < read.invoked);
         let sum_of_gone = gone.checked_sub(1).map_or(0, |last| writes.overwritten[last].1);
         // If exactly one write is not overwritten, its number is the difference between the two sums.
         (begun == gone as u64 + 1).then(|| begun * (begun + 1) / 2 - sum_of_gone)

@@ -192,8 +192,8 @@ fn acknowledged_updates<K, V>(
 ) -> Vec<(OperationId, OperationId)> {
     let ended = ids.iter().filter_map(|&id| {
         let operation = history.get(id)?;
-        let Completion::Ok(place) = operation.end else { return None };
-        Some((place, (id, operation.modifies?)))
+        let Completion::Ok(position) = operation.end else { return None };
+        Some((position, (id, operation.modifies?)))
     });
     let mut ended: Vec<(u32, (OperationId, OperationId))> = ended.collect();
     ended.sort_unstable();

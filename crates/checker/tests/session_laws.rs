@@ -141,9 +141,9 @@ fn readings(history: &Random) -> Vec<Vec<Op>> {
 fn some_order(pairs: &Pairs) -> bool {
     fn extend(order: &mut Vec<u32>, left: &[u32], pairs: &Pairs) -> bool {
         let is_fine = |order: &[u32]| {
-            let place =
+            let position =
                 |it: u32| order.iter().position(|&other| other == it).unwrap_or(order.len());
-            pairs.iter().all(|&(older, newer)| place(older) <= place(newer))
+            pairs.iter().all(|&(older, newer)| position(older) <= position(newer))
         };
         if left.is_empty() {
             return is_fine(order);

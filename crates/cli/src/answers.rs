@@ -108,22 +108,25 @@ fn timed(answer: &Answer) -> Row<'_> {
 }
 
 fn table(rows: &[Row<'_>]) -> Vec<String> {
-    let place_width =
-        rows.iter().map(|(place, ..)| place.chars().count()).max().unwrap_or_default();
+    let location_width =
+        rows.iter().map(|(location, ..)| location.chars().count()).max().unwrap_or_default();
     let asked = rows
         .iter()
         .filter(|(.., answer)| answer.is_some())
         .map(|(_, question, _)| question.chars().count());
     let width = asked.filter(|width| *width <= WIDEST).max().unwrap_or_default();
     let mut lines = Vec::new();
-    for (place, question, answer) in rows {
+    for (location, question, answer) in rows {
         let Some(answer) = answer else {
-            lines.push(format!("{place:>place_width$}  {question}"));
+            lines.push(format!("{location:>location_width$}  {question}"));
             continue;
         };
-        lines.push(format!("{place:>place_width$}  {question:<width$}  -> {}", answer.summary));
+        lines.push(format!(
+            "{location:>location_width$}  {question:<width$}  -> {}",
+            answer.summary
+        ));
         if !answer.reason.is_empty() {
-            lines.push(format!("{:place_width$}      {}", "", answer.reason));
+            lines.push(format!("{:location_width$}      {}", "", answer.reason));
         }
     }
     lines.iter().map(|line| printable(line)).collect()

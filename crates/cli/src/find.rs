@@ -280,9 +280,9 @@ fn search(
 ) -> Result<SearchResult, ScenarioError> {
     // Seeds are identified by their offset from the first seed. The best offset is the lowest that has ended the search.
     let (next, best) = (AtomicU64::new(0), AtomicU64::new(seeds));
-    let run = |place: u64| -> Result<Option<Progress>, ScenarioError> {
-        let mut run = query.begin(from.wrapping_add(place))?;
-        while !stop.is_requested() && place < best.load(Ordering::Relaxed) {
+    let run = |offset: u64| -> Result<Option<Progress>, ScenarioError> {
+        let mut run = query.begin(from.wrapping_add(offset))?;
+        while !stop.is_requested() && offset < best.load(Ordering::Relaxed) {
             match query.advance(&mut run, SLICE)? {
                 Progress::Searching => {}
                 over => return Ok(Some(over)),
@@ -292,16 +292,16 @@ fn search(
     };
     let work = |sender: &mpsc::Sender<(u64, Result<Progress, ScenarioError>)>| {
         loop {
-            let place = next.fetch_add(1, Ordering::Relaxed);
-            if place >= best.load(Ordering::Relaxed) || stop.is_requested() {
+            let offset = next.fetch_add(1, Ordering::Relaxed);
+            if offset >= best.load(Ordering::Relaxed) || stop.is_requested() {
                 return;
             }
-            let Some(result) = run(place).transpose() else { continue };
+            let Some(result) = run(offset).transpose() else { continue };
             if matches!(result, Ok(Progress::Found(_)) | Err(_)) {
-                best.fetch_min(place, Ordering::Relaxed);
+                best.fetch_min(offset, Ordering::Relaxed);
             }
             // The receiver is gone only if the program is ending.
-            if sender.send((place, result)).is_err() {
+            if sender.send((offset, result)).is_err() {
                 return;
             }
         }
@@ -315,11 +315,11 @@ fn search(
             scope.spawn(move || work(&sender));
         }
         drop(sender);
-        for (place, result) in receiver {
+        for (offset, result) in receiver {
             match result {
-                Ok(Progress::Nothing | Progress::Searching) => empty.push(place),
-                other if found.as_ref().is_none_or(|(best, _)| place < *best) => {
-                    found = Some((place, other));
+                Ok(Progress::Nothing | Progress::Searching) => empty.push(offset),
+                other if found.as_ref().is_none_or(|(best, _)| offset < *best) => {
+                    found = Some((offset, other));
                 }
                 _ => {}
             }
@@ -327,8 +327,8 @@ fn search(
         }
     });
     bar.finish_and_clear();
-    let before = found.as_ref().map_or(seeds, |(place, _)| *place);
-    let searched = empty.iter().filter(|place| **place < before).count() as u64;
+    let before = found.as_ref().map_or(seeds, |(offset, _)| *offset);
+    let searched = empty.iter().filter(|offset| **offset < before).count() as u64;
     match found {
         _ if searched < before => Ok(SearchResult::Stopped(searched)),
         Some((_, Ok(Progress::Found(found)))) => Ok(SearchResult::Found(found)),

@@ -7,8 +7,8 @@ use ringside_lab::format::brief;
 use ringside_lab::pbs::{self, Preset};
 use ringside_lab::{BuiltIn, Duration};
 use ringside_planning::latencies::{
-    self, Content, Format, Latencies, MeasuredLevel, Models, Note, Options, Place, Setting, Setup,
-    Unit, Unread,
+    self, Content, Format, Latencies, MeasuredLevel, MeasurementPoint, Models, Note, Options,
+    Setting, Setup, Unit, Unread,
 };
 
 use crate::input;
@@ -59,8 +59,8 @@ pub(crate) struct LatencyOptions {
 
     /// Where the times were measured: client, coordinator or replica; client and replica need --rtt [default: replica
     /// if the file says so, else coordinator]
-    #[arg(help_heading = "Latency files", long, value_name = "PLACE", value_parser = place)]
-    measured_at: Option<Place>,
+    #[arg(help_heading = "Latency files", long, value_name = "PLACE", value_parser = parse_measured_at)]
+    measured_at: Option<MeasurementPoint>,
 
     /// What the measured operations waited for: ONE, QUORUM or ALL of three replicas, 3/5, or read=ONE,write=QUORUM
     /// [default: one replica]
@@ -199,7 +199,7 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
     let latencies = joined.ok_or("--latency needs the name of a preset or a file")?;
     let setup = Setup {
         rtt: options.rtt,
-        place: options.measured_at,
+        measured_at: options.measured_at,
         level: options.measured_level,
         reads_to,
     };
@@ -212,7 +212,7 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
     if matches!(latencies.content, Content::Legs(_)) {
         let given = [
             (Setting::RoundTrip, setup.rtt.is_some()),
-            (Setting::Place, setup.place.is_some()),
+            (Setting::MeasuredAt, setup.measured_at.is_some()),
             (Setting::Level, setup.level.is_some()),
         ];
         let unused = given.into_iter().filter(|it| it.1).map(|it| option(it.0));
@@ -232,7 +232,7 @@ const fn option(setting: Setting) -> &'static str {
         Setting::Tag => "--tag",
         Setting::Column => "--column",
         Setting::RoundTrip => "--rtt",
-        Setting::Place => "--measured-at",
+        Setting::MeasuredAt => "--measured-at",
         Setting::Level => "--measured-level",
         Setting::ReadsTo => "--reads-to",
     }
@@ -288,8 +288,8 @@ fn format(text: &str) -> Result<Format, String> {
         .ok_or_else(|| format!("the formats are {}", Format::ALL.map(Format::id).join(", ")))
 }
 
-fn place(text: &str) -> Result<Place, String> {
-    Place::find(text.trim())
+fn parse_measured_at(text: &str) -> Result<MeasurementPoint, String> {
+    MeasurementPoint::find(text.trim())
         .ok_or_else(|| "the choices are client, coordinator and replica".to_owned())
 }
 

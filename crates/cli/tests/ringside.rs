@@ -291,7 +291,7 @@ fn the_summary_includes_every_mechanism_and_the_ring() {
 }
 
 #[test]
-fn bad_input_exits_with_2_and_names_the_place() {
+fn bad_input_exits_with_2_and_names_the_location() {
     let cases: [(&[&str], &str); 9] = [
         (&["run", "nowhere"], "nowhere"),
         (&["run", "healthy", "--set", "cluster.r=9"], "cluster.r"),
@@ -303,8 +303,8 @@ fn bad_input_exits_with_2_and_names_the_place() {
         (&["run"], "SCENARIO"),
         (&["fly"], "fly"),
     ];
-    for (arguments, place) in cases {
+    for (arguments, expected) in cases {
         let message = refused(arguments);
-        assert!(message.contains(place), "{arguments:?}: {message}");
+        assert!(message.contains(expected), "{arguments:?}: {message}");
     }
 }

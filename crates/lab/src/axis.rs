@@ -18,7 +18,7 @@ pub enum Scale {
 
 impl Scale {
     /// Applies the scale to a value. Equal differences between the results are equal distances on the axis.
-    pub fn place(self, value: f64) -> f64 {
+    pub fn transform(self, value: f64) -> f64 {
         match self {
             Self::Linear => value,
             Self::Log => libm::log10(value.max(f64::MIN_POSITIVE)),
@@ -139,12 +139,12 @@ impl Axis {
     pub fn from_zero(name: &str, knee_ms: f64, to_ms: f64) -> Self {
         let scale = Scale::FromZero(knee_ms);
         let to = to_ms.max(knee_ms);
-        let min_gap = scale.place(to) / 9.0;
+        let min_gap = scale.transform(to) / 9.0;
         let mut ticks = vec![Tick { value: 0.0, text: "0".to_owned() }];
         let mut last = 0.0;
         for value in ones_twos_fives(-2, 5).filter(|value| *value <= to) {
-            if scale.place(value) - last >= min_gap {
-                last = scale.place(value);
+            if scale.transform(value) - last >= min_gap {
+                last = scale.transform(value);
                 ticks.push(Tick { value, text: span_ms(value) });
             }
         }
@@ -171,14 +171,14 @@ impl Axis {
 
     /// Returns the position of a value, from 0 at the start of the axis to 1 at its end. Values outside the axis are
     /// clamped to its ends.
-    pub fn place(&self, value: f64) -> f64 {
+    pub fn position(&self, value: f64) -> f64 {
         let (from, to) = self.ends();
-        ((self.scale.place(value) - from) / (to - from)).clamp(0.0, 1.0)
+        ((self.scale.transform(value) - from) / (to - from)).clamp(0.0, 1.0)
     }
 
     /// Returns the start and the end of the axis, with its scale applied.
     pub fn ends(&self) -> (f64, f64) {
-        (self.scale.place(self.from), self.scale.place(self.to))
+        (self.scale.transform(self.from), self.scale.transform(self.to))
     }
 
     /// Formats a value for tables and sentences.
@@ -271,21 +271,25 @@ mod tests {
         for (knee, to) in [(0.05, 4.0), (1.0, 100.0), (5.0, 60_000.0)] {
             let axis = Axis::from_zero("", knee, to);
             let (first, last) = axis.ends();
-            let places: Vec<f64> = axis.ticks.iter().map(|it| axis.scale.place(it.value)).collect();
-            assert!((3..=10).contains(&places.len()), "{axis:?}");
+            let positions: Vec<f64> =
+                axis.ticks.iter().map(|it| axis.scale.transform(it.value)).collect();
+            assert!((3..=10).contains(&positions.len()), "{axis:?}");
             let spaced =
-                places.windows(2).all(|pair| pair[1] - pair[0] >= (last - first) / 9.0 - 1e-9);
+                positions.windows(2).all(|pair| pair[1] - pair[0] >= (last - first) / 9.0 - 1e-9);
             assert!(spaced, "{axis:?}");
         }
     }
 
     #[test]
-    fn places_keep_the_order_of_values_and_zero_has_a_place() {
+    fn positions_keep_the_order_of_values_and_zero_has_a_position() {
         for scale in [Scale::Linear, Scale::Log, Scale::FromZero(0.5)] {
-            let places = [0.01, 1.0, 250.0].map(|value| scale.place(value));
-            assert!(places[0] < places[1] && places[1] < places[2], "{scale:?}: {places:?}");
+            let positions = [0.01, 1.0, 250.0].map(|value| scale.transform(value));
+            assert!(
+                positions[0] < positions[1] && positions[1] < positions[2],
+                "{scale:?}: {positions:?}"
+            );
         }
-        assert!(Scale::FromZero(0.5).place(0.0).abs() < 1e-12);
-        assert!(Scale::Log.place(0.0).is_finite());
+        assert!(Scale::FromZero(0.5).transform(0.0).abs() < 1e-12);
+        assert!(Scale::Log.transform(0.0).is_finite());
     }
 }

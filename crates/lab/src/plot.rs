@@ -144,18 +144,18 @@ impl Plot {
     /// Builds a table of at most `max_rows` rows, newest first. All lines must have the same x values.
     pub fn table(&self, max_rows: usize) -> Table {
         let names = self.lines.iter().map(|line| line.name.clone());
-        let places = self.lines.first().map_or(&[][..], |line| &line.values);
+        let first_line = self.lines.first().map_or(&[][..], |line| &line.values);
         let row = |index: usize| {
             let values = self.lines.iter().map(move |line| {
                 let value = line.values.get(index).and_then(|(_, value)| *value);
                 value.map_or(NOTHING.to_owned(), |value| self.up.written(value))
             });
-            std::iter::once(self.across.written(places[index].0)).chain(values).collect()
+            std::iter::once(self.across.written(first_line[index].0)).chain(values).collect()
         };
         Table {
             heads: std::iter::once(text!("until").to_owned()).chain(names).collect(),
-            rows: (0..places.len()).rev().take(max_rows).map(row).collect(),
-            left_out: places.len().saturating_sub(max_rows),
+            rows: (0..first_line.len()).rev().take(max_rows).map(row).collect(),
+            left_out: first_line.len().saturating_sub(max_rows),
         }
     }
 }

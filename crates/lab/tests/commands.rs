@@ -159,7 +159,7 @@ fn the_log_describes_interventions() {
 }
 
 #[test]
-fn a_refusal_names_the_place_and_the_reason() {
+fn a_refusal_names_the_field_and_the_reason() {
     let cases = [
         (json!({"pause": "F"}), "pause: there is no node F: the nodes are A to E"),
         (json!({"resume": "A"}), "node A is not paused"),

@@ -155,9 +155,9 @@ proptest! {
         let both: Vec<_> = both.collect();
         let first = both.iter().filter(|it| it.2 || it.3).min_by_key(|it| (it.0, it.1));
         let first_answer = both.iter().filter(|it| it.2).min_by_key(|it| (it.0, it.1));
-        let place = |it: Option<&Difference>| it.map(|it| (it.invoked, it.request));
-        prop_assert_eq!(place(twin.first()), first.map(|it| (it.0, it.1)));
-        prop_assert_eq!(place(twin.first_answer()), first_answer.map(|it| (it.0, it.1)));
+        let identify = |it: Option<&Difference>| it.map(|it| (it.invoked, it.request));
+        prop_assert_eq!(identify(twin.first()), first.map(|it| (it.0, it.1)));
+        prop_assert_eq!(identify(twin.first_answer()), first_answer.map(|it| (it.0, it.1)));
         let different = both.iter().filter(|it| it.2).count();
         prop_assert_eq!(twin.compared(), (both.len() as u64, different as u64));
         prop_assert!(twin.until() <= shown.now());

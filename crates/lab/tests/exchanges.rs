@@ -48,11 +48,11 @@ fn check(
     range: Range,
     trees: &TreesFrame,
 ) -> Result<(), TestCaseError> {
-    let places = Tree::new(range, trees.depth);
+    let layout = Tree::new(range, trees.depth);
     for shown in &trees.nodes {
         let below = trees.depth - shown.level;
         let under = |key: &Key| {
-            range.contains(key.position()) && places.leaf_at(key.position()) >> below == shown.node
+            range.contains(key.position()) && layout.leaf_at(key.position()) >> below == shown.node
         };
         let [a, b] = ends.map(|end| held(lab, end, under));
         prop_assert_eq!(shown.differs(), a != b, "node {}", shown.node);

@@ -52,8 +52,8 @@ fn assert_sentences(explanation: &Explanation, title: &str, parts: &[&str]) {
     assert_eq!(explanation.title, title, "{text}");
     let mut rest = text.as_str();
     for part in parts {
-        let place = rest.find(part).unwrap_or_else(|| panic!("no {part:?} in:\n{text}"));
-        rest = &rest[place + part.len()..];
+        let position = rest.find(part).unwrap_or_else(|| panic!("no {part:?} in:\n{text}"));
+        rest = &rest[position + part.len()..];
     }
 }
 

@@ -22,7 +22,7 @@ fn ms(ms: u64) -> Instant {
 }
 
 /// Returns the sort key of a version under last write wins. At equal timestamps a delete sorts after a put.
-fn place(version: &Version) -> (u64, Instant, bool, Dot) {
+fn last_write_rank(version: &Version) -> (u64, Instant, bool, Dot) {
     let is_delete = version.is_tombstone() && version.expires.is_none();
     (version.rank, version.written, is_delete, version.dot)
 }
@@ -34,7 +34,7 @@ fn has(held: &Siblings, other: &Siblings, latest_wins: bool) -> bool {
             let is_ordered = latest_wins || it.rank > 0 && own.rank > 0;
             own.dot == it.dot
                 || !latest_wins && own.past.contains(it.dot)
-                || is_ordered && place(own) > place(it)
+                || is_ordered && last_write_rank(own) > last_write_rank(it)
         };
         held.iter().any(|own| has(own))
     };
@@ -103,7 +103,7 @@ proptest! {
             prop_assert_eq!(frame.held, expected.len() as u64);
             let apart = expected.values().filter(|it| it.0 != Agreement::Full).count();
             prop_assert_eq!(frame.disagreeing, apart as u64);
-            prop_assert!(frame.keys.is_sorted_by(|a, b| a.place <= b.place));
+            prop_assert!(frame.keys.is_sorted_by(|a, b| a.position <= b.position));
             let backlog: u64 = frame.nodes.iter().map(|node| u64::from(node.backlog)).sum();
             prop_assert_eq!(backlog, lab.measured().debt.pairs);
             prop_assert!(frame.nodes.iter().all(|node| node.overdue <= node.backlog));

@@ -228,7 +228,7 @@ fn only_messages_between_nodes_are_duplicated() {
 }
 
 #[test]
-fn a_refusal_names_the_place_and_the_reason() {
+fn a_refusal_names_the_field_and_the_reason() {
     let cases = [
         (json!({"duplicate": 7}), "message 7 is not in flight"),
         (json!({"delay": {"message": 7, "by": "1s"}}), "message 7 is not in flight"),

@@ -38,7 +38,7 @@ fn run(scenario: Scenario) -> (Lab, Vec<String>) {
 }
 
 /// Compares what is measured on all keys with the counters and the first marks.
-pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], place: &str) {
+pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], context: &str) {
     let measured = lab.measured();
     let first = |kind| {
         let mark = marks.iter().find(|mark| mark.kind == kind);
@@ -54,28 +54,28 @@ pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], place: &str) {
     ];
     let broken = counted.map(|(invariant, count)| {
         let broken = evidence(&list, invariant).map(|it| (it.at, it.entry, it.request));
-        assert_eq!(broken.is_some(), count > 0, "{place}: {invariant:?}: {count}");
+        assert_eq!(broken.is_some(), count > 0, "{context}: {invariant:?}: {count}");
         broken
     });
     let kinds =
         [MarkKind::LostUpdate, MarkKind::StaleRead, MarkKind::MissedWrite, MarkKind::BackwardRead];
-    assert_eq!(broken, kinds.map(first), "{place}");
+    assert_eq!(broken, kinds.map(first), "{context}");
 }
 
 /// Compares what is measured on one key with the checkers' verdict on it. Returns the list.
 pub(crate) fn compare_with_verdict(
     lab: &Lab,
     verdict: &Verdict,
-    place: &str,
+    context: &str,
 ) -> Vec<InvariantStatus> {
     let list = lab.invariants(Some(verdict));
     assert_eq!(list.len(), Invariant::ALL.len());
     let broken = |invariant| evidence(&list, invariant).is_some();
-    assert_eq!(broken(Invariant::Linearizable), verdict.linearizable == Some(false), "{place}");
+    assert_eq!(broken(Invariant::Linearizable), verdict.linearizable == Some(false), "{context}");
     for session in &verdict.sessions {
         let is_it = |it: &Invariant| it.name().eq_ignore_ascii_case(session.guarantee);
         let invariant = Invariant::ALL.into_iter().find(is_it).expect("one of them");
-        assert!(session.holds || broken(invariant), "{place}: {}: {invariant:?}", verdict.key);
+        assert!(session.holds || broken(invariant), "{context}: {}: {invariant:?}", verdict.key);
     }
     list
 }
@@ -128,17 +128,17 @@ fn the_list_is_of_the_moment_shown() {
         let last = timeline.lab().invariants(verdict.as_ref());
         for invariant in Invariant::ALL {
             let Some(first) = evidence(&last, invariant).cloned() else { continue };
-            let place = format!("{name}: {invariant:?}: {first:?}");
-            assert!(timeline.seek_entry(first.entry), "{place}");
+            let context = format!("{name}: {invariant:?}: {first:?}");
+            assert!(timeline.seek_entry(first.entry), "{context}");
             let verdict = timeline.verdict(key);
             let then = timeline.lab().invariants(verdict.as_ref());
-            assert_eq!(evidence(&then, invariant), Some(&first), "{place}");
+            assert_eq!(evidence(&then, invariant), Some(&first), "{context}");
             timeline.step_back();
             let verdict = timeline.verdict(key);
             let before = timeline.lab().invariants(verdict.as_ref());
             let broken = before.iter().find(|it| it.invariant == invariant);
             let is_broken = broken.is_some_and(|it| it.outcome() == Outcome::Broken);
-            assert!(!is_broken, "{place}: {before:#?}");
+            assert!(!is_broken, "{context}: {before:#?}");
             checked += 1;
         }
     }

@@ -10,23 +10,23 @@ use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId, RequestId, 
 use ringside_store::Key;
 
 /// Checks the laws on a run that is not quiescent yet. `keys` has the key of each operation.
-pub(crate) fn check(lab: &Lab, marks: &[Mark], keys: &BTreeMap<RequestId, String>, place: &str) {
+pub(crate) fn check(lab: &Lab, marks: &[Mark], keys: &BTreeMap<RequestId, String>, context: &str) {
     let (report, measured) = (lab.summary().report(), lab.measured());
     let Measured { debt: backlog, convergence_ms: written, hint_queue: queue, .. } = &measured;
-    assert_eq!(backlog.accrued, backlog.paid + backlog.written_off + backlog.pairs, "{place}");
+    assert_eq!(backlog.accrued, backlog.paid + backlog.written_off + backlog.pairs, "{context}");
     let never_converged = written.pending + written.lost - written.lost_later + written.given_up;
     let ended = written.writes + never_converged;
-    assert_eq!(report.writes.ok, ended, "{place}");
+    assert_eq!(report.writes.ok, ended, "{context}");
     let hints = &report.mechanisms.hints;
     let gone = hints.delivered + hints.expired + hints.dropped;
-    assert_eq!(hints.kept, gone + queue.held, "{place}");
+    assert_eq!(hints.kept, gone + queue.held, "{context}");
     let is_violation =
         |kind| matches!(kind, MarkKind::StaleRead | MarkKind::BackwardRead | MarkKind::MissedWrite);
     let violated = marks.iter().filter(|mark| is_violation(mark.kind));
     let violated = violated.map(|mark| &keys[&mark.request.expect("a read")]);
     for key in violated.collect::<BTreeSet<_>>() {
         let verdict = lab.verdict(key).expect("a client asked for it");
-        assert_ne!(verdict.linearizable, Some(true), "{place}: {verdict:#?}");
+        assert_ne!(verdict.linearizable, Some(true), "{context}: {verdict:#?}");
     }
 }
 

@@ -28,7 +28,7 @@ fn levels(read: Level, write: Level) -> Command {
 }
 
 #[test]
-fn impossible_placements_and_levels_are_refused_with_their_place() {
+fn invalid_placements_and_levels_are_refused_with_their_path() {
     for (changes, expected) in [
         (
             &[("cluster.n", "5")][..],

@@ -52,8 +52,8 @@ fn of(lineage: &Lineage, value: &str) -> usize {
     found.unwrap_or_else(|| panic!("no {value} among {:?}", lineage.versions))
 }
 
-fn values(lineage: &Lineage, places: &[usize]) -> BTreeSet<String> {
-    places.iter().filter_map(|&place| lineage.versions[place].value.clone()).collect()
+fn values(lineage: &Lineage, indices: &[usize]) -> BTreeSet<String> {
+    indices.iter().filter_map(|&index| lineage.versions[index].value.clone()).collect()
 }
 
 fn set(values: &[&str]) -> BTreeSet<String> {
@@ -310,8 +310,8 @@ proptest! {
             prop_assert!(lineage.descends(*newer, *older));
         }
         // Siblings are concurrent.
-        for (place, one) in lineage.current.iter().enumerate() {
-            for other in &lineage.current[..place] {
+        for (index, one) in lineage.current.iter().enumerate() {
+            for other in &lineage.current[..index] {
                 prop_assert!(are_concurrent(&lineage, *one, *other));
             }
         }
@@ -340,7 +340,7 @@ proptest! {
         let model = play(&mut lab, &steps);
         let lineage = lab.lineage(KEY, ClientId::USER);
         for (newer, older) in lineage.edges.iter().map(|(older, newer)| (newer, older)) {
-            let value = |place: usize| lineage.versions[place].value.clone().unwrap_or_default();
+            let value = |index: usize| lineage.versions[index].value.clone().unwrap_or_default();
             prop_assert!(model.before[&value(*newer)].contains(&value(*older)));
         }
         // No replica holds a version that is reported as dropped, and no later writer had seen it.

@@ -96,7 +96,7 @@ fn read_repair_fixes_the_stale_replica() {
     let focus = Focus { key: Some("colour".into()), operation: None };
     let key = |lab: &Lab| lab.frame(&focus).key.expect("asked for");
     assert!(!key(&lab).agreed);
-    assert!((0.0..1.0).contains(&key(&lab).place));
+    assert!((0.0..1.0).contains(&key(&lab).position));
     lab.command(get()).expect("possible");
     wait(&mut lab, 500);
     assert!(key(&lab).agreed, "{:?}", key(&lab));

@@ -469,10 +469,10 @@ proptest! {
     ) {
         let mut scenario = healthy();
         for (index, value) in changes {
-            let mut places = Vec::new();
-            paths(&scenario, "", &mut places);
-            let place = &places[index.index(places.len())];
-            let _ = set(&mut scenario, place, &value.to_string());
+            let mut field_paths = Vec::new();
+            paths(&scenario, "", &mut field_paths);
+            let path = &field_paths[index.index(field_paths.len())];
+            let _ = set(&mut scenario, path, &value.to_string());
         }
         try_to_run(&scenario.to_string());
     }

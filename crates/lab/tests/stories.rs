@@ -79,7 +79,7 @@ fn a_story_may_name_a_renamed_view_by_either_name() {
 }
 
 #[test]
-fn a_bad_story_is_refused_with_its_place() {
+fn a_bad_story_is_refused_with_its_path() {
     let refusal = |step: &str| {
         let story = format!(r#"{{ "steps": [{step}], "rules": [], "try": "" }}"#);
         retold("partition", &story).unwrap_err()

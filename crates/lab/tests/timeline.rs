@@ -192,8 +192,8 @@ fn a_seek_to_an_entry_can_be_sliced() {
     timeline.advance_to(ms(12_000));
     let entry = |timeline: &Timeline| timeline.lab().journal(0..u64::MAX).next_back().cloned();
     let mut entries = Vec::new();
-    for place in [11_000, 3_000, 9_500, 0, 7_777] {
-        timeline.seek(ms(place));
+    for time_ms in [11_000, 3_000, 9_500, 0, 7_777] {
+        timeline.seek(ms(time_ms));
         entries.extend(entry(&timeline).map(|entry| (entry, timeline.lab().digest())));
     }
     for (entry, _) in &entries {

@@ -90,8 +90,8 @@ impl Script {
         }
     }
 
-    fn push(&mut self, place: &str, value: Value) {
-        let list = self.scenario.pointer_mut(place).and_then(Value::as_array_mut);
+    fn push(&mut self, pointer: &str, value: Value) {
+        let list = self.scenario.pointer_mut(pointer).and_then(Value::as_array_mut);
         list.expect("the scenario above has it").push(value);
     }
 
@@ -145,8 +145,8 @@ impl Script {
             note(entry, &mut keys, &mut order);
             let logged = log.next_if(|line| line.number == entry.number);
             let ends = matches!(entry.kind, EntryKind::Invoked { .. } | EntryKind::Returned { .. });
-            let place = order.iter().position(|request| Some(*request) == entry.kind.request());
-            let short = place.is_some_and(|place| self.short.contains(&place)) && !ends;
+            let index = order.iter().position(|request| Some(*request) == entry.kind.request());
+            let short = index.is_some_and(|index| self.short.contains(&index)) && !ends;
             if short || entry.at < Instant::ZERO + self.from {
                 continue;
             }

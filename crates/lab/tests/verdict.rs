@@ -113,32 +113,32 @@ fn asked(history: &History<Datum, Datum>, key: &Datum) -> u64 {
 
 /// Compares the verdicts of a run with those of the checkers on its transcript. Returns the number of keys
 /// that were linearizable, and the number that were not.
-pub(crate) fn agree(run: &Run, place: &str) -> (u32, u32) {
+pub(crate) fn agree(run: &Run, context: &str) -> (u32, u32) {
     let record = run.record();
     let report = register::check(&record.history, &Datum::Nil, SearchLimits::default());
     let verdicts = run.verdicts();
-    assert_eq!(report.keys.len(), verdicts.len(), "{place}");
+    assert_eq!(report.keys.len(), verdicts.len(), "{context}");
     let mut counts = (0, 0);
     for key in &report.keys {
         let verdict = &verdicts[&text(&key.key)];
-        let place = format!("{place}: {:?}\n{verdict:#?}", key.verdict);
+        let context = format!("{context}: {:?}\n{verdict:#?}", key.verdict);
         assert_eq!((verdict.operations, verdict.left_out), (asked(&record.history, &key.key), 0));
         match &key.verdict {
             register::Verdict::Linearizable => {
-                assert_eq!(verdict.linearizable, Some(true), "{place}");
-                assert!(verdict.witness.is_none() && verdict.unknown.is_none(), "{place}");
+                assert_eq!(verdict.linearizable, Some(true), "{context}");
+                assert!(verdict.witness.is_none() && verdict.unknown.is_none(), "{context}");
                 counts.0 += 1;
             }
             register::Verdict::Violated(witness) => {
-                assert_eq!(verdict.linearizable, Some(false), "{place}");
+                assert_eq!(verdict.linearizable, Some(false), "{context}");
                 let failed = matches!(
                     witness.contradiction,
                     Contradiction::NeverWritten { failed: Some(_), .. }
                 );
-                assert!(!failed, "a failed write is never read: {place}");
+                assert!(!failed, "a failed write is never read: {context}");
                 counts.1 += 1;
             }
-            register::Verdict::Unknown(exhausted) => panic!("{exhausted:?}: {place}"),
+            register::Verdict::Unknown(exhausted) => panic!("{exhausted:?}: {context}"),
         }
     }
     counts

@@ -8,7 +8,7 @@ use syn::ext::IdentExt as _;
 use syn::parse::{Parse, ParseStream};
 use syn::{Expr, Ident, LitStr, Token, parse_macro_input};
 
-use template::{Name, Place};
+use template::{Name, Placeholder};
 
 /// Returns a text in the reader's language: `text!("Copy link")`, `text!("{node} is down")`.
 #[proc_macro]
@@ -69,14 +69,14 @@ impl Parse for Text {
 impl Text {
     fn expand(&self) -> syn::Result<TokenStream> {
         let (key, text) = (self.entry.key(), &self.entry.english);
-        let places = template::read(text)?;
+        let placeholders = template::read(text)?;
         let translated = if self.entry.context.is_some() {
             quote!(::ringside_language::in_context(#key, #text))
         } else {
             quote!(::ringside_language::translated(#text))
         };
-        let values = self.arguments.values(&places, text)?;
-        if places.is_empty() {
+        let values = self.arguments.values(&placeholders, text)?;
+        if placeholders.is_empty() {
             return Ok(translated);
         }
         Ok(quote!(::ringside_language::fill(#text, #translated, &[#(&#values),*])))
@@ -113,12 +113,12 @@ impl Count {
     fn expand(&self) -> syn::Result<TokenStream> {
         let Self { number, one, many: entry, arguments } = self;
         let (key, many) = (entry.key(), &entry.english);
-        let places = template::read(many)?;
-        if template::read(one)? != places {
+        let placeholders = template::read(many)?;
+        if template::read(one)? != placeholders {
             let problem = "the singular and the plural have the same values";
             return Err(syn::Error::new(one.span(), problem));
         }
-        let values = arguments.values(&places, many)?;
+        let values = arguments.values(&placeholders, many)?;
         let number = quote!(u64::from(#number));
         Ok(quote!(::ringside_language::counted(#number, [#one, #many], #key, &[#(&#values),*])))
     }
@@ -155,12 +155,12 @@ impl Parse for Arguments {
 
 impl Arguments {
     /// Returns the expression that fills each placeholder of a text, in the order of the placeholders.
-    fn values(&self, places: &[Place], text: &LitStr) -> syn::Result<Vec<TokenStream>> {
+    fn values(&self, placeholders: &[Placeholder], text: &LitStr) -> syn::Result<Vec<TokenStream>> {
         let mut unnamed =
             self.given.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);
         let mut values = Vec::new();
-        for place in places {
-            let value = match &place.name {
+        for placeholder in placeholders {
+            let value = match &placeholder.name {
                 Name::Next => {
                     let value = unnamed
                         .next()
@@ -176,7 +176,7 @@ impl Arguments {
                     given.map_or_else(|| quote!(#captured), |(_, value)| quote!((#value)))
                 }
             };
-            values.push(match &place.format {
+            values.push(match &placeholder.format {
                 // Numbers with a fixed number of decimals have the decimal separator of the language.
                 Some(format) => {
                     let format = format!("{{:{format}}}");
@@ -189,7 +189,7 @@ impl Arguments {
             return Err(syn::Error::new_spanned(surplus, "the text has no place for this value"));
         }
         let is_used = |name: &Ident| {
-            places.iter().any(|it| matches!(&it.name, Name::Named(used) if name == used))
+            placeholders.iter().any(|it| matches!(&it.name, Name::Named(used) if name == used))
         };
         match self.given.iter().filter_map(|(name, _)| name.as_ref()).find(|name| !is_used(name)) {
             Some(name) => Err(syn::Error::new(name.span(), "the text has no place of this name")),

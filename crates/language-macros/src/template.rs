@@ -4,7 +4,7 @@ use syn::LitStr;
 
 /// A placeholder, such as `{}` or `{age:.1}`.
 #[derive(Debug, PartialEq)]
-pub(crate) struct Place {
+pub(crate) struct Placeholder {
     /// The argument that fills the placeholder.
     pub(crate) name: Name,
     /// The format after the colon, if any.
@@ -21,9 +21,9 @@ pub(crate) enum Name {
 }
 
 /// Parses the placeholders of a text, in order.
-pub(crate) fn read(text: &LitStr) -> syn::Result<Vec<Place>> {
+pub(crate) fn read(text: &LitStr) -> syn::Result<Vec<Placeholder>> {
     let refused = |problem| syn::Error::new(text.span(), problem);
-    let mut places = Vec::new();
+    let mut placeholders = Vec::new();
     let value = text.value();
     let mut rest = value.as_str();
     while let Some((_, after)) = rest.split_once('{') {
@@ -35,8 +35,8 @@ pub(crate) fn read(text: &LitStr) -> syn::Result<Vec<Place>> {
             return Err(refused("a place has the name of a value, or none"));
         }
         let name = if name.is_empty() { Name::Next } else { Name::Named(name.to_owned()) };
-        places.push(Place { name, format: format.map(str::to_owned) });
+        placeholders.push(Placeholder { name, format: format.map(str::to_owned) });
         rest = after;
     }
-    Ok(places)
+    Ok(placeholders)
 }

@@ -120,8 +120,8 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
     let mut unnamed = 0;
     let mut rest = translation;
     while let Some((before, after)) = rest.split_once('{') {
-        let (place, after) = after.split_once('}').unwrap_or((after, ""));
-        let name = place.split(':').next().unwrap_or_default();
+        let (placeholder, after) = after.split_once('}').unwrap_or((after, ""));
+        let name = placeholder.split(':').next().unwrap_or_default();
         let index = if name.is_empty() {
             unnamed += 1;
             names(english)
@@ -144,7 +144,9 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
 
 /// Returns the name of each placeholder in a text. A positional placeholder has an empty name.
 fn names(text: &str) -> impl Iterator<Item = &str> {
-    text.split('{').skip(1).map(|place| place.split(['}', ':']).next().unwrap_or_default())
+    text.split('{')
+        .skip(1)
+        .map(|placeholder| placeholder.split(['}', ':']).next().unwrap_or_default())
 }
 
 /// Chooses the singular or plural of a text for `number`, translates it, and fills in the number and the values. `key`
@@ -172,8 +174,8 @@ pub fn grouped(number: u64) -> String {
     let group = language().map_or("\u{202f}", |language| &language.group);
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() * 2);
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push_str(group);
         }
         text.push(digit);

@@ -146,9 +146,10 @@ impl Explorer {
             return;
         };
         let state = state.clone();
-        let places = state.letters.iter().zip(0..32).filter(|(_, place)| asleep >> place & 1 == 1);
+        let sleeping_messages =
+            state.letters.iter().zip(0..32).filter(|(_, index)| asleep >> index & 1 == 1);
         // The deliveries that are invisible to clients and were already tried, in this state or in an ancestor.
-        let mut tried: SmallVec<[u32; 8]> = places.map(|(letter, _)| *letter).collect();
+        let mut tried: SmallVec<[u32; 8]> = sleeping_messages.map(|(letter, _)| *letter).collect();
         for step in self.space.steps(&state) {
             let letter = if let Step::Deliver(letter) = step { Some(letter) } else { None };
             if letter.is_some_and(|it| tried.contains(&it)) {
@@ -160,8 +161,9 @@ impl Explorer {
             let asleep = unnoticed.map_or(0, |letter| {
                 let commutes =
                     |it: u32| tried.contains(&it) && self.receiver(it) != self.receiver(letter);
-                let places = next.letters.iter().zip(0..32).filter(|(it, _)| commutes(**it));
-                places.fold(0, |set, (_, place)| set | 1 << place)
+                let commuting_messages =
+                    next.letters.iter().zip(0..32).filter(|(it, _)| commutes(**it));
+                commuting_messages.fold(0, |set, (_, index)| set | 1 << index)
             });
             tried.extend(unnoticed);
             self.moves += 1;
@@ -199,8 +201,8 @@ impl Explorer {
         if plan.watches_disks {
             for (id, node) in (0..).map(NodeId).zip(&state.nodes) {
                 let contents = (plan.replicas.contains(&id), parts.disk_id(*node));
-                if let Err(place) = disk_contents.binary_search(&contents) {
-                    disk_contents.insert(place, contents);
+                if let Err(index) = disk_contents.binary_search(&contents) {
+                    disk_contents.insert(index, contents);
                 }
             }
         }

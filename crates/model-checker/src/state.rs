@@ -96,9 +96,9 @@ impl Space {
         let mut next = state.clone();
         self.sent.clear();
         if let Step::Deliver(letter) | Step::Lose(letter) = step
-            && let Ok(place) = next.letters.binary_search(&letter)
+            && let Ok(index) = next.letters.binary_search(&letter)
         {
-            next.letters.remove(place);
+            next.letters.remove(index);
         }
         match step {
             Step::Begin(operation, node) => {

@@ -172,14 +172,14 @@ proptest! {
     /// files are joined in any order.
     #[test]
     fn parts_joined_in_any_order_equal_the_whole(
-        places in prop::collection::vec(prop::collection::vec(0..4_usize, 1..3), 12),
+        shards_by_line in prop::collection::vec(prop::collection::vec(0..4_usize, 1..3), 12),
         lines in Just(lines()).prop_shuffle(),
         order in Just([0, 1, 2, 3]).prop_shuffle(),
         torn in prop::option::of(1..80_usize),
     ) {
         let (sweep, whole) = &*WHOLE;
         let mut parts = [(); 4].map(|()| sweep.header().to_owned() + "\n");
-        for (line, parts_of_it) in lines.iter().zip(&places) {
+        for (line, parts_of_it) in lines.iter().zip(&shards_by_line) {
             parts_of_it.iter().for_each(|&part| parts[part].extend([line, "\n"]));
         }
         let mut joined = Cells::default();

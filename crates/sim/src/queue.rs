@@ -123,8 +123,8 @@ impl<T> Queue<T> {
     #[inline]
     fn add(&mut self, due: Due) {
         if due.at <= self.horizon {
-            let place = self.sorted.partition_point(|other| other.at > due.at);
-            self.sorted.insert(place, due);
+            let index = self.sorted.partition_point(|other| other.at > due.at);
+            self.sorted.insert(index, due);
         } else {
             let bucket = (due.at ^ self.horizon).ilog2();
             self.occupied |= 1 << bucket;

@@ -20,14 +20,14 @@ pub fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 /// Sorts items by a comparison. Equal items keep their order.
 pub fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     let mut order = order(items.len(), &|one, other| compare(&items[one], &items[other]));
-    for place in 0..items.len() {
+    for index in 0..items.len() {
         // If an earlier swap moved the item away, follow the chain of swaps to its current index.
-        let mut from = order[place];
-        while from < place {
+        let mut from = order[index];
+        while from < index {
             from = order[from];
         }
-        items.swap(place, from);
-        order[place] = from;
+        items.swap(index, from);
+        order[index] = from;
     }
 }
 
@@ -44,10 +44,10 @@ pub fn sort_few_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 
 fn insert_each<T>(items: &mut [T], is_less: impl Fn(&T, &T) -> bool) {
     for end in 1..items.len() {
-        let mut place = end;
-        while place > 0 && is_less(&items[place], &items[place - 1]) {
-            items.swap(place, place - 1);
-            place -= 1;
+        let mut index = end;
+        while index > 0 && is_less(&items[index], &items[index - 1]) {
+            items.swap(index, index - 1);
+            index -= 1;
         }
     }
 }

@@ -91,15 +91,15 @@ impl Heartbeats {
     pub(crate) fn record_heartbeat(&mut self, now: Instant) {
         let us = now.since(self.last).as_us().clamp(INTERVAL_MIN_US, u64::from(self.longest));
         self.last = self.last.max(now);
-        let place = if self.count < WINDOW {
+        let index = if self.count < WINDOW {
             self.count += 1;
             self.count - 1
         } else {
-            let place = self.oldest;
-            self.oldest = (place + 1) % WINDOW;
-            place
+            let index = self.oldest;
+            self.oldest = (index + 1) % WINDOW;
+            index
         };
-        let interval = &mut self.intervals[usize::from(place)];
+        let interval = &mut self.intervals[usize::from(index)];
         self.sum = self.sum - u64::from(*interval) + us;
         *interval = us as u32;
     }

@@ -166,11 +166,11 @@ mod tests {
     }
 
     fn placed(range: Range, entries: &[(u16, u64)]) -> BTreeSet<(Position, u64)> {
-        let place = |at: u16| {
+        let position_at = |at: u16| {
             let offset = (u128::from(at) * range.width()) >> 16;
             range.start.wrapping_add(1).wrapping_add(offset as u64)
         };
-        entries.iter().map(|&(at, entry)| (place(at), entry)).collect()
+        entries.iter().map(|&(at, entry)| (position_at(at), entry)).collect()
     }
 
     fn buckets(tree: &Tree, entries: &BTreeSet<(Position, u64)>) -> Buckets {

@@ -115,18 +115,19 @@ mod tests {
 
     /// Ranges of all widths, with their edges often near zero.
     fn ranges() -> impl Strategy<Value = Range> {
-        let place = || prop_oneof![any::<u64>(), 0..40_u64, (0..40_u64).prop_map(|back| !back)];
+        let any_position =
+            || prop_oneof![any::<u64>(), 0..40_u64, (0..40_u64).prop_map(|back| !back)];
         let width = prop_oneof![any::<u64>(), 0..5_000_u64];
         prop_oneof![
-            (place(), width)
+            (any_position(), width)
                 .prop_map(|(start, width)| Range { start, end: start.wrapping_add(width) }),
-            place().prop_map(|start| Range { start, end: start }),
-            (place(), place()).prop_map(|(start, end)| Range { start, end }),
+            any_position().prop_map(|start| Range { start, end: start }),
+            (any_position(), any_position()).prop_map(|(start, end)| Range { start, end }),
         ]
     }
 
     /// A position of the range, from 0 (the first) to `u64::MAX` (the last).
-    fn place(range: Range, at: u64) -> Position {
+    fn position_in(range: Range, at: u64) -> Position {
         let offset = (u128::from(at) * range.width()) >> 64;
         range.start.wrapping_add(1).wrapping_add(offset as u64)
     }
@@ -138,11 +139,13 @@ mod tests {
     #[test]
     fn a_narrow_range_has_the_expected_positions_and_slices() {
         let range = Range { start: u64::MAX - 1, end: 2 };
-        let inside: Vec<u64> =
-            (0..10).chain(u64::MAX - 9..=u64::MAX).filter(|&place| range.contains(place)).collect();
+        let inside: Vec<u64> = (0..10)
+            .chain(u64::MAX - 9..=u64::MAX)
+            .filter(|&position| range.contains(position))
+            .collect();
         assert_eq!(inside, [0, 1, 2, u64::MAX]);
         assert_eq!(range.width(), 4);
-        let slices = [u64::MAX, 0, 1, 2].map(|place| range.slice_of(place, 3));
+        let slices = [u64::MAX, 0, 1, 2].map(|position| range.slice_of(position, 3));
         assert_eq!(slices, [0, 1, 2, 3]);
         assert_eq!(range.slice(3, 3), Some(Range { start: 1, end: 2 }));
         assert_eq!(range.slice(4, 3), None, "the rest of the eight slices are empty");
@@ -183,7 +186,7 @@ mod tests {
             at: u64,
             other: u32,
         ) {
-            let position = place(range, at);
+            let position = position_in(range, at);
             prop_assert!(range.contains(position));
             let index = range.slice_of(position, depth);
             let slice = range.slice(index, depth).expect("a slice with a position is not empty");
@@ -215,7 +218,7 @@ mod tests {
 
         #[test]
         fn slice_indices_rise_along_the_range(range in ranges(), depth in 0..=DEPTH_MAX, a: u64, b: u64) {
-            let (near, far) = (place(range, a.min(b)), place(range, a.max(b)));
+            let (near, far) = (position_in(range, a.min(b)), position_in(range, a.max(b)));
             prop_assert!(range.slice_of(near, depth) <= range.slice_of(far, depth));
         }
     }

@@ -79,16 +79,16 @@ impl Ring {
         })
     }
 
-    /// Creates a ring with the tokens that `place` returns for the nodes, which are passed sorted
+    /// Creates a ring with the tokens that `create_tokens` returns for the nodes, which are passed sorted
     /// by id.
     pub(crate) fn assemble(
         nodes: impl IntoIterator<Item = NodeId>,
-        place: impl FnOnce(&[NodeId]) -> Vec<Token>,
+        create_tokens: impl FnOnce(&[NodeId]) -> Vec<Token>,
     ) -> Self {
         let mut nodes: Vec<NodeId> = nodes.into_iter().collect();
         ringside_sorted::sort_by(&mut nodes, Ord::cmp);
         nodes.dedup();
-        let mut tokens = place(&nodes);
+        let mut tokens = create_tokens(&nodes);
         tokens.sort_unstable();
         Self { tokens, nodes, placed: None }
     }
@@ -439,10 +439,10 @@ mod tests {
     #[test]
     fn one_token_owns_the_whole_ring_and_none_owns_nothing() {
         let alone = ring(1, 1);
-        let place = alone.tokens()[0].position;
-        let whole = Range { start: place, end: place };
+        let position = alone.tokens()[0].position;
+        let whole = Range { start: position, end: position };
         assert_eq!(alone.arcs(3), [(whole, PreferenceList::from_slice(&[NodeId(0)]))]);
-        assert_eq!(alone.arc_of(place.wrapping_add(1)), Some(whole));
+        assert_eq!(alone.arc_of(position.wrapping_add(1)), Some(whole));
         for empty in [ring(0, 4), ring(4, 0)] {
             assert_eq!((empty.arcs(3), empty.arc_of(7)), (Vec::new(), None));
             assert!((empty.load_balance_efficiency(3) - 1.0).abs() < f64::EPSILON);

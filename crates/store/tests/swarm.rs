@@ -325,10 +325,10 @@ impl Swarm {
 fn keeps(held: &Siblings, version: &Version, order: Order) -> bool {
     // At equal timestamps a delete wins.
     let is_delete = |it: &Version| it.is_tombstone() && it.expires.is_none();
-    let place = |it: &Version| (it.rank, it.written, is_delete(it), it.dot);
+    let sort_key = |it: &Version| (it.rank, it.written, is_delete(it), it.dot);
     match order {
         Order::Dotted => held.context().contains(version.dot),
-        Order::LastWriteWins => held.iter().any(|it| place(it) >= place(version)),
+        Order::LastWriteWins => held.iter().any(|it| sort_key(it) >= sort_key(version)),
         // Plain vectors guarantee only that their clock contains the write.
         Order::Plain => held.clock().contains(version.dot),
     }

@@ -268,10 +268,10 @@ impl Run {
     fn write(&mut self, counts: &[(NodeId, u64)], last: Option<&str>) {
         let total: u64 = counts.iter().map(|(_, counter)| counter).sum();
         let through = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));
-        for (place, node) in (1..).zip(through) {
+        for (write_number, node) in (1..).zip(through) {
             let (key, through) = (KEY.to_owned(), Some(node));
             self.act(Command::Get { key: key.clone(), through });
-            let named = last.filter(|_| place == total).map(ToOwned::to_owned);
+            let named = last.filter(|_| write_number == total).map(ToOwned::to_owned);
             let value = named.unwrap_or_else(|| {
                 self.values += 1;
                 format!("draft {}", self.values)

@@ -64,8 +64,8 @@ fn mistyped() -> impl Strategy<Value = String> {
             let statements: Vec<String> = text.lines().map(statement_of).collect();
             let text = statements.join(" \n ");
             let mut words: Vec<&str> = text.split(' ').collect();
-            for (place, word) in changes {
-                *place.get_mut(&mut words) = word;
+            for (index, word) in changes {
+                *index.get_mut(&mut words) = word;
             }
             words.join(" ")
         },

@@ -24,8 +24,8 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
             "{name}: {story_minutes} min of stories"
         );
         for before in &lesson.after {
-            let place = |it: &str| LESSONS.iter().position(|other| *other == it);
-            assert!(place(before) < place(name), "{before} comes before {name}");
+            let position = |it: &str| LESSONS.iter().position(|other| *other == it);
+            assert!(position(before) < position(name), "{before} comes before {name}");
         }
     }
 }
@@ -129,7 +129,7 @@ fn a_command_that_is_not_allowed_fails_at_its_time() {
 }
 
 #[test]
-fn a_file_that_is_no_lesson_is_refused_at_its_place() {
+fn an_invalid_lesson_file_is_refused_with_the_location_of_the_error() {
     let text = include_str!("../lessons/stale.json");
     let error = |from: &str, to: &str| {
         let broken = text.replacen(from, to, 1);

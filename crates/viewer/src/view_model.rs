@@ -34,7 +34,7 @@ use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
 use crate::state::layout::{Layout, Presentation};
-use crate::state::lesson::LessonPlace;
+use crate::state::lesson::LessonPosition;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, Passed};
@@ -45,7 +45,7 @@ use crate::state::speed::SpeedChoice;
 use crate::state::story::StoryState;
 use crate::state::time::{Seeking, TimeState};
 use crate::state::timeline_position::TimelinePosition;
-use crate::state::tour::TourPlace;
+use crate::state::tour::TourPosition;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
 #[derive(Debug)]
@@ -81,11 +81,11 @@ pub struct ViewModel {
     /// The open story, if any.
     pub story: Option<StoryState>,
     /// The position in the tour, if the tour is open.
-    pub tour: Option<TourPlace>,
+    pub tour: Option<TourPosition>,
     /// Whether there is an action to undo, or a previous run to return to.
     pub can_undo: bool,
     /// The position in the lesson, if a lesson is open.
-    pub lesson: Option<LessonPlace>,
+    pub lesson: Option<LessonPosition>,
     /// The guided mode that the keys of a presenter's remote step through, if any.
     pub guide: Option<Guide>,
     /// The question that replaces the caption, if any.
@@ -139,7 +139,7 @@ pub enum Guide {
     /// The scripted opening of a first visit.
     Opening,
     /// The tour, at this position.
-    Tour(TourPlace),
+    Tour(TourPosition),
 }
 
 /// The run at one moment. Features fill `log` and all later fields, which are empty until those features are loaded.
@@ -156,7 +156,7 @@ pub struct Snapshot {
     /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
     /// The members clockwise from the top, each with the index of its partition side, or else of its data centre.
-    pub places: Vec<(NodeId, usize)>,
+    pub grouped_nodes: Vec<(NodeId, usize)>,
     /// The sides of the partition: Ann's, Ben's, and any others. It is empty without a clean partition.
     pub sides: Vec<Vec<NodeId>>,
     /// Two points on the line that the user drew, if she drew the partition.

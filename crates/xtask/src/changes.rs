@@ -81,8 +81,8 @@ impl Changes {
     }
 
     /// Whether a file has one of these paths, or is below one of these folders.
-    fn touch(&self, places: &[&str]) -> bool {
-        self.any(|file| is_at(file, places))
+    fn touch(&self, paths: &[&str]) -> bool {
+        self.any(|file| is_at(file, paths))
     }
 
     fn any(&self, is_it: impl Fn(&str) -> bool) -> bool {
@@ -153,8 +153,8 @@ fn has_extension(file: &str, extension: &str) -> bool {
     Path::new(file).extension().is_some_and(|it| it == extension)
 }
 
-fn is_at(file: &str, places: &[&str]) -> bool {
-    places.iter().any(|place| file.starts_with(place))
+fn is_at(file: &str, paths: &[&str]) -> bool {
+    paths.iter().any(|path| file.starts_with(path))
 }
 
 impl fmt::Display for Changes {

@@ -346,9 +346,9 @@ mod tests {
 
     #[test]
     fn every_needed_check_is_an_earlier_one() {
-        for (place, check) in CHECKS.iter().enumerate() {
+        for (index, check) in CHECKS.iter().enumerate() {
             for need in check.needs {
-                assert!(CHECKS[..place].iter().any(|it| it.name == *need), "{need}");
+                assert!(CHECKS[..index].iter().any(|it| it.name == *need), "{need}");
             }
         }
     }

@@ -180,11 +180,11 @@ fn joined(texts: Vec<(String, String)>) -> String {
     for (name, text) in texts {
         let (holders, terms) = text.split_at(text.find(GRANT).unwrap_or_default());
         let flat = without_line_breaks(terms);
-        let place = sections.iter().position(|it| it.flat_terms == flat).unwrap_or_else(|| {
+        let index = sections.iter().position(|it| it.flat_terms == flat).unwrap_or_else(|| {
             sections.push(Section { flat_terms: flat, terms: trimmed(terms), holders: Vec::new() });
             sections.len() - 1
         });
-        let known = &mut sections[place].holders;
+        let known = &mut sections[index].holders;
         match known
             .iter_mut()
             .find(|(other, _)| without_line_breaks(other) == without_line_breaks(holders))

@@ -153,7 +153,7 @@ impl Run<'_> {
         self.accounts.observe(entry);
         self.checkers.iter_mut().for_each(|checkers| checkers.observe(entry));
         (self.sink)(entry);
-        let place = || format!("entry {} at {}", entry.number, entry.at);
-        self.rules.observe(entry).map_err(|broken| format!("{broken} ({})", place()))
+        let location = || format!("entry {} at {}", entry.number, entry.at);
+        self.rules.observe(entry).map_err(|broken| format!("{broken} ({})", location()))
     }
 }

@@ -43,7 +43,7 @@ impl Plan {
         let seed = Seed::new(seed).child(purpose::PLAN);
         let settings = settings(&mut seed.child(purpose::SETTINGS).draws());
         let (mut cluster, mut network) = cluster(&mut seed.child(purpose::CLUSTER).draws());
-        place(&mut seed.child(purpose::PLACEMENT).draws(), &mut cluster, &mut network);
+        draw_placement(&mut seed.child(purpose::PLACEMENT).draws(), &mut cluster, &mut network);
         let mut draws = seed.child(purpose::STEPS).draws();
         let end = Instant::from_us(6_000_000 + draws.below(8_000_000));
         let steps = steps(&mut draws, cluster.nodes, end);
@@ -208,7 +208,7 @@ fn cluster(draws: &mut Draws) -> (Cluster, Network) {
 }
 
 /// With probability 1/4, divides the nodes between two data centres, usually with consistency levels.
-fn place(draws: &mut Draws, cluster: &mut Cluster, network: &mut Network) {
+fn draw_placement(draws: &mut Draws, cluster: &mut Cluster, network: &mut Network) {
     if !draws.happens(0.25) {
         return;
     }

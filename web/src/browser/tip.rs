@@ -49,7 +49,7 @@ impl Tip {
         if shown.is_ok_and(|it| it.is_function()) {
             let _ = tip.shown.show_popover();
         }
-        tip.place();
+        tip.update_position();
         Some(tip)
     }
 
@@ -57,7 +57,7 @@ impl Tip {
     pub(crate) fn update(&mut self, texts: Texts) {
         if texts != self.texts {
             self.write(texts);
-            self.place();
+            self.update_position();
         }
     }
 
@@ -84,7 +84,7 @@ impl Tip {
     }
 
     /// Moves the tip below its element or, if there is more room, above it, within the window.
-    fn place(&self) {
+    fn update_position(&self) {
         let size = |it: Result<wasm_bindgen::JsValue, _>| it.ok().and_then(|it| it.as_f64());
         let (Some(wide), Some(high)) =
             (size(window().inner_width()), size(window().inner_height()))

@@ -125,8 +125,8 @@ impl<'problem> Constraints<'problem> {
             // If several writes are already ordered, only the nearest write needs a new edge. The others follow from
             // it.
             let mut added: Option<usize> = None;
-            for place in 0..others.len() {
-                let other = others[if is_first { others.len() - 1 - place } else { place }];
+            for offset in 0..others.len() {
+                let other = others[if is_first { others.len() - 1 - offset } else { offset }];
                 if other == read || source == Source::Write(other) {
                     continue;
                 }

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::fields::{Fields, Function, KeyPlace, Time};
+use super::fields::{Fields, Function, KeyLocation, Time};
 use super::{EventOrder, ReadError, RecordedHistory};
 use crate::{Call, Datum, History, OperationId, Phase};
 
@@ -117,15 +117,15 @@ impl Events {
 /// a read whose result is not known yet.
 fn keys_in_values(events: &[Fields]) -> Result<bool, ReadError> {
     let invocations = events.iter().filter(|event| event.phase == Phase::Invoke);
-    let places: Vec<(KeyPlace, u32)> =
-        invocations.map(|event| (event.key_place(), event.line)).collect();
-    let has = |place| places.iter().any(|(it, _)| *it == place);
-    if has(KeyPlace::Unnamed) && !has(KeyPlace::Field) {
+    let locations: Vec<(KeyLocation, u32)> =
+        invocations.map(|event| (event.key_location(), event.line)).collect();
+    let has = |wanted_location| locations.iter().any(|(it, _)| *it == wanted_location);
+    if has(KeyLocation::Unnamed) && !has(KeyLocation::Field) {
         return Ok(false);
     }
-    let Some(&(expected, first)) = places.first() else { return Ok(false) };
-    match places.iter().find(|(place, _)| *place != expected) {
-        None => Ok(expected == KeyPlace::Value),
+    let Some(&(expected, first)) = locations.first() else { return Ok(false) };
+    match locations.iter().find(|(location, _)| *location != expected) {
+        None => Ok(expected == KeyLocation::Value),
         Some(&(_, line)) => {
             let problem =
                 format!("this event gives its key in a different place than line {first} does");

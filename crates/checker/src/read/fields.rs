@@ -45,7 +45,7 @@ impl Function {
 
 /// The location of the key within an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum KeyPlace {
+pub(super) enum KeyLocation {
     /// The key has its own field.
     Field,
     /// The key is inside the value: `[key value]`, or for a cas `[key [from to]]` or `[key from to]`.
@@ -180,12 +180,12 @@ impl Fields {
     }
 
     /// Returns where this invocation appears to have its key.
-    pub(super) fn key_place(&self) -> KeyPlace {
+    pub(super) fn key_location(&self) -> KeyLocation {
         let length = |datum: &Datum| if let Datum::List(list) = datum { list.len() } else { 0 };
         let is_tuple = match (&self.value, self.function) {
-            _ if self.key.is_some() => return KeyPlace::Field,
+            _ if self.key.is_some() => return KeyLocation::Field,
             (None | Some(Datum::Nil), Function::Read | Function::Delete) => {
-                return KeyPlace::Unnamed;
+                return KeyLocation::Unnamed;
             }
             (None, _) => false,
             (Some(Datum::List(list)), Function::Cas) => {
@@ -193,7 +193,7 @@ impl Fields {
             }
             (Some(value), _) => length(value) == 2,
         };
-        if is_tuple { KeyPlace::Value } else { KeyPlace::Nowhere }
+        if is_tuple { KeyLocation::Value } else { KeyLocation::Nowhere }
     }
 
     /// Splits the value into a key and a value, or returns `None` if it has no key.

@@ -75,9 +75,9 @@ pub(super) fn problem<K, V: Ord>(
     // The initial value gets the number zero. The other values are numbered from one, in sorted order.
     let first = values.binary_search(&initial);
     let number = |value: &V| match (values.binary_search(&value), first) {
-        (Ok(place), Ok(first)) if place == first => INITIAL,
-        (Ok(place), Ok(first)) if place > first => place as ValueId,
-        (Ok(place) | Err(place), _) => place as ValueId + 1,
+        (Ok(index), Ok(first)) if index == first => INITIAL,
+        (Ok(index), Ok(first)) if index > first => index as ValueId,
+        (Ok(index) | Err(index), _) => index as ValueId + 1,
     };
     let mut ops = Vec::with_capacity(ids.len());
     for &id in counted {

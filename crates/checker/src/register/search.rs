@@ -45,7 +45,7 @@ pub(super) enum SearchOutcome {
 #[derive(Debug, Default)]
 pub(super) struct DeadEnd {
     /// The position of the return that no order could get past.
-    pub(super) place: u32,
+    pub(super) position: u32,
     /// The order that got furthest. It is recorded only for histories short enough for a person to read.
     pub(super) order: Vec<RegisterOp>,
 }
@@ -391,8 +391,8 @@ impl<'ops> Search<'ops> {
     /// Records the current order if it got further than any earlier order. `entry` is the return that blocks it.
     fn note_return(&mut self, entry: usize) {
         let Some(op) = entry.checked_sub(1).map(|it| self.ops[it / 2]) else { return };
-        if op.returned > self.furthest.place {
-            self.furthest.place = op.returned;
+        if op.returned > self.furthest.position {
+            self.furthest.position = op.returned;
             if self.ops.len() <= FEW {
                 self.furthest.order = self.taken.iter().map(|&op| self.ops[op]).collect();
             }

@@ -184,7 +184,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
             let why = format!("no order explains these {} operations", ops.len());
             return (Contradiction::NoOrder { order: Vec::new(), stuck: None }, why);
         };
-        let stuck = ops.iter().find(|op| op.returned == furthest.place).map(|op| op.id);
+        let stuck = ops.iter().find(|op| op.returned == furthest.position).map(|op| op.id);
         let order: Vec<OperationId> = furthest.order.iter().map(|op| op.id).collect();
         let last = order.iter().rev().find_map(|id| self.history.get(*id)?.call.written());
         let value = last.unwrap_or(self.initial);

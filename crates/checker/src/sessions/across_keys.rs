@@ -86,13 +86,13 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
                 boundaries.extend([(op.invoked, index, op), (op.returned, index, op)]);
             }
         }
-        sort_by_key(&mut boundaries, |(place, ..)| *place);
+        sort_by_key(&mut boundaries, |(position, ..)| *position);
         // The last writes of each other session that a session has seen, on two different keys: one of them is on
         // another key than the next read.
         let mut seen: BTreeMap<u64, BTreeMap<u64, Vec<Seen>>> = BTreeMap::new();
-        for (place, index, op) in boundaries {
+        for (position, index, op) in boundaries {
             let seen = seen.entry(op.process).or_default();
-            if place == op.invoked {
+            if position == op.invoked {
                 let witness = seen.values().flatten().filter(|it| it.key != index);
                 let mut witness = witness.filter_map(|it| self.older(index, op, it));
                 if let Some((earlier, it)) = witness.next() {

@@ -72,20 +72,21 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
         let mut boundaries: Vec<(u32, OperationId)> = Vec::with_capacity(2 * ids.len());
         for &id in ids {
             let operation = self.get(id);
-            let end = if let Completion::Ok(place) = operation.end { Some(place) } else { None };
-            let places = [operation.may_count().then_some(operation.invoked), end];
-            boundaries.extend(places.into_iter().flatten().map(|place| (place, id)));
+            let end =
+                if let Completion::Ok(position) = operation.end { Some(position) } else { None };
+            let positions = [operation.may_count().then_some(operation.invoked), end];
+            boundaries.extend(positions.into_iter().flatten().map(|position| (position, id)));
         }
         sort_by(&mut boundaries, Ord::cmp);
         // The versions of each session, without those that a later one of the session includes.
         let mut had: BTreeMap<u64, Vec<OperationId>> = BTreeMap::new();
         let mut first: Option<(u32, (OperationId, OperationId))> = None;
-        for (place, id) in boundaries {
-            if first.is_some_and(|(certain, _)| certain <= place) {
+        for (position, id) in boundaries {
+            if first.is_some_and(|(certain, _)| certain <= position) {
                 break;
             }
             let operation = self.get(id);
-            let is_later = place == operation.invoked;
+            let is_later = position == operation.invoked;
             let Some(version) = self.version(id, is_later) else { continue };
             let had = had.entry(operation.process).or_default();
             let is_included = |it: OperationId| {
@@ -107,15 +108,15 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
     /// Returns the position from which an operation has certainly taken effect, because it succeeded or another
     /// operation observed its version. Returns `None` if neither happened.
     fn certain_at(&self, id: OperationId, ids: &[OperationId]) -> Option<u32> {
-        if let Completion::Ok(place) = self.get(id).end {
-            return Some(place);
+        if let Completion::Ok(position) = self.get(id).end {
+            return Some(position);
         }
         let version = self.get(id).call.written()?;
         let finds = |id: &OperationId| {
             let operation = self.get(*id);
-            let Completion::Ok(place) = operation.end else { return None };
+            let Completion::Ok(position) = operation.end else { return None };
             let is_found = (self.includes)(operation.call.observed()?, version);
-            is_found.then_some(place)
+            is_found.then_some(position)
         };
         ids.iter().filter_map(finds).min()
     }

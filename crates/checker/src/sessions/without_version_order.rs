@@ -138,7 +138,7 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
             boundaries.push((op.returned, Boundary { op, is_end: true }));
         }
     }
-    sort_by_key(&mut boundaries, |(place, _)| *place);
+    sort_by_key(&mut boundaries, |(position, _)| *position);
     boundaries.into_iter().map(|(_, boundary)| boundary).collect()
 }
 

@@ -10,7 +10,7 @@ const SHOWN_MAX: usize = 90;
 /// A place in which two values differ.
 pub(crate) struct Difference {
     /// The path of the place, such as `questions[0].choices`.
-    place: String,
+    path: String,
     /// The value before, as text.
     before: String,
     /// The value now, as text.
@@ -20,7 +20,7 @@ pub(crate) struct Difference {
 impl Difference {
     /// Returns the place with its value before.
     pub(crate) fn before(&self) -> String {
-        format!("{} {}", self.place, self.before)
+        format!("{} {}", self.path, self.before)
     }
 }
 
@@ -35,25 +35,25 @@ pub(crate) fn differences(before: &Value, now: &Value) -> Vec<Difference> {
 pub(crate) fn compare_stored(expected: &Value, found: &Value) -> Compared {
     let differences = differences(expected, found);
     let missing =
-        differences.iter().map(|it| format!("{} is {}, not {}", it.place, it.now, it.before));
+        differences.iter().map(|it| format!("{} is {}, not {}", it.path, it.now, it.before));
     Compared { missing: missing.collect(), notes: Vec::new() }
 }
 
-fn collect(before: &Value, now: &Value, place: String, found: &mut Vec<Difference>) {
+fn collect(before: &Value, now: &Value, path: String, found: &mut Vec<Difference>) {
     match (before, now) {
         (Value::Object(before), Value::Object(now)) => {
             for (name, value) in before {
-                let inner = if place.is_empty() { name.clone() } else { format!("{place}.{name}") };
+                let inner = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
                 collect(value, now.get(name).unwrap_or(&Value::Null), inner, found);
             }
         }
         (Value::Array(before), Value::Array(now)) if before.len() == now.len() => {
             for (index, (before, now)) in before.iter().zip(now).enumerate() {
-                collect(before, now, format!("{place}[{index}]"), found);
+                collect(before, now, format!("{path}[{index}]"), found);
             }
         }
         _ if is_same(before, now) => {}
-        _ => found.push(Difference { place, before: shown(before), now: shown(now) }),
+        _ => found.push(Difference { path, before: shown(before), now: shown(now) }),
     }
 }
 

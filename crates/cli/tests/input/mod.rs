@@ -102,7 +102,7 @@ fn outputs_never_share_a_file() {
     let again = format!("{folder}/./{file}");
     let new = format!("{folder}/ringside-never-made-{}", std::process::id());
     let new_again = new.replace("/ringside-", "//ringside-");
-    for (arguments, places) in [
+    for (arguments, expected_texts) in [
         (["healthy", "--journal", one.name(), "--history", &again], ["--history", "--journal"]),
         (["healthy", "--shiviz", &new, "--series", &new_again], ["--series", "--shiviz"]),
         (
@@ -111,7 +111,9 @@ fn outputs_never_share_a_file() {
         ),
     ] {
         let message = refused(&[&["run"], &arguments[..]].concat());
-        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
+        expected_texts
+            .iter()
+            .for_each(|expected| assert!(message.contains(expected), "{expected} in {message}"));
     }
     assert_eq!(std::fs::read_to_string(one.name()).expect("it is there"), "precious");
     assert!(!std::path::Path::new(&new).exists());

@@ -10,8 +10,8 @@ fn predict(arguments: &[&str]) -> Value {
 }
 
 /// Returns the number at a JSON pointer, such as `/read_ms/0/value_ms`.
-fn number(value: &Value, place: &str) -> f64 {
-    value.pointer(place).and_then(Value::as_f64).unwrap_or_else(|| panic!("{place} in {value}"))
+fn number(value: &Value, pointer: &str) -> f64 {
+    value.pointer(pointer).and_then(Value::as_f64).unwrap_or_else(|| panic!("{pointer} in {value}"))
 }
 
 #[test]
@@ -189,9 +189,11 @@ fn what_a_file_does_not_say_is_asked_for_by_its_option() {
             &["WAN", "cannot be combined with a file"],
         ),
     ];
-    for (arguments, places) in cases {
+    for (arguments, expected_texts) in cases {
         let message = refused(&[&["predict"], arguments].concat());
-        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
+        expected_texts
+            .iter()
+            .for_each(|expected| assert!(message.contains(expected), "{expected} in {message}"));
     }
     let summary = predict(&["--latency", local.name(), "--rtt", "1ms"]);
     assert!(
@@ -355,10 +357,10 @@ fn bad_input_exits_with_2_and_names_the_flag_the_file_and_the_line() {
             &["--read-level", "TWO", "LOCAL_QUORUM"],
         ),
     ];
-    for (arguments, places) in cases {
+    for (arguments, expected_texts) in cases {
         let message = refused(&[&["predict"], arguments].concat());
-        places.iter().for_each(|place| {
-            assert!(message.contains(place), "{arguments:?}: {place} in {message}");
+        expected_texts.iter().for_each(|expected| {
+            assert!(message.contains(expected), "{arguments:?}: {expected} in {message}");
         });
     }
 }

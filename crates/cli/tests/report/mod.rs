@@ -26,16 +26,16 @@ fn row<'a>(report: &'a str, name: &str) -> Vec<&'a str> {
         .collect()
 }
 
-fn number(value: &Value, place: &str) -> f64 {
-    value.pointer(place).and_then(Value::as_f64).unwrap_or_else(|| panic!("{place} in {value}"))
+fn number(value: &Value, pointer: &str) -> f64 {
+    value.pointer(pointer).and_then(Value::as_f64).unwrap_or_else(|| panic!("{pointer} in {value}"))
 }
 
-fn count(value: &Value, place: &str) -> String {
-    thousands(number(value, place) as u64)
+fn count(value: &Value, pointer: &str) -> String {
+    thousands(number(value, pointer) as u64)
 }
 
-fn ms(value: &Value, place: &str) -> String {
-    length(Duration::from_us((number(value, place) * 1e3).round() as u64))
+fn ms(value: &Value, pointer: &str) -> String {
+    length(Duration::from_us((number(value, pointer) * 1e3).round() as u64))
 }
 
 #[test]
@@ -43,18 +43,18 @@ fn a_report_has_the_numbers_of_the_other_commands() {
     let report = text(&[&["report"], &RUN[..]].concat());
     let run = json(&[&["run", "--json"], &RUN[..]].concat());
     assert!(report.contains(run["digest"].as_str().expect("a digest")));
-    for (name, place) in [
+    for (name, pointer) in [
         ("staleness age, p95", "/staleness/age_ms/p95"),
         ("staleness age, max", "/staleness/age_ms/max"),
         ("convergence, p99.9", "/convergence_ms/p99.9"),
     ] {
-        assert_eq!(row(&report, name), [ms(&run, place)], "{name}");
+        assert_eq!(row(&report, name), [ms(&run, pointer)], "{name}");
     }
-    for (name, place) in [
+    for (name, pointer) in [
         ("reads that went back in time", "/sessions/monotonic_reads"),
         ("repair backlog, max", "/debt/most"),
     ] {
-        assert_eq!(row(&report, name), [count(&run, place)], "{name}");
+        assert_eq!(row(&report, name), [count(&run, pointer)], "{name}");
     }
     let stale = count(&run, "/staleness/stale");
     let rate = percent(number(&run, "/staleness/stale_rate"));
@@ -84,13 +84,13 @@ fn a_report_has_the_prediction_of_predict() {
         .map(|part| percent(number(&prediction, &format!("/p_consistent/0/{part}"))));
     let [value, low, high] = at_once;
     assert_eq!(row(&report, "fresh right after a write")[0], format!("{value} ({low} to {high})"));
-    for (name, place) in [
+    for (name, pointer) in [
         ("99.9% are fresh after", "/t_visibility_ms/1"),
         ("99% of the reads take at most", "/read_ms/1"),
         ("half of the writes take at most", "/write_ms/0"),
     ] {
         let [value, low, high] = ["value_ms", "low_ms", "high_ms"]
-            .map(|part| ms(&prediction, &format!("{place}/{part}")));
+            .map(|part| ms(&prediction, &format!("{pointer}/{part}")));
         assert_eq!(row(&report, name)[0], format!("{value} ({low} to {high})"), "{name}");
     }
 }
@@ -129,13 +129,15 @@ fn a_report_goes_to_a_file_in_the_format_of_its_name() {
     let html = std::fs::read_to_string(page.name()).expect("the report was written");
     assert!(html.starts_with("<!DOCTYPE html>\n") && html.ends_with("</html>\n"));
     assert!(html.contains("<a href=\"https://a.example/#"));
-    for (arguments, places) in [
+    for (arguments, expected_texts) in [
         (["--out", "report.pdf"], ["--out report.pdf", ".md or in .html"]),
         (["--base", "javascript:alert(1)"], ["--base", "must begin with https://"]),
         (["--twin", "cluster.r=9"], ["cluster.r", "9"]),
     ] {
         let message = refused(&[&["report", "healthy"], &arguments[..]].concat());
-        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
+        expected_texts
+            .iter()
+            .for_each(|expected| assert!(message.contains(expected), "{expected} in {message}"));
     }
 }
 

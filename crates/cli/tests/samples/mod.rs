@@ -34,10 +34,10 @@ impl Folder {
         let checked: Vec<String> = script.lines().map(expect_status).collect();
         let program = Path::new(env!("CARGO_BIN_EXE_ringside")).parent().expect("its folder");
         let others = std::env::var_os("PATH").unwrap_or_default();
-        let places = std::iter::once(program.to_owned()).chain(std::env::split_paths(&others));
+        let directories = std::iter::once(program.to_owned()).chain(std::env::split_paths(&others));
         let mut shell = Command::new("bash");
         shell.args(["-e", "-o", "pipefail", "-c", &checked.join("\n")]).current_dir(&self.0);
-        shell.env("PATH", std::env::join_paths(places).expect("a path")).env("HOME", &self.0);
+        shell.env("PATH", std::env::join_paths(directories).expect("a path")).env("HOME", &self.0);
         shell.env_remove("CLICOLOR_FORCE");
         // A Slurm script runs once for each task of its array.
         let array = script.lines().find_map(|line| line.strip_prefix("#SBATCH --array=1-"));

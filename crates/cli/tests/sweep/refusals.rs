@@ -41,10 +41,10 @@ fn bad_input_names_the_flag_and_the_field() {
         (&["--shard", "1/3", "--out", "x.csv"], &["--shard 1/3", ".jsonl"]),
         (&["--out", "table.txt"], &["--out", ".csv", ".jsonl"]),
     ];
-    for (arguments, places) in cases {
+    for (arguments, expected_texts) in cases {
         let message = refused(&[&sweep[..], arguments].concat());
-        places.iter().for_each(|place| {
-            assert!(message.contains(place), "{arguments:?}: {place} in {message}");
+        expected_texts.iter().for_each(|expected| {
+            assert!(message.contains(expected), "{arguments:?}: {expected} in {message}");
         });
     }
     assert!(refused(&["sweep", "no-such-thing"]).contains("no-such-thing"));
@@ -61,8 +61,9 @@ fn a_missing_part_is_named() {
     let parts = parts(&folder);
     let table = folder.file("table.csv");
     let message = refused(&["merge", &parts[0], &parts[2], "--out", &table]);
-    for place in ["4 of 12 runs", "--shard 2/3:", "cluster.r=1 load.rate=20 seed 2", "--partial"] {
-        assert!(message.contains(place), "{place} in {message}");
+    for expected in ["4 of 12 runs", "--shard 2/3:", "cluster.r=1 load.rate=20 seed 2", "--partial"]
+    {
+        assert!(message.contains(expected), "{expected} in {message}");
     }
     assert!(!folder.files().contains(&"table.csv".into()));
     let two = [parts[0].clone(), parts[2].clone()];
@@ -89,8 +90,8 @@ fn a_foreign_part_is_named() {
         let foreign = folder.file(&format!("{name}.jsonl"));
         let mut sweep: Vec<&str> = SMALL.to_vec();
         // An option that may be given only once replaces the earlier one.
-        if let Some(place) = sweep.iter().position(|it| *it == more[0] && *it != "--vary") {
-            sweep.drain(place..place + 2);
+        if let Some(index) = sweep.iter().position(|it| *it == more[0] && *it != "--vary") {
+            sweep.drain(index..index + 2);
         }
         done(&sweep, &[&more[..], &["--shard", "12/12", "--out", &foreign]].concat());
         let message = refused(&["merge", &parts[0], &foreign, &parts[1]]);
@@ -116,7 +117,7 @@ fn damaged_parts_are_named_with_their_line() {
         lines[1].split(",\"predicted\"").next().unwrap_or_default().to_owned() + "}}";
     assert!(other_seed != lines[3] && other_count != lines[3] && no_prediction != lines[1]);
     let header = lines[0].replace("\"sweep_format\":1", "\"sweep_format\":9");
-    for (text, places) in [
+    for (text, expected_texts) in [
         (joined(&[lines[0], lines[1], "{\"cell\":1}"]), ["line 3", "invalid type"]),
         (
             joined(&[lines[0], lines[3], &other_seed]),
@@ -136,7 +137,9 @@ fn damaged_parts_are_named_with_their_line() {
         fs::write(&file, &text).expect("it can be written");
         let message = refused(&["merge", &file]);
         assert!(message.contains(&file), "{message}");
-        places.iter().for_each(|place| assert!(message.contains(place), "{place} in {message}"));
+        expected_texts
+            .iter()
+            .for_each(|expected| assert!(message.contains(expected), "{expected} in {message}"));
         if !text.is_empty() {
             refused(&[&SMALL[..], &["--out", &file]].concat());
             assert_eq!(fs::read_to_string(&file).expect("it is there"), text);

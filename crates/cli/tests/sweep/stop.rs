@@ -56,8 +56,8 @@ fn a_stopped_sweep_keeps_finished_rows() {
         let output = end(start(&table, &part, 5), signal);
         assert_eq!(output.status.code(), Some(130));
         let message = String::from_utf8_lossy(&output.stderr);
-        for place in ["4 of 6 runs are finished", &part, "2 finished rows"] {
-            assert!(message.contains(place), "{place} in {message}");
+        for expected in ["4 of 6 runs are finished", &part, "2 finished rows"] {
+            assert!(message.contains(expected), "{expected} in {message}");
         }
         let text = text(&table);
         let rows: Vec<&str> = text.lines().collect();

@@ -139,14 +139,14 @@ impl Recorder {
     ) -> Option<(usize, Command)> {
         while self.requests.pop_front_if(|(at, ..)| *at < now).is_some() {}
         let mut due = self.requests.iter().take_while(|(at, ..)| *at == now);
-        let place = due.position(|(.., command)| match command {
+        let position = due.position(|(.., command)| match command {
             Command::Retry(person) => person.client() == client,
             Command::Preload { key: its, .. } => its == key && client.node().is_some(),
             other => {
                 other.request().is_some_and(|asked| asked.client == client && asked.key == key)
             }
         })?;
-        self.requests.remove(place).map(|(_, index, command)| (index, command))
+        self.requests.remove(position).map(|(_, index, command)| (index, command))
     }
 
     /// Returns the answers so far, in the order in which they were requested.

@@ -44,8 +44,8 @@ pub fn csv(windows: &[Window]) -> String {
     let mut text = names.join(",");
     text.push('\n');
     for window in windows {
-        for (place, (_, value)) in COLUMNS.iter().enumerate() {
-            if place > 0 {
+        for (index, (_, value)) in COLUMNS.iter().enumerate() {
+            if index > 0 {
                 text.push(',');
             }
             if let Some(value) = value(window) {

@@ -60,11 +60,11 @@ impl UserOperations {
 
     /// Returns the previous and the next operation of the user.
     pub(crate) fn neighbours(&self, request: RequestId) -> [Option<RequestId>; 2] {
-        let Some(place) = self.order.iter().position(|other| *other == request) else {
+        let Some(position) = self.order.iter().position(|other| *other == request) else {
             return [None; 2];
         };
-        let before = place.checked_sub(1).and_then(|before| self.order.get(before));
-        [before.copied(), self.order.get(place + 1).copied()]
+        let before = position.checked_sub(1).and_then(|before| self.order.get(before));
+        [before.copied(), self.order.get(position + 1).copied()]
     }
 
     /// Returns the last operation of the user.

@@ -186,8 +186,8 @@ impl Lineages {
     /// Gives a key its own log, starting with its events from the shared log. If the key already has a log, marks that
     /// log as the most recently used.
     fn adopt(&mut self, at: Instant, key: &Key) {
-        if let Some(place) = self.own.iter().position(|(own, _)| own == key) {
-            self.own[place..].rotate_left(1);
+        if let Some(index) = self.own.iter().position(|(own, _)| own == key) {
+            self.own[index..].rotate_left(1);
             return;
         }
         if self.own.len() == MAX_USER_KEYS {

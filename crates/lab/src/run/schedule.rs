@@ -70,15 +70,15 @@ impl Schedule {
     pub(super) fn add(&mut self, at: Instant, command: Command) -> u32 {
         let number = self.next;
         self.next += 1;
-        let place = self.due.partition_point(|due| due.at > at);
-        self.due.insert(place, Due { at, number, command });
+        let index = self.due.partition_point(|due| due.at > at);
+        self.due.insert(index, Due { at, number, command });
         number
     }
 
     /// Removes and returns the command of a number.
     pub(super) fn take(&mut self, number: u32) -> Option<Due> {
-        let place = self.due.iter().position(|due| due.number == number)?;
-        Some(self.due.remove(place))
+        let index = self.due.iter().position(|due| due.number == number)?;
+        Some(self.due.remove(index))
     }
 
     /// The commands that are still due, the next one first.

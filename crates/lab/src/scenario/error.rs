@@ -8,14 +8,14 @@ use ringside_language::text;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScenarioError {
     /// Where the error is.
-    pub place: ErrorPlace,
+    pub location: ErrorLocation,
     /// The reason, as a clause.
     pub reason: String,
 }
 
 /// The place of a [`ScenarioError`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ErrorPlace {
+pub enum ErrorLocation {
     /// The file as a whole.
     File,
     /// A field, such as `cluster.r` or `events[2].do.crash`.
@@ -32,31 +32,31 @@ pub enum ErrorPlace {
 impl ScenarioError {
     /// Makes an error of the field at `path`, or of the whole file if the path is empty.
     pub fn new(path: impl Into<String>, reason: impl Display) -> Self {
-        Self { place: ErrorPlace::of_path(path.into()), reason: reason.to_string() }
+        Self { location: ErrorLocation::of_path(path.into()), reason: reason.to_string() }
     }
 
     /// Returns the path of the field at fault, or `None` if the error is not about a field.
     pub fn field(&self) -> Option<&str> {
-        match &self.place {
-            ErrorPlace::Field(path) => Some(path),
-            ErrorPlace::File | ErrorPlace::Position { .. } => None,
+        match &self.location {
+            ErrorLocation::Field(path) => Some(path),
+            ErrorLocation::File | ErrorLocation::Position { .. } => None,
         }
     }
 
     /// Prepends the path of the part that was checked to the path inside it.
     #[must_use]
     pub fn within(self, outer: impl Display) -> Self {
-        let path = match &self.place {
-            ErrorPlace::File => outer.to_string(),
-            ErrorPlace::Field(inner) if inner.starts_with('[') => format!("{outer}{inner}"),
-            ErrorPlace::Field(inner) => format!("{outer}.{inner}"),
-            ErrorPlace::Position { .. } => return self,
+        let path = match &self.location {
+            ErrorLocation::File => outer.to_string(),
+            ErrorLocation::Field(inner) if inner.starts_with('[') => format!("{outer}{inner}"),
+            ErrorLocation::Field(inner) => format!("{outer}.{inner}"),
+            ErrorLocation::Position { .. } => return self,
         };
-        Self { place: ErrorPlace::of_path(path), ..self }
+        Self { location: ErrorLocation::of_path(path), ..self }
     }
 }
 
-impl ErrorPlace {
+impl ErrorLocation {
     fn of_path(path: String) -> Self {
         if path.is_empty() { Self::File } else { Self::Field(path) }
     }
@@ -64,10 +64,10 @@ impl ErrorPlace {
 
 impl Display for ScenarioError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.place {
-            ErrorPlace::File => {}
-            ErrorPlace::Field(path) => write!(formatter, "{path}: ")?,
-            ErrorPlace::Position { line, column } => {
+        match &self.location {
+            ErrorLocation::File => {}
+            ErrorLocation::Field(path) => write!(formatter, "{path}: ")?,
+            ErrorLocation::Position { line, column } => {
                 write!(formatter, "{}: ", text!("line {line}, column {column}"))?;
             }
         }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use ringside_language::text;
 use serde_json::Value;
 
-use super::{ErrorPlace, ScenarioError};
+use super::{ErrorLocation, ScenarioError};
 use crate::format::shortened;
 
 /// The quotation marks that slides and word processors put in place of straight ones.
@@ -50,8 +50,8 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
         } else {
             text!("not JSON: {reason}")
         };
-        let place = ErrorPlace::Position { line: error.line(), column: error.column() };
-        ScenarioError { place, reason }
+        let location = ErrorLocation::Position { line: error.line(), column: error.column() };
+        ScenarioError { location, reason }
     })
 }
 

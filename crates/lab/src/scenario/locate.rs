@@ -6,7 +6,7 @@ use ringside_language::text;
 use serde_json::Value;
 
 use super::json::{plain_json, string_length};
-use crate::scenario::{ErrorPlace, ScenarioError};
+use crate::scenario::{ErrorLocation, ScenarioError};
 
 /// A step of a path, from a value to a value inside it.
 #[derive(Debug, PartialEq)]
@@ -202,12 +202,12 @@ pub fn field(text: &str, path: &str) -> Option<String> {
 /// A number, a Boolean or `null` is inserted as it is, unless `as_text` is set. Anything else is inserted as
 /// a JSON string. Returns the new text, or `None` if there is no value at that path.
 pub fn replace(text: &str, path: &str, value: &str, as_text: bool) -> Option<String> {
-    let place = find(text, path)?;
+    let range = find(text, path)?;
     let is_plain = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
     let plain = serde_json::from_str::<Value>(value).ok().filter(|it| is_plain(it) && !as_text);
     let written =
         plain.map_or_else(|| Value::String(value.to_owned()).to_string(), |it| it.to_string());
-    let (before, after) = (text.get(..place.start)?, text.get(place.end..)?);
+    let (before, after) = (text.get(..range.start)?, text.get(range.end..)?);
     Some(format!("{before}{written}{after}"))
 }
 
@@ -216,10 +216,10 @@ impl ScenarioError {
     /// the invalid field. For a missing field, it is the line of the innermost enclosing value. Returns `None` if the
     /// error is about the whole file.
     pub fn line(&self, text: &str) -> Option<usize> {
-        let path = match &self.place {
-            ErrorPlace::File => return None,
-            ErrorPlace::Field(path) => path,
-            ErrorPlace::Position { line, .. } => return Some(*line),
+        let path = match &self.location {
+            ErrorLocation::File => return None,
+            ErrorLocation::Field(path) => path,
+            ErrorLocation::Position { line, .. } => return Some(*line),
         };
         let text = plain_json(text);
         let mut walk = Walk { text: text.as_bytes(), at: 0 };
@@ -236,8 +236,8 @@ impl ScenarioError {
     /// Returns the error message, with the line number in front if the error is about a field in `text`.
     pub fn with_line(&self, text: &str) -> String {
         let error = self;
-        match (&self.place, self.line(text)) {
-            (ErrorPlace::Field(_), Some(line)) => text!("line {line}: {error}"),
+        match (&self.location, self.line(text)) {
+            (ErrorLocation::Field(_), Some(line)) => text!("line {line}: {error}"),
             _ => self.to_string(),
         }
     }

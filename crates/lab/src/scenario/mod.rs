@@ -31,7 +31,7 @@ pub use check::{LONGEST_EXAMPLE, LONGEST_KEY, LONGEST_VALUE, MAX_EVENTS};
 pub use clock::{Clock, Skew};
 pub(crate) use command::pairs;
 pub use command::{Command, DirectedLink};
-pub use error::{ErrorPlace, ScenarioError};
+pub use error::{ErrorLocation, ScenarioError};
 pub use json::{is_json_object, read_json, repeated_fields};
 pub use keys::DeclaredKey;
 pub use latency::{LatencyModel, Part, PartModel};

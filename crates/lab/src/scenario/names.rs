@@ -39,10 +39,10 @@ pub(super) fn check(names: &Names) -> Check {
             return Err(ScenarioError::new(field, reason));
         }
         for (index, name) in list.iter().enumerate() {
-            let place = format!("{field}[{index}]");
-            check_name(name, longest).map_err(|error| error.within(&place))?;
+            let path = format!("{field}[{index}]");
+            check_name(name, longest).map_err(|error| error.within(&path))?;
             if taken.contains(&name.as_str()) {
-                return Err(ScenarioError::new(place, text!("{at} appears twice", at = name)));
+                return Err(ScenarioError::new(path, text!("{at} appears twice", at = name)));
             }
             taken.push(name);
         }

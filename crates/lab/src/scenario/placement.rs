@@ -37,8 +37,8 @@ impl Cluster {
         }
         for (centre, &replicas) in (0..).zip(&placement.replicas) {
             let nodes = (0..self.nodes).filter(|node| placement.centre(NodeId(*node)) == centre);
-            let place = format!("placement.replicas[{centre}]");
-            between(&place, replicas, 1..=nodes.count() as u16)?;
+            let path = format!("placement.replicas[{centre}]");
+            between(&path, replicas, 1..=nodes.count() as u16)?;
         }
         self.check_replicas(self.n)?;
         if placement.racks.len() > usize::from(MAX_NODES) {

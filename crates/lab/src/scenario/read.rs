@@ -130,13 +130,13 @@ pub fn deserialize<T: DeserializeOwned>(value: &Value) -> Result<T, ScenarioErro
 /// Refuses a path with an empty name, a path through a value that is neither an object nor an array, and an
 /// index that is no number or past the end of its array. Objects may have been created on the path then.
 pub fn set(scenario: &mut Value, path: &str, text: &str) -> Result<(), ScenarioError> {
-    let mut place = scenario;
+    let mut target = scenario;
     for name in path.split('.') {
         let error = |reason: &str| ScenarioError::new(path, reason);
         if name.is_empty() {
             return Err(error("a path is a list of names separated by dots, such as cluster.r"));
         }
-        place = match place {
+        target = match target {
             Value::Object(fields) => fields.entry(name).or_insert(Value::Null),
             Value::Array(items) => {
                 let index: usize =
@@ -146,13 +146,13 @@ pub fn set(scenario: &mut Value, path: &str, text: &str) -> Result<(), ScenarioE
                     .ok_or_else(|| error("the index is past the end of the array"))?
             }
             Value::Null => {
-                *place = Value::Object(serde_json::Map::new());
-                let Value::Object(fields) = place else { continue };
+                *target = Value::Object(serde_json::Map::new());
+                let Value::Object(fields) = target else { continue };
                 fields.entry(name).or_insert(Value::Null)
             }
             _ => return Err(error(&format!("{name:?} is inside a value that has no fields"))),
         };
     }
-    *place = serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.to_owned()));
+    *target = serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.to_owned()));
     Ok(())
 }

@@ -68,10 +68,10 @@ impl PlacedTokens {
             return Err(ScenarioError::new("at", reason));
         }
         for (index, at) in self.at.iter().enumerate() {
-            let place = format!("at[{index}]");
-            between(&place, *at, 0..=self.ring - 1)?;
+            let path = format!("at[{index}]");
+            between(&path, *at, 0..=self.ring - 1)?;
             if self.at[..index].contains(at) {
-                return Err(ScenarioError::new(place, text!("{at} appears twice")));
+                return Err(ScenarioError::new(path, text!("{at} appears twice")));
             }
         }
         Ok(())
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn impossible_tokens_are_refused_with_their_place() {
+    fn invalid_tokens_are_refused_with_their_path() {
         let placed = |at: &[u32]| json!({"ring": 1000, "at": at});
         for (tokens, expected) in [
             (json!(0), "cluster.tokens: 0 is out of bounds: use 1 to 256"),

@@ -89,6 +89,6 @@ pub fn clean_sides(members: &[NodeId], blocked: impl Fn(usize, usize) -> bool) -
     if !clean || found.len() < 2 {
         return Vec::new();
     }
-    let named = |side: Vec<usize>| side.into_iter().map(|place| members[place]).collect();
+    let named = |side: Vec<usize>| side.into_iter().map(|index| members[index]).collect();
     found.into_iter().map(named).collect()
 }

@@ -204,7 +204,7 @@ fn a_newcomer_takes_its_range_from_one_node_and_no_other_key_moves() {
             streamed.insert((*node, *source, *range));
         }
     });
-    let at = |place: u128| ((place << 64) / 1_000) as u64;
+    let at = |position: u128| ((position << 64) / 1_000) as u64;
     let range = Range { start: at(100), end: at(200) };
     let [b, d] = [NodeId(1), NodeId(3)];
     assert_eq!(streamed, BTreeSet::from([(d, b, range)]));

@@ -25,7 +25,7 @@ struct Expected {
     group: String,
     /// The scenario's position in lists.
     #[serde(rename = "place")]
-    _place: u32,
+    _sort_order: u32,
     /// The counters that a mechanism which does nothing leaves at zero.
     uses: Vec<String>,
     /// The digest of its journal.

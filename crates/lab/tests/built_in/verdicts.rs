@@ -193,21 +193,21 @@ fn each_broken_guarantee_and_each_remedy_has_the_expected_verdict() {
     for expected in &EXPECTED {
         let Expected { scenario, changes, key, linearizable, broken, witness } = expected;
         let verdict = verdict(scenario, changes, key);
-        let place = format!("{scenario} {changes:?} {key}: {verdict:#?}");
-        assert_eq!(verdict.linearizable, Some(*linearizable), "{place}");
+        let context = format!("{scenario} {changes:?} {key}: {verdict:#?}");
+        assert_eq!(verdict.linearizable, Some(*linearizable), "{context}");
         let is_broken = |it: &&SessionVerdict| !it.holds;
         let found: Vec<&str> =
             verdict.sessions.iter().filter(is_broken).map(|it| it.guarantee).collect();
-        assert_eq!(&found, broken, "{place}");
+        assert_eq!(&found, broken, "{context}");
         assert_eq!(verdict.sessions.len(), 4);
-        assert_eq!((verdict.left_out, &verdict.unknown), (0, &None), "{place}");
-        assert_eq!(verdict.witness.is_some(), !linearizable, "{place}");
+        assert_eq!((verdict.left_out, &verdict.unknown), (0, &None), "{context}");
+        assert_eq!(verdict.witness.is_some(), !linearizable, "{context}");
         if !witness.is_empty() {
-            assert_eq!(&descriptions(verdict.witness.as_ref()), witness, "{place}");
+            assert_eq!(&descriptions(verdict.witness.as_ref()), witness, "{context}");
         }
         for session in &verdict.sessions {
             let operations = descriptions(session.witness.as_ref()).len();
-            assert_eq!(operations, if session.holds { 0 } else { 2 }, "{place}");
+            assert_eq!(operations, if session.holds { 0 } else { 2 }, "{context}");
         }
     }
 }

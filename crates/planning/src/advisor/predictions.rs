@@ -113,8 +113,8 @@ impl Predictions<'_> {
 
     fn p_stale(&self) -> Option<Shares> {
         // Scaling all delays by a ratio has the same effect as scaling the write rate by that ratio.
-        let share = |place: usize, ratio: f64| {
-            let Choice { grid, r, w, .. } = self.choices[place];
+        let share = |index: usize, ratio: f64| {
+            let Choice { grid, r, w, .. } = self.choices[index];
             grid.p_stale(r, w, self.write_every_ms / ratio)
         };
         let all = self.ranges.models.iter().map(|it| it.growing(share));

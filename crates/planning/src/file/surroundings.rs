@@ -76,15 +76,15 @@ fn is_prompt(line: &str) -> bool {
     let line = line.trim_start();
     let mut head = line.bytes().take(LONGEST_PROMPT);
     let Some(end) = head.position(|it| b"$#%>,;\"={".contains(&it)) else { return false };
-    let (place, rest) = (&line[..end], &line[end + 1..]);
+    let (prefix, rest) = (&line[..end], &line[end + 1..]);
     let is_apart = rest.is_empty() || rest.starts_with(' ');
     let is_shell =
-        || place.trim_start_matches('-').starts_with("bash-") || place.starts_with("sh-");
-    let is_of_user = || place.contains('@') || place.starts_with(['~', '/']) || is_shell();
+        || prefix.trim_start_matches('-').starts_with("bash-") || prefix.starts_with("sh-");
+    let is_of_user = || prefix.contains('@') || prefix.starts_with(['~', '/']) || is_shell();
     let is_prompt = match line.as_bytes()[end] {
-        b'$' => is_apart && (place.is_empty() || is_of_user()),
+        b'$' => is_apart && (prefix.is_empty() || is_of_user()),
         b'#' | b'%' => is_apart && is_of_user(),
-        b'>' => place.trim_start_matches("PS ").get(1..3) == Some(":\\"),
+        b'>' => prefix.trim_start_matches("PS ").get(1..3) == Some(":\\"),
         _ => false,
     };
     is_prompt && !line.contains("cassandra-stress ")

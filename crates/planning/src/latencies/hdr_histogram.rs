@@ -136,9 +136,9 @@ impl Layout {
     /// Returns a bucket's inclusive lower bound and exclusive upper bound.
     const fn bounds(self, index: usize) -> (u64, u64) {
         let doubled = ((index >> self.half_bits) as u32).saturating_sub(1);
-        let place = index as u64 - ((doubled as u64) << self.half_bits);
+        let sub_bucket = index as u64 - ((doubled as u64) << self.half_bits);
         let width_bits = self.unit_bits + doubled;
-        (place << width_bits, (place + 1) << width_bits)
+        (sub_bucket << width_bits, (sub_bucket + 1) << width_bits)
     }
 }
 
@@ -234,13 +234,13 @@ impl Counts {
 /// Reads a little-endian varint with seven bits per byte. The ninth byte, if there is one, has eight bits.
 fn number(bytes: &mut &[u8]) -> Option<u64> {
     let mut number = 0;
-    for place in 0..9 {
+    for byte_index in 0..9 {
         let (&byte, rest) = bytes.split_first()?;
         *bytes = rest;
-        if place == 8 || byte < 0x80 {
-            return Some(number | u64::from(byte) << (7 * place));
+        if byte_index == 8 || byte < 0x80 {
+            return Some(number | u64::from(byte) << (7 * byte_index));
         }
-        number |= u64::from(byte & 0x7f) << (7 * place);
+        number |= u64::from(byte & 0x7f) << (7 * byte_index);
     }
     None
 }
@@ -370,8 +370,8 @@ mod tests {
             values.iter().for_each(|&it| histogram.record(it.into()).expect("it grows"));
             let mut bytes = Vec::new();
             V2Serializer::new().serialize(&histogram, &mut bytes).expect("it can be written");
-            let place = at.index(bytes.len());
-            bytes[place] = byte;
+            let position = at.index(bytes.len());
+            bytes[position] = byte;
             let packed = miniz_oxide::deflate::compress_to_vec_zlib(&bytes, 1);
             let head = [0x1c84_9314_u32, packed.len() as u32].map(u32::to_be_bytes).concat();
             let mut sums = Vec::new();

@@ -45,7 +45,7 @@ mod ycsb;
 pub use distribution::{Bucket, Distribution};
 pub use format::Format;
 pub use level::MeasuredLevel;
-pub use model::{Model, Models, Place, Setup};
+pub use model::{MeasurementPoint, Model, Models, Setup};
 pub(crate) use percentiles::share as percentile_share;
 pub use prediction::{Predicted, Unmeasured, predict};
 pub(crate) use ranges::{Outcomes, Ranges, Shares, Span, Time};

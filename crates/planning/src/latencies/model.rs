@@ -16,7 +16,7 @@ const GREATEST: f64 = 0.999;
 
 /// The point in the system at which times were measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Place {
+pub enum MeasurementPoint {
     /// At a client. The times include a round trip to the coordinator.
     Client,
     /// At a coordinator. The times cover the round trip to the replicas.
@@ -25,7 +25,7 @@ pub enum Place {
     Replica,
 }
 
-impl Place {
+impl MeasurementPoint {
     /// Finds a measurement point by its name: `client`, `coordinator` or `replica`.
     pub fn find(name: &str) -> Option<Self> {
         let all = [
@@ -43,7 +43,7 @@ pub struct Setup {
     /// The time of a round trip in the network.
     pub rtt: Option<Duration>,
     /// Where the times were measured. If `None`, the names in the file decide between a replica and a coordinator.
-    pub place: Option<Place>,
+    pub measured_at: Option<MeasurementPoint>,
     /// The consistency level of the measured operations. If `None`, each is treated as a round trip to one replica.
     pub level: Option<MeasuredLevel>,
     /// The replicas that the store's reads ask. The default is a quorum for a Cassandra file, and all replicas
@@ -109,9 +109,11 @@ impl Latencies {
         };
         let mut whole = RoundTrips::of(series, What::Read, What::Write)?;
         let mut local = RoundTrips::of(series, What::LocalRead, What::LocalWrite)?;
-        match setup.place {
-            Some(Place::Replica) => (whole, local) = (None, local.or(whole)),
-            Some(Place::Client | Place::Coordinator) => (whole, local) = (whole.or(local), None),
+        match setup.measured_at {
+            Some(MeasurementPoint::Replica) => (whole, local) = (None, local.or(whole)),
+            Some(MeasurementPoint::Client | MeasurementPoint::Coordinator) => {
+                (whole, local) = (whole.or(local), None)
+            }
             None => {}
         }
         let mut notes: Vec<Note> = alike(series).into_iter().map(Note::from).collect();
@@ -176,7 +178,7 @@ impl RoundTrips {
         reads_to: ReadsTo,
     ) -> Result<Vec<Note>, Unread> {
         let mut notes = Vec::new();
-        if setup.place == Some(Place::Client) {
+        if setup.measured_at == Some(MeasurementPoint::Client) {
             let reason = text!(
                 "client-side latencies include the trip to the coordinator, so the network round trip is needed too"
             );
@@ -189,11 +191,11 @@ impl RoundTrips {
                 )
                 .into(),
             );
-        } else if setup.place.is_none() {
+        } else if setup.measured_at.is_none() {
             let message = text!(
                 "its latencies are assumed to be measured at the coordinator, not at the client"
             );
-            notes.push(Note::on(Setting::Place, message));
+            notes.push(Note::on(Setting::MeasuredAt, message));
         }
         let Some(MeasuredLevel { mut reads, writes }) = setup.level else {
             let message = text!(

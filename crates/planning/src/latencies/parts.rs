@@ -46,8 +46,8 @@ impl Cells {
         let mut shares = vec![0.0; CELLS];
         let one = 1.0 / times_ms.len().max(1) as f64;
         for ms in times_ms {
-            let place = log(ms.max(self.least_ms) / self.least_ms) / self.width;
-            shares[(place as usize).min(CELLS - 1)] += one;
+            let position = log(ms.max(self.least_ms) / self.least_ms) / self.width;
+            shares[(position as usize).min(CELLS - 1)] += one;
         }
         shares
     }

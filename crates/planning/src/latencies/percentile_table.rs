@@ -127,14 +127,14 @@ pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Laten
     }
     let mark = sheet::decimal_mark(sheet.rows().skip(above), |column| times.contains(&column))?;
     let mut all: Vec<(String, What, Vec<&Cell<'_>>)> = Vec::new();
-    let mut places: BTreeMap<String, usize> = BTreeMap::new();
+    let mut group_indices: BTreeMap<String, usize> = BTreeMap::new();
     for cell in &cells {
         let (name, what) = naming.series(cell, labels.is_none(), times.len() == 1);
-        let place = *places.entry(name.clone()).or_insert(all.len());
-        if place == all.len() {
+        let index = *group_indices.entry(name.clone()).or_insert(all.len());
+        if index == all.len() {
             all.push((name, what, Vec::new()));
         }
-        all[place].2.push(cell);
+        all[index].2.push(cell);
     }
     let selection = Selection::new(options.tag.as_deref(), all.iter().map(|(name, ..)| &**name))?;
     let mut reading = Reading::default();

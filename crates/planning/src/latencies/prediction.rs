@@ -62,7 +62,7 @@ pub fn predict<E>(
     let likely = |model: &Model| {
         let whole =
             model.measured.as_ref().map(|it| round_trips(it.reads.table(), it.writes.table()));
-        (ranges.place(model.legs.clone()), whole.map(|legs| ranges.place(legs)))
+        (ranges.intern(model.legs.clone()), whole.map(|legs| ranges.intern(legs)))
     };
     let likely: Vec<(usize, Option<usize>)> = models.iter().map(likely).collect();
     let all_ms = ranges.times_ms(times_ms);

@@ -88,7 +88,7 @@ impl Ranges {
 
     fn of_model(&mut self, model: &Model) -> ModelRanges {
         let Some(RoundTrips { reads, writes, known_to }) = &model.measured else {
-            let (tails, ratios) = ([self.place(model.legs.clone()); 2], [1.0; 2]);
+            let (tails, ratios) = ([self.intern(model.legs.clone()); 2], [1.0; 2]);
             return ModelRanges {
                 tails,
                 round_trips: None,
@@ -102,8 +102,8 @@ impl Ranges {
         let (of_reads, of_writes) =
             (ratios(reads, &REFERENCE_QUANTILES), ratios(writes, &REFERENCE_QUANTILES));
         ModelRanges {
-            tails: tails(&model.legs, writes).map(|legs| self.place(legs)),
-            round_trips: Some(ends.map(|legs| self.place(legs))),
+            tails: tails(&model.legs, writes).map(|legs| self.intern(legs)),
+            round_trips: Some(ends.map(|legs| self.intern(legs))),
             known_to: *known_to,
             ratios: [of_reads[0].min(of_writes[0]), of_reads[1].max(of_writes[1])],
             slow_ratios: ratios(writes, &[writes.known_to().min(0.99)]),
@@ -111,7 +111,7 @@ impl Ranges {
     }
 
     /// Returns the index of these legs in [`Self::legs`], and adds them if they are new.
-    pub(super) fn place(&mut self, legs: Legs) -> usize {
+    pub(super) fn intern(&mut self, legs: Legs) -> usize {
         self.legs.iter().position(|it| *it == legs).unwrap_or_else(|| {
             self.legs.push(legs);
             self.legs.len() - 1
@@ -210,7 +210,7 @@ impl ModelRanges {
         // If the quantile falls on a bucket's bound, sampling error decides on which side the result lands.
         let trials = f64::from(outcomes[least].trials());
         let slack = DEVIATIONS * (quantile * (1.0 - quantile) / trials).sqrt();
-        let at = |place: usize, by: f64| Some(outcomes[place].time(time, quantile + by)?.value_ms);
+        let at = |index: usize, by: f64| Some(outcomes[index].time(time, quantile + by)?.value_ms);
         let (ends, [shorter, longer]) = match time {
             Time::Visibility if quantile > 0.5 => (self.tails, self.slow_ratios),
             Time::Visibility => (self.tails, self.ratios),

@@ -17,7 +17,7 @@ pub enum Setting {
     /// The time of a round trip in the network.
     RoundTrip,
     /// The point at which the times were measured.
-    Place,
+    MeasuredAt,
     /// The consistency level at which the times were measured.
     Level,
     /// The replicas that a read asks.

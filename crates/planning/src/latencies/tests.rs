@@ -153,7 +153,7 @@ fn a_file_that_leaves_something_open_names_the_setting() {
 }
 
 #[test]
-fn summaries_are_named_with_what_to_give_in_their_place() {
+fn a_summary_is_refused_with_the_file_to_use_instead() {
     for (text, expected) in [
         (
             "[OVERALL], RunTime(ms), 20\n[READ], AverageLatency(us), 811.4",
@@ -196,21 +196,22 @@ fn times_that_no_store_has_raise_a_doubt() {
 }
 
 #[test]
-fn the_place_of_a_measurement_decides_what_the_network_adds() {
+fn the_measurement_point_decides_what_the_network_adds() {
     let latencies = read_text("latency_ms\n8\n8").expect("a table");
-    let round_trip_ms = |place, rtt: Option<u64>| {
+    let round_trip_ms = |point, rtt: Option<u64>| {
         let setup = Setup {
-            place: Some(place),
+            measured_at: Some(point),
             rtt: rtt.map(ringside_store::Duration::from_ms),
             ..Setup::default()
         };
         let legs = latencies.models(&setup).map_err(|it| it.setting)?.all.remove(0).legs;
         Ok((legs.w.mean_ms() + legs.a.mean_ms()).round() as u32)
     };
-    let places = [Place::Client, Place::Coordinator, Place::Replica];
-    assert_eq!(places.map(|it| round_trip_ms(it, Some(2))), [Ok(6), Ok(8), Ok(10)]);
+    let points =
+        [MeasurementPoint::Client, MeasurementPoint::Coordinator, MeasurementPoint::Replica];
+    assert_eq!(points.map(|it| round_trip_ms(it, Some(2))), [Ok(6), Ok(8), Ok(10)]);
     assert_eq!(
-        places.map(|it| round_trip_ms(it, None)),
+        points.map(|it| round_trip_ms(it, None)),
         [Err(Some(Setting::RoundTrip)), Ok(8), Err(Some(Setting::RoundTrip))]
     );
 }

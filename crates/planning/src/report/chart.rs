@@ -95,7 +95,7 @@ fn draw(chart: &Chart, number: usize, attributes: &str, style: &str) -> String {
 /// Converts a pair of axis values into SVG coordinates.
 fn position(plot: &Plot, at: f64, value: f64) -> (f64, f64) {
     let [left, top, right, bottom] = AREA;
-    let (across, up) = (plot.across.place(at), plot.up.place(value));
+    let (across, up) = (plot.across.position(at), plot.up.position(value));
     (left + across * (right - left), bottom - up * (bottom - top))
 }
 

@@ -158,10 +158,10 @@ fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> Table {
         .flat_map(|windows| QUANTITIES.map(|it| (it.write, parts(windows, length_ms, it.value))))
         .collect();
     let number = columns.iter().map(|(_, parts)| parts.len()).max().unwrap_or(0);
-    let row = |place: usize| {
-        let end = ((place + 1) as f64 * length_ms).min(end_ms);
+    let row = |index: usize| {
+        let end = ((index + 1) as f64 * length_ms).min(end_ms);
         let cell = |(write, parts): &(fn(f64) -> String, Parts)| {
-            let value = parts.get(place).and_then(|(_, value)| *value);
+            let value = parts.get(index).and_then(|(_, value)| *value);
             value.map_or(NOTHING.to_owned(), write)
         };
         std::iter::once(span(duration(end))).chain(columns.iter().map(cell)).collect()

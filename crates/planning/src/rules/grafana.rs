@@ -22,10 +22,10 @@ pub(super) fn write(plan: &Plan) -> String {
         (plan.store.name(), &plan.proxies),
     ];
     for (title, goals) in rows {
-        let place = json!({ "h": 1, "w": WIDTH, "x": 0, "y": top });
+        let position = json!({ "h": 1, "w": WIDTH, "x": 0, "y": top });
         let id = panels.len() + 1;
         panels.push(
-            json!({ "id": id, "type": "row", "title": title, "gridPos": place, "panels": [] }),
+            json!({ "id": id, "type": "row", "title": title, "gridPos": position, "panels": [] }),
         );
         top += 1;
         for goal in goals {

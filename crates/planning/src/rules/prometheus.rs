@@ -67,11 +67,11 @@ fn group(plan: &Plan, name: &str, goals: &[Goal]) -> Yaml {
     let slis = distinct(goals.iter().flat_map(|it| &it.conditions).map(|it| &it.sli));
     let mut rules: Vec<Yaml> = slis.into_iter().flat_map(|sli| recordings(plan, sli)).collect();
     for goal in goals {
-        for (place, condition) in goal.conditions.iter().enumerate() {
+        for (index, condition) in goal.conditions.iter().enumerate() {
             let mut of_condition = alert_rules(plan, goal, condition).into_iter();
             // A comment above a target's first rule names the target.
             let first = of_condition.next().map(|rule| {
-                if place == 0 { rule.under(format!("SLO: {}.", goal.title)) } else { rule }
+                if index == 0 { rule.under(format!("SLO: {}.", goal.title)) } else { rule }
             });
             rules.extend(first.into_iter().chain(of_condition));
         }

@@ -104,8 +104,8 @@ impl RulesTest {
 
     /// Returns the number of alerts that the SLO monitor has raised so far.
     pub fn raised(&self) -> u64 {
-        let begins = |(place, active): (usize, &Vec<bool>)| {
-            let before = place.checked_sub(1).map(|before| &self.active[before]);
+        let begins = |(index, active): (usize, &Vec<bool>)| {
+            let before = index.checked_sub(1).map(|before| &self.active[before]);
             let is_new = |condition: usize| !before.is_some_and(|before| before[condition]);
             let active = active.iter().enumerate();
             active.filter(|(condition, is_active)| **is_active && is_new(*condition)).count() as u64
@@ -131,18 +131,18 @@ impl RulesTest {
                 self.plan.title
             ),
         );
-        let series = self.series().into_iter().enumerate().map(|(place, series)| {
-            let samples: Vec<u64> = self.samples.iter().map(|sample| sample[place]).collect();
+        let series = self.series().into_iter().enumerate().map(|(index, series)| {
+            let samples: Vec<u64> = self.samples.iter().map(|sample| sample[index]).collect();
             Yaml::Map(vec![
                 ("series", Yaml::text(series)),
                 ("values", Yaml::text(values(&samples))),
             ])
         });
         let (mut alerts, mut totals) = (Vec::new(), Vec::new());
-        for (place, (goal, condition)) in self.conditions().enumerate() {
+        for (index, (goal, condition)) in self.conditions().enumerate() {
             let alert = alert(&self.plan, goal, condition);
-            alerts.extend(self.expected_changes(place, &alert));
-            totals.push(self.expected_total(place, &alert));
+            alerts.extend(self.expected_changes(index, &alert));
+            totals.push(self.expected_total(index, &alert));
         }
         let test = Yaml::Map(vec![
             ("name", Yaml::text(&*self.plan.title)),
@@ -164,8 +164,9 @@ impl RulesTest {
     /// run.
     fn expected_changes(&self, condition: usize, alert: &Alert) -> impl Iterator<Item = Yaml> {
         let is_active = move |second: u64| {
-            let place = second.checked_sub(1).and_then(|place| self.active.get(place as usize));
-            place.is_some_and(|active| active[condition])
+            let active_alerts =
+                second.checked_sub(1).and_then(|index| self.active.get(index as usize));
+            active_alerts.is_some_and(|active| active[condition])
         };
         let changes = move |second: u64| is_active(second) != is_active(second - 1);
         let seconds = (1..=self.seconds).filter(move |&second| {

@@ -53,7 +53,7 @@ impl Sweep {
     ///
     /// Panics if the sweep has no cell of this number.
     pub fn run(&self, cell: u64, stop: &dyn Fn() -> bool) -> Result<Option<Cell>, ScenarioError> {
-        let (row, seed) = self.place(cell);
+        let (row, seed) = self.row_and_seed(cell);
         let combination = row.combination;
         let mut scenario = self.scenario(combination)?;
         scenario.seed = seed;

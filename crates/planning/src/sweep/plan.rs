@@ -333,7 +333,7 @@ impl Sweep {
     }
 
     /// Returns the row and the seed of a cell.
-    pub(super) fn place(&self, cell: u64) -> (&Row, u64) {
+    pub(super) fn row_and_seed(&self, cell: u64) -> (&Row, u64) {
         let seeds = u64::from(self.header.seeds);
         (&self.rows[(cell / seeds) as usize], self.header.first_seed + cell % seeds)
     }
@@ -355,7 +355,7 @@ impl Sweep {
 
     /// Describes a cell, such as `cluster.r=1 seed 4`.
     pub fn describe_cell(&self, cell: u64) -> String {
-        let (row, seed) = self.place(cell);
+        let (row, seed) = self.row_and_seed(cell);
         format!("{} seed {seed}", self.grid.describe(row.combination))
     }
 }

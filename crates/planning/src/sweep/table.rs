@@ -104,8 +104,8 @@ impl Serialize for Table {
 impl Table {
     /// Returns the field of a row by the name of its column, or `None` if there is no such row or column.
     pub fn field(&self, row: usize, column: &str) -> Option<&Field> {
-        let place = self.columns.iter().position(|name| name == column)?;
-        self.rows.get(row)?.get(place)
+        let index = self.columns.iter().position(|name| name == column)?;
+        self.rows.get(row)?.get(index)
     }
 }
 

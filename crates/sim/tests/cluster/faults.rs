@@ -65,7 +65,7 @@ fn a_wiped_node_does_not_reuse_dots() {
 }
 
 #[test]
-fn a_held_message_goes_on_from_its_place_once_released() {
+fn a_held_message_continues_from_its_position_once_released() {
     let mut cluster = start(config());
     put(&mut cluster, "colour", "blue", None);
     run_for(&mut cluster, 3);

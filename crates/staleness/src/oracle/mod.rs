@@ -220,7 +220,7 @@ impl<S: StoreModel> Oracle<S> {
             session,
             kind,
             start: at,
-            place: self.operations.next_place(),
+            sequence: self.operations.next_sequence(),
             coordinated: None,
             committed: None,
             newest,
@@ -292,13 +292,13 @@ impl<S: StoreModel> Oracle<S> {
     ) {
         self.advance(at);
         if let Some(operation) = self.operations.remove(request) {
-            let OpenOperation { key, client, session, start, place, .. } = operation;
+            let OpenOperation { key, client, session, start, sequence, .. } = operation;
             let (committed, replica_lag) = operation.committed.unwrap_or((at, 0));
             let latency_us = at.saturating_sub(start);
             self.ledger.findings.push(Finding::Write(Write { latency_us, replica_lag }));
             let state = &mut self.keys[key as usize];
             if let (Some(updates), Some(update)) = (&mut state.updates, S::update(write)) {
-                updates.acknowledge(client.into(), update, at, self.operations.next_place());
+                updates.acknowledge(client.into(), update, at, self.operations.next_sequence());
             }
             state.overwrites.causality.name(request.into(), S::announced(write));
             state.overwrites.causality.receive(client, versions);
@@ -316,7 +316,7 @@ impl<S: StoreModel> Oracle<S> {
             let session = self.sessions.find(session, key, client);
             let session = self.sessions.get_mut(session);
             session.state.wrote = session.state.wrote.max(Some(start));
-            session.own_order.add(write, place, self.operations.next_place());
+            session.own_order.add(write, sequence, self.operations.next_sequence());
             self.remember(key);
         }
         self.close();
@@ -414,14 +414,14 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Measures a read, and updates its client's session.
     fn check_read(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
-        let OpenOperation { key, client, start, place, newest, .. } = operation;
+        let OpenOperation { key, client, start, sequence, newest, .. } = operation;
         let Lacking { missed, went_back, missed_own } = match &mut self.keys[*key as usize].updates
         {
             Some(updates) => updates.read(
                 (*client).into(),
                 &S::updates(answer),
-                *place,
-                self.operations.next_place(),
+                *sequence,
+                self.operations.next_sequence(),
             ),
             None => self.compare(at, operation, answer),
         };
@@ -440,7 +440,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Compares the answer for an ordinary key with the acknowledged writes and with its client's session.
     fn compare(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Lacking {
-        let OpenOperation { key, client, session, start, place, newest, known, .. } = operation;
+        let OpenOperation { key, client, session, start, sequence, newest, known, .. } = operation;
         let KeyState { history, overwrites, .. } = &mut self.keys[*key as usize];
         overwrites.causality.receive(*client, answer);
         let Compared { known: since, missed } =
@@ -450,8 +450,8 @@ impl<S: StoreModel> Oracle<S> {
         let session = self.sessions.get_mut(session);
         let mut shown = S::writes(answer);
         let alone = shown.next().filter(|_| shown.next().is_none());
-        let is_undecided =
-            alone.is_some_and(|write| session.own_order.take(write, *place, S::has_value(answer)));
+        let is_undecided = alone
+            .is_some_and(|write| session.own_order.take(write, *sequence, S::has_value(answer)));
         let (went_back, missed_own) =
             (read_answer.went_back(known), read_answer.missed_own(known) || is_undecided);
         session.state.learn(&read_answer, known, went_back);

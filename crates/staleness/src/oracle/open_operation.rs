@@ -18,7 +18,7 @@ pub(super) struct OpenOperation<S: StoreModel> {
     /// The instant at which its client invoked it.
     pub(super) start: u64,
     /// The sequence number of its invocation. Sequence numbers order events that happen at the same instant.
-    pub(super) place: u64,
+    pub(super) sequence: u64,
     /// The instant at which a coordinator accepted it.
     pub(super) coordinated: Option<u64>,
     /// The instant at which it met its quorum, and the number of replicas that lagged then.
@@ -39,18 +39,18 @@ pub(super) struct OpenOperations<S: StoreModel> {
     slots: Vec<Option<OpenOperation<S>>>,
     free: Vec<u32>,
     /// The last sequence number that was handed out.
-    places: u64,
+    last_sequence: u64,
 }
 
 impl<S: StoreModel> OpenOperations<S> {
     pub(super) const fn new() -> Self {
-        Self { indices: BTreeMap::new(), slots: Vec::new(), free: Vec::new(), places: 0 }
+        Self { indices: BTreeMap::new(), slots: Vec::new(), free: Vec::new(), last_sequence: 0 }
     }
 
     /// Returns the sequence number for an event that happens now.
-    pub(super) const fn next_place(&mut self) -> u64 {
-        self.places += 1;
-        self.places
+    pub(super) const fn next_sequence(&mut self) -> u64 {
+        self.last_sequence += 1;
+        self.last_sequence
     }
 
     /// Adds an operation, replacing any earlier operation with the same request.

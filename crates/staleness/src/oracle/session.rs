@@ -90,7 +90,7 @@ struct OrderedWrite<W> {
     /// The sequence number of the write's invocation.
     began: u64,
     /// The sequence number of the write's acknowledgement.
-    place: u64,
+    acknowledged_sequence: u64,
     /// The sequence number at which the latest read that returned this write began. No write that was acknowledged
     /// before then can be newer.
     taken: u64,
@@ -102,11 +102,18 @@ struct OrderedWrite<W> {
 
 impl<W: Copy + PartialEq> OwnOrder<W> {
     /// Records an acknowledged write, with the sequence numbers of its invocation and its acknowledgement.
-    pub(super) fn add(&mut self, write: W, began: u64, place: u64) {
+    pub(super) fn add(&mut self, write: W, began: u64, acknowledged_sequence: u64) {
         if self.0.len() == OWN_MAX {
             self.0.remove(0);
         }
-        self.0.push(OrderedWrite { write, began, place, taken: 0, accepted: 0, refuted: 0 });
+        self.0.push(OrderedWrite {
+            write,
+            began,
+            acknowledged_sequence,
+            taken: 0,
+            accepted: 0,
+            refuted: 0,
+        });
     }
 
     /// Records that a read returned only this write, and returns whether the read is a violation because earlier reads
@@ -119,8 +126,10 @@ impl<W: Copy + PartialEq> OwnOrder<W> {
         let Some(index) = self.0.iter().position(|own| own.write == write) else { return false };
         let shown = self.0[index];
         let is_newer = |other: &OrderedWrite<W>| {
-            let may_be_last = other.write != write && other.place > shown.began;
-            may_be_last && other.place < began && other.taken > shown.place
+            let may_be_last = other.write != write && other.acknowledged_sequence > shown.began;
+            may_be_last
+                && other.acknowledged_sequence < began
+                && other.taken > shown.acknowledged_sequence
         };
         let mut newer = self.0.iter().filter(|other| is_newer(other));
         let is_refuted = has_value && newer.any(|other| other.accepted > shown.refuted);

@@ -29,7 +29,7 @@ struct Known {
     /// The virtual time of that moment.
     at: u64,
     /// The sequence number of that moment among all invocations and acknowledgements.
-    place: u64,
+    sequence: u64,
 }
 
 /// The latest updates of one origin that a client has made and read.
@@ -58,9 +58,9 @@ pub(super) struct Updates {
 
 impl Updates {
     /// Records an acknowledgement.
-    pub(super) fn acknowledge(&mut self, client: u64, update: UpdateId, at: u64, place: u64) {
+    pub(super) fn acknowledge(&mut self, client: u64, update: UpdateId, at: u64, sequence: u64) {
         let UpdateId { origin, number } = update;
-        let known = Known { number, at, place };
+        let known = Known { number, at, sequence };
         let updates = self.origins.entry(origin).or_default();
         let index = updates.partition_point(|other| other.number < number);
         // If a later update of its origin was acknowledged first, that acknowledgement covered this one too.
@@ -72,14 +72,14 @@ impl Updates {
         raise(&mut self.sessions.entry((client, origin)).or_default().made, known);
     }
 
-    /// Checks the answer to a read whose invocation and return have the sequence numbers `began` and `place`. `answer`
+    /// Checks the answer to a read whose invocation and return have the sequence numbers `began` and `sequence`. `answer`
     /// has the latest update of each origin.
     pub(super) fn read(
         &mut self,
         client: u64,
         answer: &[UpdateId],
         began: u64,
-        place: u64,
+        sequence: u64,
     ) -> Lacking {
         let reached = |origin: u64| {
             answer.iter().find(|update| update.origin == origin).map_or(0, |update| update.number)
@@ -88,7 +88,7 @@ impl Updates {
         for (origin, updates) in &self.origins {
             let reached = reached(*origin);
             let first = updates.partition_point(|update| update.number <= reached);
-            let end = updates.partition_point(|update| update.place < began);
+            let end = updates.partition_point(|update| update.sequence < began);
             if first < end {
                 let missed =
                     lacking.missed.get_or_insert(MissedWrites { writes: 0, since: u64::MAX });
@@ -99,13 +99,13 @@ impl Updates {
         for ((_, origin), session) in
             self.sessions.iter().filter(|((owner, _), _)| *owner == client)
         {
-            let lacks = |known: Known| known.place < began && known.number > reached(*origin);
+            let lacks = |known: Known| known.sequence < began && known.number > reached(*origin);
             lacking.missed_own |= lacks(session.made);
             lacking.went_back |= lacks(session.read);
         }
         for UpdateId { origin, number } in answer {
             let session = self.sessions.entry((client, *origin)).or_default();
-            raise(&mut session.read, Known { number: *number, at: 0, place });
+            raise(&mut session.read, Known { number: *number, at: 0, sequence });
         }
         lacking
     }

@@ -166,9 +166,9 @@ impl Trials {
             }
             // A read of R answers takes as long as its slowest answer, and is fresh as soon as any of its answers is
             // fresh.
-            for place in 1..up {
-                let [longest_ms, least_ms] = reads[place - 1];
-                let [read_ms, gap_ms] = &mut reads[place];
+            for rank in 1..up {
+                let [longest_ms, least_ms] = reads[rank - 1];
+                let [read_ms, gap_ms] = &mut reads[rank];
                 read_ms
                     .iter_mut()
                     .zip(longest_ms)
@@ -299,8 +299,8 @@ fn smallest<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     count: usize,
 ) -> &[Column; COLUMNS] {
-    for place in 0..count {
-        let [first, others @ ..] = &mut replicas[place..] else { break };
+    for rank in 0..count {
+        let [first, others @ ..] = &mut replicas[rank..] else { break };
         others.iter_mut().for_each(|second| put_in_order(first, second));
     }
     &replicas[count - 1]
@@ -400,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trial_does_not_depend_on_its_place_in_a_block() {
+    fn a_trial_does_not_depend_on_its_position_in_a_block() {
         let wars = Wars::new(3, 2, 1, ReadsTo::Quorum, Preset::Wan.legs()).expect("possible");
         let wars = wars.with_coordinator(Coordinator::Any { nodes: 5 });
         let end = 2 * BLOCK as u32 + 50;

@@ -28,21 +28,21 @@ pub struct Count {
 impl PnCounter {
     /// Adds an amount, which may be negative, to an actor's entry. The counter must have all earlier changes of that actor.
     pub fn add(&mut self, actor: Actor, amount: i64) {
-        let place = self.entries.partition_point(|(other, _)| *other < actor);
-        let count = self.entry(place, actor);
+        let index = self.entries.partition_point(|(other, _)| *other < actor);
+        let count = self.entry(index, actor);
         count.added += amount.max(0);
         count.subtracted -= amount.min(0);
     }
 
     /// Takes the maximum of both counters in each total.
     pub fn merge(&mut self, other: &Self) {
-        let mut place = 0;
+        let mut index = 0;
         for (actor, theirs) in &other.entries {
-            place += self.entries[place..].iter().take_while(|(ours, _)| ours < actor).count();
-            let ours = self.entry(place, *actor);
+            index += self.entries[index..].iter().take_while(|(ours, _)| ours < actor).count();
+            let ours = self.entry(index, *actor);
             ours.added = ours.added.max(theirs.added);
             ours.subtracted = ours.subtracted.max(theirs.subtracted);
-            place += 1;
+            index += 1;
         }
     }
 
@@ -57,10 +57,10 @@ impl PnCounter {
     }
 
     /// Returns the entry of an actor, which is at a place or is inserted there.
-    fn entry(&mut self, place: usize, actor: Actor) -> &mut Count {
-        if self.entries.get(place).is_none_or(|(other, _)| *other != actor) {
-            self.entries.insert(place, (actor, Count::default()));
+    fn entry(&mut self, index: usize, actor: Actor) -> &mut Count {
+        if self.entries.get(index).is_none_or(|(other, _)| *other != actor) {
+            self.entries.insert(index, (actor, Count::default()));
         }
-        &mut self.entries[place].1
+        &mut self.entries[index].1
     }
 }

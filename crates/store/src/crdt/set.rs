@@ -29,8 +29,8 @@ impl AddWinsSet {
     pub fn add(&mut self, actor: Actor, member: &Value) {
         let dot = self.clock.increment(actor);
         self.adds.retain(|(other, _)| other != member);
-        let place = self.adds.partition_point(|(other, _)| other < member);
-        self.adds.insert(place, (member.clone(), dot));
+        let index = self.adds.partition_point(|(other, _)| other < member);
+        self.adds.insert(index, (member.clone(), dot));
     }
 
     /// Cancels the adds of a member that `seen` contains, also those that arrive later. The set must have all earlier

@@ -68,14 +68,14 @@ impl VersionVector {
     /// Merges the other vector into this vector, by taking the larger counter for each actor.
     pub fn merge(&mut self, other: &Self) {
         // Both vectors are sorted, so the search continues from the previous match. Usually the next entry matches.
-        let mut place = 0;
+        let mut index = 0;
         for &(actor, counter) in &other.entries {
-            place += self.entries[place..].iter().take_while(|entry| entry.0 < actor).count();
-            match self.entries.get_mut(place) {
+            index += self.entries[index..].iter().take_while(|entry| entry.0 < actor).count();
+            match self.entries.get_mut(index) {
                 Some(entry) if entry.0 == actor => entry.1 = entry.1.max(counter),
-                _ => self.entries.insert(place, (actor, counter)),
+                _ => self.entries.insert(index, (actor, counter)),
             }
-            place += 1;
+            index += 1;
         }
     }
 
@@ -142,8 +142,8 @@ impl PartialOrd for VersionVector {
 impl fmt::Display for VersionVector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("{")?;
-        for (place, (actor, counter)) in self.entries.iter().enumerate() {
-            write!(f, "{}{actor}:{counter}", if place == 0 { "" } else { ", " })?;
+        for (index, (actor, counter)) in self.entries.iter().enumerate() {
+            write!(f, "{}{actor}:{counter}", if index == 0 { "" } else { ", " })?;
         }
         f.write_str("}")
     }

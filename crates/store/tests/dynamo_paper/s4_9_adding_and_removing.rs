@@ -31,7 +31,7 @@ fn is_replica(cluster: &TestCluster, key: &Key, node: NodeId) -> bool {
 }
 
 /// Checks that every key is on its replicas, and on no other node.
-fn assert_in_place(cluster: &TestCluster) {
+fn assert_keys_are_on_their_replicas(cluster: &TestCluster) {
     for node in cluster.nodes.values() {
         for number in 0..KEYS {
             let key = Key::new(&name(number));
@@ -56,7 +56,7 @@ fn a_new_node_fetches_exactly_the_keys_that_it_will_own() {
     cluster.run(Duration::from_secs(60));
     let new_node = cluster.node(4);
     assert_eq!(streamed(&cluster), keys(new_node.disk()).len() as u32, "each key is sent once");
-    assert_in_place(&cluster);
+    assert_keys_are_on_their_replicas(&cluster);
 }
 
 #[test]
@@ -72,7 +72,7 @@ fn the_keys_of_a_leaving_node_go_to_the_nodes_that_gain_them() {
     assert!(!cluster.node(0).ring().nodes().contains(&NodeId(2)));
     assert_eq!(streamed(&cluster) as usize, given);
     assert_eq!(gained(&cluster), before + given);
-    assert_in_place(&cluster);
+    assert_keys_are_on_their_replicas(&cluster);
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn a_stream_is_no_faster_than_its_limit() {
         assert!(now - before <= 4 * 6, "{} keys in second {second}", now - before);
         before = now;
     }
-    assert_in_place(&cluster);
+    assert_keys_are_on_their_replicas(&cluster);
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn a_stream_resumes_after_a_crash() {
     cluster.run(Duration::from_secs(200));
     let resumed = |event: &Event| matches!(event, Event::StreamBegan { resumed: true, .. });
     assert!(cluster.count(resumed) > 0);
-    assert_in_place(&cluster);
+    assert_keys_are_on_their_replicas(&cluster);
     let (all, sent) = (keys(cluster.node(3).disk()).len() as u32, streamed(&cluster));
     assert!((all..all + 20).contains(&sent), "only what was in flight is sent again: {sent}");
 }

@@ -6,7 +6,7 @@ use ringside_store::{Duration, Event, MessageKind, NodeId, RequestId};
 use crate::harness::{TestCluster, get, put, quorum};
 
 /// Returns a key's replicas in ring order, and a node that is not one of them.
-fn places(cluster: &TestCluster) -> ([u16; 3], u16) {
+fn replicas_and_outsider(cluster: &TestCluster) -> ([u16; 3], u16) {
     let list = cluster.preference_list("k");
     let outsider = (0..4).find(|node| !list.contains(node)).expect("four nodes, three replicas");
     ([list[0], list[1], list[2]], outsider)
@@ -14,7 +14,7 @@ fn places(cluster: &TestCluster) -> ([u16; 3], u16) {
 
 /// Makes a write that reaches one replica only, and fails.
 fn put_at(cluster: &mut TestCluster, replica: u16, value: &str) {
-    let (_, outsider) = places(cluster);
+    let (_, outsider) = replicas_and_outsider(cluster);
     cluster.begin(outsider, put("k", value));
     cluster.lose(|envelope| envelope.to != NodeId(replica));
     cluster.deliver_all();
@@ -32,7 +32,7 @@ fn digests_that_agree_are_enough() {
     let mut cluster =
         TestCluster::with(4, quorum(3, 3, 3), |settings| settings.quorum.digests = true);
     cluster.complete(0, put("k", "v"));
-    let ([a, b, c], outsider) = places(&cluster);
+    let ([a, b, c], outsider) = replicas_and_outsider(&cluster);
     let id = cluster.begin(outsider, get("k"));
     assert_eq!(
         (sent(&cluster, MessageKind::Read), sent(&cluster, MessageKind::Digest)),
@@ -47,7 +47,7 @@ fn digests_that_agree_are_enough() {
 fn a_digest_that_differs_is_followed_by_a_full_read() {
     let mut cluster =
         TestCluster::with(4, quorum(3, 2, 2), |settings| settings.quorum.digests = true);
-    let ([a, b, c], outsider) = places(&cluster);
+    let ([a, b, c], outsider) = replicas_and_outsider(&cluster);
     put_at(&mut cluster, b, "v");
     let id = cluster.begin(outsider, get("k"));
     cluster.deliver_where(|envelope| [envelope.from, envelope.to].contains(&NodeId(a)));
@@ -70,7 +70,7 @@ fn digests_without_versions_are_no_answer() {
     let mut cluster =
         TestCluster::with(4, quorum(3, 2, 3), |settings| settings.quorum.digests = true);
     cluster.complete(0, put("k", "v"));
-    let ([a, ..], outsider) = places(&cluster);
+    let ([a, ..], outsider) = replicas_and_outsider(&cluster);
     cluster.cut(&[a], &[outsider]);
     let id = cluster.begin(outsider, get("k"));
     cluster.deliver_all();
@@ -84,7 +84,7 @@ fn speculating(r: u16) -> TestCluster {
         settings.quorum.speculation = Some(0.9);
     });
     cluster.complete(0, put("k", "v"));
-    let (_, outsider) = places(&cluster);
+    let (_, outsider) = replicas_and_outsider(&cluster);
     for _ in 0..10 {
         cluster.begin(outsider, get("k"));
         cluster.wait(Duration::from_ms(10));
@@ -97,7 +97,7 @@ fn speculating(r: u16) -> TestCluster {
 #[test]
 fn a_slow_read_asks_one_replica_more_and_wins() {
     let mut cluster = speculating(2);
-    let ([a, b, c], outsider) = places(&cluster);
+    let ([a, b, c], outsider) = replicas_and_outsider(&cluster);
     let id = cluster.begin(outsider, get("k"));
     assert_eq!(sent(&cluster, MessageKind::Read), [a, b], "R replicas are asked");
     cluster.lose(|envelope| envelope.to == NodeId(b));
@@ -115,7 +115,7 @@ fn a_slow_read_asks_one_replica_more_and_wins() {
 #[test]
 fn speculation_needs_a_replica_that_was_not_asked() {
     let mut cluster = speculating(3);
-    let ([a, ..], outsider) = places(&cluster);
+    let ([a, ..], outsider) = replicas_and_outsider(&cluster);
     let id = cluster.begin(outsider, get("k"));
     cluster.lose(|envelope| envelope.to == NodeId(a));
     cluster.deliver_all();
@@ -127,7 +127,7 @@ fn speculation_needs_a_replica_that_was_not_asked() {
 #[test]
 fn a_read_that_is_answered_in_time_does_not_speculate() {
     let mut cluster = speculating(2);
-    let (_, outsider) = places(&cluster);
+    let (_, outsider) = replicas_and_outsider(&cluster);
     cluster.begin(outsider, get("k"));
     cluster.wait(Duration::from_ms(5));
     cluster.deliver_all();
@@ -143,7 +143,7 @@ fn blocking() -> TestCluster {
 #[test]
 fn a_blocking_repair_comes_before_the_reply() {
     let mut cluster = blocking();
-    let ([a, b, c], outsider) = places(&cluster);
+    let ([a, b, c], outsider) = replicas_and_outsider(&cluster);
     put_at(&mut cluster, a, "v");
     let id = cluster.begin(outsider, get("k"));
     cluster.lose(|envelope| envelope.to == NodeId(c));
@@ -162,7 +162,7 @@ fn a_blocking_repair_comes_before_the_reply() {
 #[test]
 fn a_late_answer_does_not_change_the_result() {
     let mut cluster = blocking();
-    let ([a, _, c], outsider) = places(&cluster);
+    let ([a, _, c], outsider) = replicas_and_outsider(&cluster);
     put_at(&mut cluster, a, "old");
     put_at(&mut cluster, c, "late");
     let id = cluster.begin(outsider, get("k"));
@@ -195,7 +195,7 @@ fn a_register_is_written_back_to_replicas_that_were_not_asked() {
         settings.quorum.register = true;
         settings.quorum.ask = Ask::Quorum;
     });
-    let ([a, b, c], outsider) = places(&cluster);
+    let ([a, b, c], outsider) = replicas_and_outsider(&cluster);
     // The writer has read its quorum, and its write reaches the first replica only.
     cluster.ask(outsider, 1, put("k", "v"));
     cluster.deliver_where(|envelope| envelope.message.kind() != MessageKind::Write);

@@ -103,15 +103,15 @@ impl Lesson {
         let mut report = Report { questions: self.questions(), ..Report::default() };
         report.flaws.extend(self.texts());
         for (index, run) in self.runs.iter().enumerate() {
-            let place = format!("runs[{index}]");
-            let scenario = run.scenario(&self.text).map_err(|error| error.within(&place))?;
+            let path = format!("runs[{index}]");
+            let scenario = run.scenario(&self.text).map_err(|error| error.within(&path))?;
             let Some(timed_story) = scenario.tell()? else { continue };
             if let Some(unreached) = &timed_story.unreached {
-                report.flaws.push(Flaw::new(&place, unreached));
+                report.flaws.push(Flaw::new(&path, unreached));
             }
             report.stories_ms += timed_story.rehearse(Lab::open(scenario.clone())?).length_ms;
             for question in &run.questions {
-                let place = format!("{place}.{}", question.id);
+                let path = format!("{path}.{}", question.id);
                 match question.ask(scenario.clone(), &timed_story) {
                     Ok(trial) => {
                         let answer = trial.answer();
@@ -129,10 +129,10 @@ impl Lesson {
                                 "the text explains {}, but in the run the correct choice is {made}",
                                 question.explains
                             );
-                            report.flaws.push(Flaw::new(place, reason));
+                            report.flaws.push(Flaw::new(path, reason));
                         }
                     }
-                    Err(error) => report.flaws.push(error.within(place)),
+                    Err(error) => report.flaws.push(error.within(path)),
                 }
             }
         }
@@ -258,8 +258,9 @@ impl super::Run {
             if !question.choices.iter().any(|choice| choice.id == question.explains) {
                 return error("explains", text!("is not one of the choices"));
             }
-            for (place, choice) in question.choices.iter().enumerate() {
-                let inside = |it: ScenarioError| within(it.within(format!("choices[{place}]")));
+            for (choice_index, choice) in question.choices.iter().enumerate() {
+                let inside =
+                    |it: ScenarioError| within(it.within(format!("choices[{choice_index}]")));
                 choice.when.check().map_err(|it| inside(it.within("when")))?;
                 let other = choice.refuted_by.as_deref().filter(|it| BuiltIn::find(it).is_none());
                 if let Some(other) = other {

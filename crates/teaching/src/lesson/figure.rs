@@ -169,15 +169,15 @@ impl Placement {
     fn moved(&self, other: &Self) -> f64 {
         let (Some(ring), Some(now)) = (&self.ring, &other.ring) else { return 0.0 };
         // The replicas can change only at a token of either ring, so one comparison for each arc is enough.
-        let mut places: Vec<u64> =
+        let mut positions: Vec<u64> =
             ring.tokens().iter().chain(now.tokens()).map(|token| token.position).collect();
-        ringside_sorted::sort_few(&mut places);
-        places.dedup();
+        ringside_sorted::sort_few(&mut positions);
+        positions.dedup();
         let mut moved = 0_u128;
-        for (index, place) in places.iter().enumerate() {
-            let before = if index == 0 { places.last() } else { places.get(index - 1) };
-            let width = place.wrapping_sub(*before.unwrap_or(place));
-            let at = *place;
+        for (index, position) in positions.iter().enumerate() {
+            let before = if index == 0 { positions.last() } else { positions.get(index - 1) };
+            let width = position.wrapping_sub(*before.unwrap_or(position));
+            let at = *position;
             let same = |ring: &Ring, n| {
                 let mut nodes = ring.preference_list(at, n).to_vec();
                 ringside_sorted::sort_few(&mut nodes);
@@ -185,7 +185,7 @@ impl Placement {
             };
             if same(ring, self.n) != same(now, other.n) {
                 // With a single token, the arc is the whole ring.
-                moved += if places.len() == 1 { 1 << 64 } else { u128::from(width) };
+                moved += if positions.len() == 1 { 1 << 64 } else { u128::from(width) };
             }
         }
         moved as f64 / (1_u128 << 64) as f64

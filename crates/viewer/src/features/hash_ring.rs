@@ -174,7 +174,7 @@ fn ranges(tokens: &[Token]) -> Vec<Range> {
 /// Walks clockwise from a key until all its replicas are found. Returns each range with whether its owner becomes a
 /// replica.
 fn walk(ranges: &[Range], key: &KeyFrame) -> Vec<(Range, bool)> {
-    let first = ranges.iter().position(|range| range.contains(key.place)).unwrap_or_default();
+    let first = ranges.iter().position(|range| range.contains(key.position)).unwrap_or_default();
     let mut missing: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
     let mut walk = Vec::new();
     for range in ranges[first..].iter().chain(&ranges[..first]) {

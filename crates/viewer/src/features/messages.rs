@@ -9,7 +9,7 @@ use ringside_lab::ring::Sentence;
 use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
 
-use crate::state::example::ExamplePlace;
+use crate::state::example::ExamplePosition;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
@@ -48,7 +48,7 @@ struct Source {
 pub struct Messages {
     built: Option<(Source, Rc<MessagesData>)>,
     /// The cached sequence of a typed example, with the position that it was built for.
-    of_example: Option<(ExamplePlace, Rc<MessagesData>)>,
+    of_example: Option<(ExamplePosition, Rc<MessagesData>)>,
 }
 
 impl Messages {
@@ -73,13 +73,13 @@ impl Messages {
         &mut self,
         session: &mut Session,
         snapshot: &mut Snapshot,
-        place: ExamplePlace,
+        position: ExamplePosition,
     ) {
-        let Some(requests) = place.requests.clone() else { return };
-        self.of_example.take_if(|(built_for, _)| *built_for != place);
+        let Some(requests) = position.requests.clone() else { return };
+        self.of_example.take_if(|(built_for, _)| *built_for != position);
         let (_, sequence) = self
             .of_example
-            .get_or_insert_with(|| (place, Rc::new(session.run.timeline.messages(&requests))));
+            .get_or_insert_with(|| (position, Rc::new(session.run.timeline.messages(&requests))));
         session.mark_values(snapshot, &values(sequence));
         let lab = session.lab();
         let operation =
@@ -106,8 +106,8 @@ impl Feature for Messages {
             *self = Self::default();
             return;
         }
-        if let Some(place) = session.example.clone() {
-            return self.show_example(session, snapshot, place);
+        if let Some(position) = session.example.clone() {
+            return self.show_example(session, snapshot, position);
         }
         let latest = || session.run.operation(session.run.timeline.latest_answered(None)?);
         let operation = snapshot.frame.operation.clone().or_else(latest);

@@ -10,7 +10,7 @@ use ringside_lab::twins::{Answered, Companion, Difference, TwinSetting, Twins as
 use ringside_lab::{Duration, Instant, NodeId, Quorum};
 use ringside_language::{count, text};
 
-use crate::session::grouped_places;
+use crate::session::grouped_nodes;
 use crate::state::offer::Offer;
 use crate::state::timeline_position::RunName;
 use crate::state::view::ViewKind;
@@ -70,7 +70,7 @@ pub struct Side {
     /// The replicas of the selected key, with the selected operation.
     pub ring: RingFrame,
     /// The members in clockwise order, each with the index of its partition side, or else of its data centre.
-    pub places: Vec<(NodeId, usize)>,
+    pub grouped_nodes: Vec<(NodeId, usize)>,
     /// Whether the run's network is partitioned.
     pub is_partitioned: bool,
 }
@@ -209,7 +209,7 @@ impl Twins {
             let frame = lab.frame(&session.selection.focus());
             Side {
                 ring: lab.ring_frame(&frame, Narration::WithoutRepairs),
-                places: grouped_places(lab, &frame),
+                grouped_nodes: grouped_nodes(lab, &frame),
                 is_partitioned: !lab.sides().is_empty(),
                 frame,
                 measured: lab.measured(),

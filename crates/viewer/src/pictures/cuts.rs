@@ -22,10 +22,10 @@ impl Cuts {
             return Self::default();
         }
         let count = members.len();
-        let place = |node: &NodeId| members.binary_search(node).ok();
+        let index_of = |node: &NodeId| members.binary_search(node).ok();
         let mut blocked = vec![false; count * count];
         for (from, to) in cut {
-            if let (Some(from), Some(to)) = (place(from), place(to)) {
+            if let (Some(from), Some(to)) = (index_of(from), index_of(to)) {
                 blocked[from * count + to] = true;
             }
         }

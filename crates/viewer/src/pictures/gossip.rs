@@ -17,10 +17,10 @@ const BAR_WIDTH: f64 = 104.0;
 
 pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let members: Vec<NodeId> = snapshot.places.iter().map(|(node, _)| *node).collect();
+    let members: Vec<NodeId> = snapshot.grouped_nodes.iter().map(|(node, _)| *node).collect();
     let is_partitioned = !snapshot.sides.is_empty();
     let plan = Plan {
-        places: &snapshot.places,
+        grouped_nodes: &snapshot.grouped_nodes,
         holders: if members.len() > MANY_NODES { &[] } else { &members },
         is_partitioned,
         drawn_line: snapshot.drawn_line,
@@ -38,7 +38,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
         if spot.is_large { (spot.radius * ring.scale).min(34.0) } else { spot.radius * ring.scale }
     };
     for spot in &ring.arrangement.spots {
-        draw_node(&mut scene, frame, spot.node, ring.place(spot.centre), radius(spot));
+        draw_node(&mut scene, frame, spot.node, ring.to_scene(spot.centre), radius(spot));
     }
     let majority = frame.majority();
     for spot in &ring.arrangement.spots {
@@ -52,7 +52,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
         };
         scene.describe(&format!("{}: {label}.", spot.node));
         let is_bad = spot.node == frame.subject && !frame.answers();
-        let label = Text::word(ring.place(spot.centre), label).bad_if(is_bad);
+        let label = Text::word(ring.to_scene(spot.centre), label).bad_if(is_bad);
         draw_label(&mut scene, label, bar, spot.centre, radius(spot));
     }
     if let Some(majority) = majority.filter(|_| members.len() >= MANY_NODES) {
@@ -104,13 +104,13 @@ fn draw_label(
     // Above or below a node at the edge, the label moves inwards.
     let x = label.at.x.min(scene.size.width - width / 2.0 - 1.0).max(width / 2.0 + 1.0);
     let stacked = Point::new(x, label.at.y);
-    let places = [
+    let positions = [
         label.at.moved(across, 0.0),
         stacked.moved(0.0, down),
         stacked.moved(0.0, -down),
         label.at.moved(-across, 0.0),
     ];
-    let mut areas = places.into_iter().map(|place| Rect::new(place, width, height));
+    let mut areas = positions.into_iter().map(|position| Rect::new(position, width, height));
     let Some(area) = areas.find(|area| scene.is_free(*area)) else { return };
     scene.text(Text { at: area.centre.moved(0.0, 9.0 - height / 2.0), ..label });
     scene.reserve(area);

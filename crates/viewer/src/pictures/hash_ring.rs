@@ -38,7 +38,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     let centre = Point::new(size.width / 2.0, height / 2.0);
     let band = Band { centre, radius: size.width.min(height) / 2.0 - 42.0 };
     scene.path(Paint::Band, band.arc(0.0, 1.0, 0.0));
-    let nodes = count!(snapshot.places.len() as u64, "# node", "# nodes");
+    let nodes = count!(snapshot.grouped_nodes.len() as u64, "# node", "# nodes");
     let ranges = count!(frame.ranges.len() as u64, "# range", "# ranges");
     scene.describe(&text!("A hash ring of {nodes} with {ranges}."));
     let key = snapshot.frame.key.as_ref();
@@ -106,7 +106,7 @@ impl Band {
         }
         let mut keys = String::new();
         for key in &frame.ring.keys {
-            _ = write!(keys, "M{}h0.1", pair(self.point(key.place, BAND_WIDTH / 2.0 + 5.0)));
+            _ = write!(keys, "M{}h0.1", pair(self.point(key.position, BAND_WIDTH / 2.0 + 5.0)));
         }
         scene.path(Paint::Dots, keys);
         let is_marked = |turn: f64| marked.iter().any(|range| range.contains(turn));
@@ -143,7 +143,7 @@ fn inner_ring(
     large: &[NodeId],
 ) -> InnerRing {
     let plan = Plan {
-        places: &snapshot.places,
+        grouped_nodes: &snapshot.grouped_nodes,
         holders: large,
         is_partitioned: !snapshot.sides.is_empty(),
         drawn_line: snapshot.drawn_line,
@@ -153,18 +153,19 @@ fn inner_ring(
         let (_, turn) = frame.single_tokens.iter().find(|(other, _)| *other == node)?;
         Some(Point::polar(*turn, RING))
     };
-    let places: Option<Vec<Point>> =
-        snapshot.places.iter().map(|(node, _)| at_token(*node)).collect();
-    let have_room = |places: &Vec<Point>| {
+    let positions: Option<Vec<Point>> =
+        snapshot.grouped_nodes.iter().map(|(node, _)| at_token(*node)).collect();
+    let have_room = |positions: &Vec<Point>| {
         let is_apart = |(index, one): (usize, &Point)| {
-            places[..index].iter().all(|other| one.distance(*other) > 1.7 * HOLDER_RADIUS)
+            positions[..index].iter().all(|other| one.distance(*other) > 1.7 * HOLDER_RADIUS)
         };
-        !plan.is_partitioned && places.iter().enumerate().all(is_apart)
+        !plan.is_partitioned && positions.iter().enumerate().all(is_apart)
     };
-    if let Some(places) = places.filter(have_room) {
-        for (spot, place) in Rc::make_mut(&mut ring.arrangement).spots.iter_mut().zip(places) {
-            spot.anchor = place;
-            spot.centre = place;
+    if let Some(positions) = positions.filter(have_room) {
+        for (spot, position) in Rc::make_mut(&mut ring.arrangement).spots.iter_mut().zip(positions)
+        {
+            spot.anchor = position;
+            spot.centre = position;
         }
     }
     ring
@@ -181,9 +182,9 @@ fn draw_nodes(
     ring.draw_track(scene, is_partitioned);
     for spot in &ring.arrangement.spots {
         let node = &snapshot.frame.nodes[spot.node.index()];
-        let at = ring.place(spot.centre);
+        let at = ring.to_scene(spot.centre);
         if let Some((_, turn)) = frame.single_tokens.iter().find(|(other, _)| *other == node.id) {
-            let token = ring.place(Point::polar(*turn, 250.0));
+            let token = ring.to_scene(Point::polar(*turn, 250.0));
             if token.distance(at) < 80.0 {
                 scene.line(Paint::Line, at, token);
             }
@@ -216,7 +217,7 @@ fn draw_nodes(
     }
     let seats = ring.arrangement.seats.iter().zip(Person::PLAYED);
     for (seat, person) in seats.filter(|_| frame.handover.is_none()) {
-        let at = ring.place(seat.centre);
+        let at = ring.to_scene(seat.centre);
         let name = if is_partitioned { person.name() } else { text!("client").to_owned() };
         if scene.is_free(Rect::square(at, 44.0)) {
             scene.disc(Paint::Plain, at, 26.0);
@@ -226,8 +227,9 @@ fn draw_nodes(
     for spot in ring.arrangement.spots.iter().filter(|spot| !spot.is_crowded) {
         if let Some(note) = note(&snapshot.frame.nodes[spot.node.index()], frame, snapshot) {
             let distance = if spot.is_large { 42.0 } else { 27.0 };
-            let beside =
-                |side: f64| Text::note(ring.place(spot.centre).moved(0.0, side * distance), &note);
+            let beside = |side: f64| {
+                Text::note(ring.to_scene(spot.centre).moved(0.0, side * distance), &note)
+            };
             let inwards = if spot.centre.y < 0.0 { 1.0 } else { -1.0 };
             _ = scene.try_text(beside(inwards)) || scene.try_text(beside(-inwards));
         }
@@ -251,26 +253,26 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ban
     const OUTWARDS: f64 = BAND_WIDTH / 2.0 + 10.0;
     let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
     let mut name = Letters::Word.fit(&key.key, 130.0);
-    if let Some(position) = frame.position(key.place) {
+    if let Some(position) = frame.position(key.position) {
         name = format!("{name}: {position}");
     }
     scene.describe(&text!(
         "The key {name} is {place} of the way around the ring. Its replicas are {nodes}.",
-        place = format::whole_percent(key.place),
+        place = format::whole_percent(key.position),
         nodes = format::first_few(&replicas, 7)
     ));
     if let Some((last, _)) = frame.walk.last() {
-        let end = key.place + (last.end - key.place).rem_euclid(1.0);
-        scene.path(Paint::Strong, band.arc(key.place, end, OUTWARDS));
+        let end = key.position + (last.end - key.position).rem_euclid(1.0);
+        scene.path(Paint::Strong, band.arc(key.position, end, OUTWARDS));
         scene.arrow_head(
             Paint::Strong,
             band.point(end - 0.01, OUTWARDS),
             band.point(end, OUTWARDS),
         );
     }
-    let point = band.point(key.place, OUTWARDS);
+    let point = band.point(key.position, OUTWARDS);
     scene.disc(Paint::Ink, point, 7.0);
-    if !band.try_label(scene, key.place, Text::word(point, &name)) {
+    if !band.try_label(scene, key.position, Text::word(point, &name)) {
         let is_left = point.x < band.centre.x;
         let x = if is_left { 2.0 } else { scene.size.width - 2.0 };
         let y = if point.y < band.centre.y { 10.0 } else { 2.0 * band.centre.y - 10.0 };

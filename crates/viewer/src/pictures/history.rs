@@ -32,17 +32,17 @@ pub(super) fn draw(frame: &HistoryFrame, size: Size) -> Scene {
     let room = size.width - left - 2.0 * GAP;
     // An order is clearest if no two cards overlap in time. Where room is short, cards on different lanes may.
     let strides = if frame.is_ordered { [130.0, 90.0, 50.0, 24.0] } else { [0.0; 4] };
-    let places = strides.map(|stride| centres(frame, &widths, stride));
+    let layouts = strides.map(|stride| centres(frame, &widths, stride));
     let fits =
         |centres: &&Vec<f64>| centres.iter().zip(&widths).all(|(x, width)| x + width / 2.0 <= room);
-    let centres = places.iter().find(fits).unwrap_or(&places[3]);
-    let place = |index: usize| {
+    let centres = layouts.iter().find(fits).unwrap_or(&layouts[3]);
+    let position_of = |index: usize| {
         let lane = frame.cards[index].lane;
         let is_shown = lane < lanes && centres[index] + widths[index] / 2.0 <= room;
         is_shown.then(|| Point::new(left + GAP + centres[index], y(lane)))
     };
     for (index, card) in frame.cards.iter().enumerate() {
-        if let (Some(from), Some(to)) = (card.source.and_then(place), place(index))
+        if let (Some(from), Some(to)) = (card.source.and_then(position_of), position_of(index))
             && (from.y - to.y).abs() > 1.0
         {
             let edge = (CARD_HEIGHT / 2.0).copysign(to.y - from.y);
@@ -53,7 +53,7 @@ pub(super) fn draw(frame: &HistoryFrame, size: Size) -> Scene {
     }
     let mut left_out = 0;
     for (index, card) in frame.cards.iter().enumerate() {
-        let Some(centre) = place(index) else {
+        let Some(centre) = position_of(index) else {
             left_out += 1;
             continue;
         };

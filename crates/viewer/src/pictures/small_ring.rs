@@ -18,13 +18,13 @@ impl InnerRing {
     }
 
     /// Converts a point of the ring to one of the scene.
-    pub(super) fn place(&self, point: Point) -> Point {
+    pub(super) fn to_scene(&self, point: Point) -> Point {
         self.centre.moved(point.x * self.scale, point.y * self.scale)
     }
 
     /// Returns the centre of a node, or `None` if it is not on the ring.
     pub(super) fn node(&self, node: NodeId) -> Option<Point> {
-        Some(self.place(self.arrangement.spot(node)?.centre))
+        Some(self.to_scene(self.arrangement.spot(node)?.centre))
     }
 
     /// Returns the point after a part of the straight way between two nodes, or `None` if one is not on the ring.

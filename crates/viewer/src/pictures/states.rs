@@ -34,8 +34,9 @@ pub(super) fn draw(frame: &StatesFrame, marks: &ValueMarks, size: Size) -> Scene
     let table = Table::new(frame, size, (step - LABEL - 6.0).min(80.0));
     let left = (size.width - table.width()) / 2.0;
     let top = (size.height - 24.0 - HEAD - step * (inputs + 1) as f64) / 2.0;
-    for (place, column) in table.columns.iter().enumerate() {
-        let at = Point::new(left + (place as f64 + 0.5) * table.cell_width, top + HEAD / 2.0);
+    for (column_index, column) in table.columns.iter().enumerate() {
+        let at =
+            Point::new(left + (column_index as f64 + 0.5) * table.cell_width, top + HEAD / 2.0);
         scene.text(Text::word(
             at,
             Letters::Word.fit(&frame.columns[*column], table.cell_width - 8.0),
@@ -98,9 +99,9 @@ impl<'frame> Table<'frame> {
         );
         scene.try_text(Text::note(Point::new(6.0, -LABEL / 2.0), &row.label).aligned(Align::Start));
         let mut facts = Vec::new();
-        for (place, column) in self.columns.iter().enumerate() {
+        for (column_index, column) in self.columns.iter().enumerate() {
             let cell = &row.cells[*column];
-            let centre = Point::new((place as f64 + 0.5) * self.cell_width, middle);
+            let centre = Point::new((column_index as f64 + 0.5) * self.cell_width, middle);
             let label = cell.text();
             let width = self.cell_width - 14.0;
             let (paint, letters) = match cell {

@@ -56,7 +56,7 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
     let holder_frames = &side.ring.holders;
     let holders: Vec<NodeId> = holder_frames.iter().map(|holder| holder.node).collect();
     let plan = Plan {
-        places: &side.places,
+        grouped_nodes: &side.grouped_nodes,
         holders: &holders,
         is_partitioned: side.is_partitioned,
         drawn_line: None,
@@ -75,14 +75,14 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         .and_then(|answer| answer.coordinator)
         .map_or(0, |node| ring.arrangement.seat_of(node));
     let seat = ring.arrangement.seats[seat];
-    let client = ring.place(seat.centre);
+    let client = ring.to_scene(seat.centre);
     for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
         if let Some(replica) = ring.node(holder.node) {
             scene.line(Paint::Line, client, replica);
         }
     }
     for spot in &ring.arrangement.spots {
-        let at = ring.place(spot.centre);
+        let at = ring.to_scene(spot.centre);
         let radius = spot.radius * ring.scale;
         let node = &side.frame.nodes[spot.node.index()];
         let holder =

@@ -198,7 +198,7 @@ fn named_hue(word: &str) -> Option<Hue> {
 
 /// Returns the value that the form proposes after `value`.
 pub fn proposed_after(value: &str) -> String {
-    let next = VALUES.iter().position(|other| *other == value).map_or(0, |place| place + 1);
+    let next = VALUES.iter().position(|other| *other == value).map_or(0, |index| index + 1);
     VALUES[next % VALUES.len()].to_owned()
 }
 
@@ -234,8 +234,8 @@ mod tests {
 
     #[test]
     fn proposed_values_differ_in_colour_in_outline_and_in_letter() {
-        for (place, (one, ..)) in NAMED.into_iter().enumerate() {
-            for (other, ..) in NAMED.into_iter().skip(place + 1) {
+        for (index, (one, ..)) in NAMED.into_iter().enumerate() {
+            for (other, ..) in NAMED.into_iter().skip(index + 1) {
                 let one = ValueMark::of(one);
                 let other = ValueMark::of(other);
                 assert!(one.hue != other.hue && one.outline != other.outline);

@@ -35,7 +35,7 @@ struct Cards<'frame> {
     /// The width of the part of a card that shows the clock.
     clock_width: f64,
     /// The index of each version in the lineage, and the centre of its card.
-    places: Vec<(usize, Point)>,
+    positions: Vec<(usize, Point)>,
     button: Option<Point>,
 }
 
@@ -49,7 +49,7 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
     }
     let cards = Cards::new(frame, size);
     cards.draw_edges(&mut scene);
-    for (version, centre) in &cards.places {
+    for (version, centre) in &cards.positions {
         cards.draw_card(&mut scene, marks, *version, *centre);
     }
     scene.begin("notes".to_owned(), Point::default(), false);
@@ -74,7 +74,7 @@ impl<'frame> Cards<'frame> {
         let widest = names.map(|name| Letters::Word.width(&name)).fold(0.0, f64::max);
         let value_width = (widest + 24.0).clamp(100.0, 200.0);
         let mut cards =
-            Self { frame, entries, value_width, clock_width, places: Vec::new(), button: None };
+            Self { frame, entries, value_width, clock_width, positions: Vec::new(), button: None };
         if size.is_narrow() {
             cards.place_in_rows(size);
         } else {
@@ -111,7 +111,7 @@ impl<'frame> Cards<'frame> {
             for (row, version) in versions.iter().enumerate() {
                 let from_middle = 2.0 * row as f64 / (versions.len() - 1).max(1) as f64 - 1.0;
                 let y = if versions.len() == 1 { middle } else { middle + from_middle * reach };
-                self.places.push((*version, Point::new(x, y)));
+                self.positions.push((*version, Point::new(x, y)));
             }
         }
         let button = Point::new(left + columns * step + BUTTON_WIDTH / 2.0, middle);
@@ -128,13 +128,13 @@ impl<'frame> Cards<'frame> {
         let step = ((size.height - 130.0) / (rows - 1.0).max(1.0)).min(150.0);
         let centre =
             |row: usize| size.centre().moved(10.0, (row as f64 - (rows - 1.0) / 2.0) * step);
-        self.places =
+        self.positions =
             versions.iter().enumerate().map(|(row, version)| (*version, centre(row))).collect();
         self.button = self.frame.can_merge.then(|| centre(versions.len()));
     }
 
     fn centre(&self, version: usize) -> Option<Point> {
-        self.places.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
+        self.positions.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
     }
 
     /// Returns the horizontal distance from the centre of a card to the centre of a drawn clock entry.
@@ -201,19 +201,19 @@ impl<'frame> Cards<'frame> {
         let holders = holders(lineage, index);
         let is_lower_of_two = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
         let y = if is_lower_of_two { 1.0 } else { -1.0 } * (CARD_HEIGHT / 2.0 + 15.0);
-        let place = match holders.len() {
+        let location = match holders.len() {
             0 if is_lost => text!("lost").to_owned(),
             0 => String::new(),
             _ => text!("on {nodes}", nodes = format::first_few(&holders, 4)),
         };
         let left = Point::new(6.0 - self.width() / 2.0, y);
-        scene.try_text(Text::note(left, &place).aligned(Align::Start).bad_if(is_lost));
+        scene.try_text(Text::note(left, &location).aligned(Align::Start).bad_if(is_lost));
         let state = match is_living && !is_lost {
             true if lineage.current.len() > 1 => text!("sibling"),
             true => text!("current"),
             false => text!("replaced"),
         };
-        let facts = [state, &clock, &place].into_iter().filter(|fact| !fact.is_empty());
+        let facts = [state, &clock, &location].into_iter().filter(|fact| !fact.is_empty());
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
     }
 
@@ -256,14 +256,15 @@ impl<'frame> Cards<'frame> {
     /// Draws the numbers of newest versions and of earlier versions that did not fit into the picture.
     fn draw_counts(&self, scene: &mut Scene) {
         let VersionsFrame { lineage, hidden_living, .. } = self.frame;
-        if let Some((_, last)) = self.places.last().filter(|_| *hidden_living > 0) {
+        if let Some((_, last)) = self.positions.last().filter(|_| *hidden_living > 0) {
             let more = text!("+{more} more", more = hidden_living);
             let below = last.moved(self.width() / 2.0, CARD_HEIGHT / 2.0 + 15.0);
             scene.describe(&format!("{more}."));
             scene.text(Text::word(below, more).aligned(Align::End));
         }
         let known = lineage.versions.iter().filter(|version| version.past.is_some()).count();
-        let earlier = (known + lineage.left_out).saturating_sub(self.places.len() + hidden_living);
+        let earlier =
+            (known + lineage.left_out).saturating_sub(self.positions.len() + hidden_living);
         if earlier > 0 {
             let label = if lineage.since.is_some() {
                 text!("{earlier} or more earlier")
@@ -271,7 +272,7 @@ impl<'frame> Cards<'frame> {
                 text!("{earlier} earlier")
             };
             scene.describe(&format!("{label}."));
-            let first = self.places[0].1;
+            let first = self.positions[0].1;
             let above = first.moved(self.width() / 2.0, -CARD_HEIGHT / 2.0 - 15.0);
             let edge = Point::new(4.0, scene.size.height - 10.0);
             if !scene.try_text(Text::note(above, &label).aligned(Align::End)) {

@@ -32,8 +32,8 @@ impl Branches {
 
     /// Returns a kept run by its number.
     pub(crate) fn kept(&self, number: u32) -> Option<&Timeline> {
-        let place = self.names.iter().position(|name| name.number == number)?;
-        self.kept[place].as_ref()
+        let index = self.names.iter().position(|name| name.number == number)?;
+        self.kept[index].as_ref()
     }
 
     /// The index of the shown run.
@@ -48,8 +48,8 @@ impl Branches {
 
     /// The run that one more branch would discard: the oldest kept one.
     pub(crate) fn next_to_drop(&self) -> Option<RunName> {
-        let oldest = (0..self.names.len()).find(|place| *place != self.shown);
-        oldest.filter(|_| self.names.len() >= MAX_RUNS).map(|place| self.names[place])
+        let oldest = (0..self.names.len()).find(|index| *index != self.shown);
+        oldest.filter(|_| self.names.len() >= MAX_RUNS).map(|index| self.names[index])
     }
 
     /// Keeps the run as it was before a branch; the new branch is shown from now on.
@@ -70,11 +70,11 @@ impl Branches {
     /// Discards the shown run for the kept one with this number, and returns that. Returns `None` and changes nothing if
     /// no such run is kept.
     pub(crate) fn discard_shown(&mut self, number: u32) -> Option<Timeline> {
-        let place = self.names.iter().position(|name| name.number == number)?;
-        let kept = self.kept[place].take()?;
+        let index = self.names.iter().position(|name| name.number == number)?;
+        let kept = self.kept[index].take()?;
         Rc::make_mut(&mut self.names).remove(self.shown);
         self.kept.remove(self.shown);
-        self.shown = place - usize::from(self.shown < place);
+        self.shown = index - usize::from(self.shown < index);
         Some(kept)
     }
 

@@ -6,7 +6,7 @@ use super::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::layout::{Presentation, SidePanel, StalenessChart};
-use crate::state::lesson::LessonPlace;
+use crate::state::lesson::LessonPosition;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use crate::{LayoutMessage, Part};
@@ -100,9 +100,9 @@ impl Session {
     }
 
     /// Goes to a position in a lesson, or ends the lesson for `None`.
-    pub(crate) fn set_lesson(&mut self, place: Option<LessonPlace>) {
-        self.example.take_if(|_| place.is_some());
-        self.lesson = place;
+    pub(crate) fn set_lesson(&mut self, position: Option<LessonPosition>) {
+        self.example.take_if(|_| position.is_some());
+        self.lesson = position;
         // The lessons feature sets the challenge and the slide for the new position.
         self.challenge = None;
         self.slide = None;
@@ -110,7 +110,7 @@ impl Session {
 
     /// Whether a lesson fills the side column. A challenge leaves it to the controls.
     pub(crate) fn is_taught(&self) -> bool {
-        self.lesson.as_ref().is_some_and(LessonPlace::fills_page)
+        self.lesson.as_ref().is_some_and(LessonPosition::fills_page)
     }
 
     pub(crate) fn presentation(&self) -> Presentation {

@@ -36,7 +36,7 @@ pub(crate) use offers::merged;
 pub(crate) use playback::{Playback, Replay};
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
-pub(crate) use sides::grouped_places;
+pub(crate) use sides::grouped_nodes;
 pub(crate) use url::{PreviousRun, UrlState};
 
 use crate::features::navigation::RunMessage;
@@ -46,10 +46,10 @@ use crate::features::url::UrlMessage;
 use crate::part::{Loading, Parts};
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
-use crate::state::example::ExamplePlace;
+use crate::state::example::ExamplePosition;
 use crate::state::history::Origin;
 use crate::state::layout::Layout;
-use crate::state::lesson::LessonPlace;
+use crate::state::lesson::LessonPosition;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::selection::Selection;
@@ -58,7 +58,7 @@ use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::story::StoryState;
 use crate::state::time::TimeState;
-use crate::state::tour::TourPlace;
+use crate::state::tour::TourPosition;
 use crate::{BrowserMessage, Change, Clock, Deadline, Effect, Environment, Message, Part, Timer};
 use advance::Pacing;
 use commands::Form;
@@ -89,12 +89,12 @@ pub struct Session {
     /// The run that the Twins view compares with, or `None` for the view's default.
     pub(crate) twin: Option<CompareWith>,
     pub(crate) story: Option<StoryState>,
-    pub(crate) tour: Option<TourPlace>,
-    pub(crate) lesson: Option<LessonPlace>,
+    pub(crate) tour: Option<TourPosition>,
+    pub(crate) lesson: Option<LessonPosition>,
     /// The challenge that limits the commands and the length of the run, if any.
     pub(crate) challenge: Option<Rc<Challenge>>,
     /// The position in the typed example, while its editor is open.
-    pub(crate) example: Option<ExamplePlace>,
+    pub(crate) example: Option<ExamplePosition>,
     /// The question that replaces the caption, if any.
     pub(crate) slide: Option<Slide>,
     checklist: Checklist,

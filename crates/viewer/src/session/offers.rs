@@ -15,7 +15,7 @@ use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
 use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
-use crate::state::tour::TourPlace;
+use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 
 /// The separator between the parts of a merged value.
@@ -170,12 +170,12 @@ impl Session {
             Offer::EndTour => return self.tour = None,
         }
         if let Some(tour) = tour {
-            self.tour = Some(TourPlace { done: tour.done + 1, ..tour });
+            self.tour = Some(TourPosition { done: tour.done + 1, ..tour });
         }
     }
 
     /// Goes back by one step of the tour. At the beginning of a part, it goes to the previous part.
-    pub(super) fn step_back_in_tour(&mut self, tour: TourPlace) {
+    pub(super) fn step_back_in_tour(&mut self, tour: TourPosition) {
         if tour.done > 0 {
             self.undo();
         } else if let Some(part) = tour.part.checked_sub(1) {

@@ -218,13 +218,13 @@ impl Session {
             return None;
         }
         let FrameDiff { back, apart, parts } = to.diff_since(&from);
-        let place = mark.map(|mark| {
+        let destination = mark.map(|mark| {
             let what = format::capital(mark.kind.name());
             text!("{what} at {at}", at = format::moment(mark.at))
         });
         let apart = format::length(apart);
         Some(JumpSummary {
-            place: place.unwrap_or_default(),
+            destination: destination.unwrap_or_default(),
             apart: if back { text!("{apart} earlier") } else { text!("{apart} later") },
             parts,
             request: mark.and_then(|mark| mark.request),

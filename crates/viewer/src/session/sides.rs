@@ -57,8 +57,10 @@ impl Session {
         if side.is_empty() {
             let replicas =
                 frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
-            side =
-                minority_side(&places(frame, &self.lab().members()), &replicas.collect::<Vec<_>>());
+            side = minority_side(
+                &clockwise_members(frame, &self.lab().members()),
+                &replicas.collect::<Vec<_>>(),
+            );
         }
         (!side.is_empty() && side.len() < frame.nodes.len()).then_some(Command::Partition(side))
     }
@@ -105,23 +107,23 @@ impl Session {
 }
 
 /// Returns the members in the order in which they are drawn, clockwise from the top.
-fn places(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
-    let mut places = members.to_vec();
+fn clockwise_members(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
+    let mut nodes = members.to_vec();
     if frame.placement.is_some() {
-        sort_by_key(&mut places, |node| (frame.nodes[node.index()].centre, *node));
+        sort_by_key(&mut nodes, |node| (frame.nodes[node.index()].centre, *node));
     }
-    places
+    nodes
 }
 
 /// Returns the members in clockwise order, each with the index of its partition side, or else of its data centre.
-pub(crate) fn grouped_places(lab: &Lab, frame: &Frame) -> Vec<(NodeId, usize)> {
+pub(crate) fn grouped_nodes(lab: &Lab, frame: &Frame) -> Vec<(NodeId, usize)> {
     let sides = lab.sides();
     let group = |node: NodeId| {
         let side = sides.iter().position(|side| side.contains(&node));
         let centre = frame.placement.as_ref().map(|placement| usize::from(placement.centre(node)));
         side.or(centre).unwrap_or_default()
     };
-    places(frame, &lab.members()).into_iter().map(|node| (node, group(node))).collect()
+    clockwise_members(frame, &lab.members()).into_iter().map(|node| (node, group(node))).collect()
 }
 
 /// Returns Ben's side of the partition that the button makes, or an empty list if there is only one node.
@@ -129,14 +131,14 @@ pub(crate) fn grouped_places(lab: &Lab, frame: &Frame) -> Vec<(NodeId, usize)> {
 /// The side consists of adjacent nodes on the ring, so that a straight line separates it. It has half of the replicas,
 /// rounded down, so a write there fails under a strict majority. It is as large as the smaller side can be, so a sloppy
 /// quorum finds fallbacks there. If several sides qualify, the side nearest to the bottom is chosen.
-fn minority_side(places: &[NodeId], replicas: &[NodeId]) -> Vec<NodeId> {
-    let count = places.len();
+fn minority_side(nodes: &[NodeId], replicas: &[NodeId]) -> Vec<NodeId> {
+    let count = nodes.len();
     let mut best = None;
     for size in [count / 2, count.saturating_sub(1) / 2] {
         for first in 0..count {
-            let side = (first..first + size).map(|place| places[place % count]);
+            let side = (first..first + size).map(|index| nodes[index % count]);
             // If both sides have the same size, Ann gets the side with the lowest-numbered node.
-            let is_anns = 2 * size == count && side.clone().min() == places.iter().copied().min();
+            let is_anns = 2 * size == count && side.clone().min() == nodes.iter().copied().min();
             let held = side.filter(|node| replicas.contains(node)).count();
             let from_bottom = (2 * first + size).abs_diff(count + 1);
             let rank = (held.abs_diff(replicas.len() / 2), count - size, from_bottom, first);
@@ -147,7 +149,7 @@ fn minority_side(places: &[NodeId], replicas: &[NodeId]) -> Vec<NodeId> {
     }
     let Some((_, others, _, first)) = best else { return Vec::new() };
     let mut side: Vec<NodeId> =
-        (first..first + count - others).map(|place| places[place % count]).collect();
+        (first..first + count - others).map(|index| nodes[index % count]).collect();
     sort_by_key(&mut side, |node| *node);
     side
 }
@@ -159,16 +161,14 @@ mod tests {
     #[test]
     fn anns_side_keeps_a_majority_of_any_three_replicas() {
         for count in 3..=9_u16 {
-            let places: Vec<NodeId> = (0..count).map(NodeId).collect();
+            let nodes: Vec<NodeId> = (0..count).map(NodeId).collect();
             for bits in (0..1_u32 << count).filter(|bits| bits.count_ones() == 3) {
                 let is_replica = |node: &&NodeId| bits & (1 << node.0) != 0;
-                let replicas: Vec<NodeId> = places.iter().filter(is_replica).copied().collect();
-                let side = minority_side(&places, &replicas);
+                let replicas: Vec<NodeId> = nodes.iter().filter(is_replica).copied().collect();
+                let side = minority_side(&nodes, &replicas);
                 assert_eq!(side.iter().filter(is_replica).count(), 1, "{replicas:?} of {count}");
-                let is_smaller = 2 * side.len() < places.len();
-                assert!(
-                    is_smaller || (2 * side.len() == places.len() && !side.contains(&places[0]))
-                );
+                let is_smaller = 2 * side.len() < nodes.len();
+                assert!(is_smaller || (2 * side.len() == nodes.len() && !side.contains(&nodes[0])));
             }
         }
         assert_eq!(minority_side(&[NodeId(0)], &[NodeId(0)]), []);

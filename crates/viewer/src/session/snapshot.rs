@@ -9,7 +9,7 @@ use ringside_lab::timeline::MarkKind;
 use ringside_lab::{InFlight, Instant, Lab, Refusal, RequestId};
 use ringside_language::text;
 
-use super::sides::grouped_places;
+use super::sides::grouped_nodes;
 use super::{Playback, Session};
 use crate::features::readings::KeyVerdict;
 use crate::pictures::values::ValueMarks;
@@ -102,7 +102,7 @@ impl Session {
             has_several_keys: lab.holds_several_keys(),
             overdue_keys: lab.overdue_keys(),
             members: lab.members(),
-            places: grouped_places(lab, &frame),
+            grouped_nodes: grouped_nodes(lab, &frame),
             drawn_line: self.drawn_line(&sides),
             sides,
             partition: self.partition(&frame),

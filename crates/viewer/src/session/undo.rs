@@ -7,7 +7,7 @@ use super::{Playback, Session};
 use crate::Change;
 use crate::features::navigation::RunMessage;
 use crate::state::request_form::ValueField;
-use crate::state::tour::TourPlace;
+use crate::state::tour::TourPosition;
 use crate::state::view_params::Position;
 
 /// The state before an action. One action can give several commands.
@@ -19,7 +19,7 @@ pub(super) struct UndoPoint {
     /// The number of the branch that was shown.
     branch: u32,
     opening: Option<Opening>,
-    tour: Option<TourPlace>,
+    tour: Option<TourPosition>,
     value: ValueField,
     dismissed: Option<RequestId>,
 }

@@ -93,7 +93,7 @@ impl Session {
             speed: Some(self.speed),
             position: None,
             lesson: self.lesson.clone(),
-            example: self.example.as_ref().map(|place| place.line),
+            example: self.example.as_ref().map(|position| position.line),
             language: (language != Language::English).then_some(language),
         }
     }

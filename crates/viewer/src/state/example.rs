@@ -6,7 +6,7 @@ use ringside_lab::RequestId;
 
 /// The line of a typed example that the app shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ExamplePlace {
+pub struct ExamplePosition {
     /// The number of the line, from 1, or 0 before the first action.
     pub line: u32,
     /// Whether the lines are presented one by one.

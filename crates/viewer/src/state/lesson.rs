@@ -6,7 +6,7 @@ use ringside_teaching::lesson::{challenge_mark, marked_challenge};
 
 /// A lesson, and the section of it that is shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LessonPlace {
+pub struct LessonPosition {
     /// The name of the lesson.
     pub name: Rc<str>,
     /// The section of the lesson.
@@ -26,7 +26,7 @@ pub enum Section {
     Challenge,
 }
 
-impl LessonPlace {
+impl LessonPosition {
     /// Creates the position of a lesson's goal.
     pub fn goal(name: &str) -> Self {
         Self { name: name.into(), section: Section::Goal }
@@ -66,15 +66,19 @@ mod tests {
 
     #[test]
     fn a_position_in_a_url_is_read_again() {
-        let goal = LessonPlace::goal("hints");
-        assert_eq!(LessonPlace::read(&goal.written()), goal);
+        let goal = LessonPosition::goal("hints");
+        assert_eq!(LessonPosition::read(&goal.written()), goal);
         assert_eq!(
-            LessonPlace::read(&goal.at(Section::Run(1)).written()),
+            LessonPosition::read(&goal.at(Section::Run(1)).written()),
             goal,
             "a run begins again"
         );
         let challenge = goal.at(Section::Challenge);
-        assert_eq!(LessonPlace::read(&challenge.written()), challenge);
-        assert_eq!(LessonPlace::read("hints~01ab23cd"), challenge, "as earlier versions wrote it");
+        assert_eq!(LessonPosition::read(&challenge.written()), challenge);
+        assert_eq!(
+            LessonPosition::read("hints~01ab23cd"),
+            challenge,
+            "as earlier versions wrote it"
+        );
     }
 }

@@ -36,7 +36,7 @@ pub enum Phase {
 
 /// A position in a story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum StoryPosition {
     /// The step with this index.
     Step(usize),
     /// The rules at the end.
@@ -71,22 +71,22 @@ impl StoryState {
     }
 
     /// Returns the next or the previous position, or `None` at either end of the story.
-    pub fn beside(&self, forward: bool) -> Option<Place> {
+    pub fn beside(&self, forward: bool) -> Option<StoryPosition> {
         let last = self.steps().checked_sub(1)?;
         if self.phase == Phase::Over {
-            return (!forward).then_some(Place::Step(last));
+            return (!forward).then_some(StoryPosition::Step(last));
         }
         match self.shown {
-            None => forward.then_some(Place::Step(0)),
-            Some(step) if !forward => step.checked_sub(1).map(Place::Step),
-            Some(step) if step >= last => Some(Place::End),
-            Some(step) => Some(Place::Step(step + 1)),
+            None => forward.then_some(StoryPosition::Step(0)),
+            Some(step) if !forward => step.checked_sub(1).map(StoryPosition::Step),
+            Some(step) if step >= last => Some(StoryPosition::End),
+            Some(step) => Some(StoryPosition::Step(step + 1)),
         }
     }
 
     /// Whether the story is over, or shows its last step.
     pub fn is_at_end(&self) -> bool {
-        self.phase == Phase::Over || self.beside(true) == Some(Place::End)
+        self.phase == Phase::Over || self.beside(true) == Some(StoryPosition::End)
     }
 
     /// Whether the story sets the pace and chooses what is shown.

@@ -55,7 +55,7 @@ pub struct Seeking {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JumpSummary {
     /// The mark that it led to, such as `Stale read at 12.345 s`; empty for a plain moment.
-    pub place: String,
+    pub destination: String,
     /// The distance, such as `14.2 s later`.
     pub apart: String,
     /// The changes between the two moments.

@@ -99,16 +99,16 @@ impl Ticks {
 
     /// Lists the positions of the marks of a kind, from 0 to 1. A mark that is closer than `apart` to the previous mark
     /// is left out, because the two could not be distinguished.
-    pub fn places(&self, kind: MarkKind, apart: f64) -> Vec<f64> {
-        let mut places: Vec<f64> = Vec::new();
+    pub fn positions(&self, kind: MarkKind, apart: f64) -> Vec<f64> {
+        let mut positions: Vec<f64> = Vec::new();
         let counts = self.counts[kind as usize].iter().enumerate();
         for (part, _) in counts.filter(|(_, count)| **count > 0) {
-            let place = (part as f64 + 0.5) / PARTS as f64;
-            if places.last().is_none_or(|last| place - last >= apart) {
-                places.push(place);
+            let position = (part as f64 + 0.5) / PARTS as f64;
+            if positions.last().is_none_or(|last| position - last >= apart) {
+                positions.push(position);
             }
         }
-        places
+        positions
     }
 }
 
@@ -136,19 +136,19 @@ mod tests {
         let ticks = Ticks::new(marks.iter(), Instant::from_us(10_000_000));
         assert_eq!(ticks.total(Some(MarkKind::StaleRead)), 4);
         assert_eq!((ticks.total(Some(MarkKind::Fault)), ticks.total(None)), (0, 5));
-        let places = ticks.places(MarkKind::StaleRead, 0.0);
-        let rough: Vec<u32> = places.iter().map(|place| (place * 100.0) as u32).collect();
+        let positions = ticks.positions(MarkKind::StaleRead, 0.0);
+        let rough: Vec<u32> = positions.iter().map(|position| (position * 100.0) as u32).collect();
         assert_eq!(rough, [0, 50, 99]);
-        assert!(ticks.places(MarkKind::Conflict, 0.0).is_empty());
+        assert!(ticks.positions(MarkKind::Conflict, 0.0).is_empty());
     }
 
     #[test]
     fn marks_too_close_to_distinguish_are_left_out() {
         let marks: Vec<Mark> = (0..10_000).map(|ms| mark(MarkKind::Fault, ms)).collect();
         let ticks = Ticks::new(marks.iter(), Instant::from_us(10_000_000));
-        let places = ticks.places(MarkKind::Fault, 0.01);
-        assert!(places.windows(2).all(|pair| pair[1] - pair[0] >= 0.01));
-        assert!((80..=100).contains(&places.len()), "{} of them", places.len());
+        let positions = ticks.positions(MarkKind::Fault, 0.01);
+        assert!(positions.windows(2).all(|pair| pair[1] - pair[0] >= 0.01));
+        assert!((80..=100).contains(&positions.len()), "{} of them", positions.len());
     }
 
     #[test]

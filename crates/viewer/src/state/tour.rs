@@ -31,7 +31,7 @@ const PARTS: [(Label, &[Offer]); 8] = [
 
 /// A position in the tour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TourPlace {
+pub struct TourPosition {
     /// The index of the part.
     pub part: usize,
     /// The number of its steps that are done.
@@ -40,7 +40,7 @@ pub struct TourPlace {
     pub is_left: bool,
 }
 
-impl TourPlace {
+impl TourPosition {
     /// Returns the beginning of the part with this index, or of the last part if there is no such part.
     pub(crate) fn start(part: usize) -> Self {
         Self { part: part.min(PARTS.len() - 1), done: 0, is_left: false }

@@ -15,7 +15,7 @@ use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};
 
 use crate::state::language::Language;
-use crate::state::lesson::LessonPlace;
+use crate::state::lesson::LessonPosition;
 use crate::state::speed::SpeedChoice;
 use crate::state::view::ViewKind;
 
@@ -39,7 +39,7 @@ pub struct ViewParams {
     /// The position within the run, or `None` for its end.
     pub position: Option<Position>,
     /// The open lesson, if any.
-    pub lesson: Option<LessonPlace>,
+    pub lesson: Option<LessonPosition>,
     /// The line of the typed example, if its editor is open.
     pub example: Option<u32>,
     /// The language of the app, or `None` for the user's own language.
@@ -82,7 +82,7 @@ impl ViewParams {
                 "tour" if run.is_empty() => params.tour = value.parse().ok(),
                 "example" => params.example = value.parse().ok(),
                 "speed" => params.speed = SpeedChoice::read(&value),
-                "lesson" => params.lesson = Some(LessonPlace::read(&value)),
+                "lesson" => params.lesson = Some(LessonPosition::read(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
                 "at" => params.position = Position::read(&value),
                 _ => {}
@@ -124,7 +124,7 @@ impl ViewParams {
         let at = self
             .position
             .map(|position| ("at", format!("{}{IS}{}", position.at.as_us(), position.written)));
-        let lesson = self.lesson.as_ref().map(|place| ("lesson", place.written()));
+        let lesson = self.lesson.as_ref().map(|position| ("lesson", position.written()));
         let language =
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
         let tour = self.tour.map(|part| ("tour", part.to_string()));
@@ -195,7 +195,7 @@ mod tests {
                 let key = Some(key.to_owned());
                 let operation = Some(RequestId(7));
                 let twin = Some(TwinSetting::Loss(0.05));
-                let lesson = Some(LessonPlace::read("hints~01ab23cd"));
+                let lesson = Some(LessonPosition::read("hints~01ab23cd"));
                 let speed = SpeedChoice::read("1-200");
                 let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });
                 let params = ViewParams {

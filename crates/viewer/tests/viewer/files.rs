@@ -20,7 +20,7 @@ fn a_saved_scenario_leads_to_the_same_moment() {
 }
 
 #[test]
-fn a_file_with_an_error_is_refused_with_its_place_and_the_run_stays() {
+fn a_file_with_an_error_is_refused_with_its_location_and_the_run_stays() {
     let mut tab = Tab::quiet();
     let then = tab.moment();
     tab.drop_file("bad.json", "{\n\"version\": 2,\n\"title\": }");

@@ -42,7 +42,10 @@ fn a_message_waits_for_its_part() {
     tab.send(LessonMessage::Next);
     assert_eq!((tab.model().lesson.clone(), tab.loading.as_slice()), (None, &[Part::Lessons][..]));
     tab.deliver_part(0);
-    assert_eq!(tab.model().lesson.as_ref().map(|place| &place.section), Some(&Section::Run(0)));
+    assert_eq!(
+        tab.model().lesson.as_ref().map(|position| &position.section),
+        Some(&Section::Run(0))
+    );
 }
 
 #[test]

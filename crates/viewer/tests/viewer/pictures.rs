@@ -31,17 +31,17 @@ pub(crate) fn scene_texts(scene: &Scene) -> Vec<String> {
 
 /// Asserts that the picture of the open view has few words, all within the pane and none on top of another.
 #[track_caller]
-pub(crate) fn assert_readable(tab: &Tab, place: &str) {
+pub(crate) fn assert_readable(tab: &Tab, context: &str) {
     for size in SIZES {
-        let place = format!("{place}, {:?}, {} wide", tab.model().layout.view, size.width);
-        let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{place}: no picture"));
-        assert!(!scene.description.is_empty(), "{place}: no description");
-        assert!(!format!("{scene:?}").contains("NaN"), "{place}: {scene:?}");
+        let context = format!("{context}, {:?}, {} wide", tab.model().layout.view, size.width);
+        let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{context}: no picture"));
+        assert!(!scene.description.is_empty(), "{context}: no description");
+        assert!(!format!("{scene:?}").contains("NaN"), "{context}: {scene:?}");
         let texts: Vec<_> = scene.texts().collect();
         for (index, (text, area)) in texts.iter().enumerate() {
-            assert!(area.is_within(size), "{place}: {text:?} is cut off");
+            assert!(area.is_within(size), "{context}: {text:?} is cut off");
             let covered = texts[..index].iter().find(|(_, other)| other.overlaps(*area));
-            assert!(covered.is_none(), "{place}: {text:?} is on top of {covered:?}");
+            assert!(covered.is_none(), "{context}: {text:?} is on top of {covered:?}");
         }
         let is_word = |word: &&str| {
             word.chars().filter(|letter| letter.is_alphabetic()).count() > 1
@@ -49,7 +49,7 @@ pub(crate) fn assert_readable(tab: &Tab, place: &str) {
         };
         let count =
             texts.iter().flat_map(|(text, _)| text.content.split(' ')).filter(is_word).count();
-        assert!(count <= MAX_WORDS, "{place}: {count} words");
+        assert!(count <= MAX_WORDS, "{context}: {count} words");
     }
 }
 

@@ -2,7 +2,7 @@
 
 use ringside_lab::{BUILT_IN, Lab};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
-use ringside_viewer::state::story::{Phase, Place};
+use ringside_viewer::state::story::{Phase, StoryPosition};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewModel};
 
@@ -110,7 +110,7 @@ fn the_user_can_look_around_and_continue_the_story() {
     assert_eq!((shown(&tab.model()), tab.model().playing), (Some(2), true));
     tab.look(ViewKind::Messages);
     assert_eq!((phase(&tab), tab.model().playing), (Some(Phase::Left), true));
-    tab.send(StoryMessage::Resume(Place::Step(2)));
+    tab.send(StoryMessage::Resume(StoryPosition::Step(2)));
     assert_eq!((tab.model().layout.view, tab.model().playing), (ViewKind::Ring, true));
 }
 
@@ -123,7 +123,7 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
     let then = tab.moment();
     tab.click_write();
     assert_eq!((phase(&tab), tab.model().snapshot.position.runs.len()), (Some(Phase::Left), 1));
-    tab.send(StoryMessage::Resume(Place::Step(1)));
+    tab.send(StoryMessage::Resume(StoryPosition::Step(1)));
     assert_says(tab.notice(), "without your changes");
     assert_eq!((tab.moment(), phase(&tab)), (then, Some(Phase::Followed)));
 }

@@ -20,7 +20,7 @@ fn played(name: &str, until_ms: u64) -> Tab {
 
 fn describe_jump(tab: &Tab) -> String {
     let jump = tab.model().time.jump.clone().expect("a summary");
-    format!("{}; {}; {}", jump.place, jump.apart, jump.parts.join("; "))
+    format!("{}; {}; {}", jump.destination, jump.apart, jump.parts.join("; "))
 }
 
 #[test]

@@ -62,7 +62,7 @@ impl Measurements {
             numbers.map(|(name, number)| Some((name.clone(), number.as_f64()?))).collect()
         };
         let ratios = json["ratios"].as_array()?.iter().map(|pair| {
-            let text = |place: usize| Some(pair[place].as_str()?.to_owned());
+            let text = |index: usize| Some(pair[index].as_str()?.to_owned());
             Some((text(0)?, text(1)?))
         });
         let digests = json["digests"].as_object()?.iter();

@@ -50,9 +50,9 @@ pub(crate) fn check(context: &Context) -> Result<()> {
     let weights = weights(context)?;
     print!("{}", table(&weights));
     let sums = sums(&weights).map(|[.., brotli]| brotli);
-    let places =
+    let budgets =
         ["the first screen", "the whole site"].into_iter().zip(sums.into_iter().zip(BUDGET));
-    let heavy: Vec<String> = places
+    let heavy: Vec<String> = budgets
         .filter(|(_, (size, budget))| size > budget)
         .map(|(what, (size, budget))| {
             format!("{what} has {} KB of brotli, {} are the limit", size / 1000, budget / 1000)
@@ -76,7 +76,7 @@ pub(crate) fn brotli(context: &Context) -> Result<[u64; 2]> {
 fn sums(weights: &[Weight]) -> [[u64; 3]; 2] {
     let sum = |is_in: fn(&str) -> bool| {
         let sizes = weights.iter().filter(|(name, _)| is_in(name)).map(|(_, sizes)| *sizes);
-        sizes.fold([0; 3], |sum, sizes| [0, 1, 2].map(|place| sum[place] + sizes[place]))
+        sizes.fold([0; 3], |sum, sizes| [0, 1, 2].map(|index| sum[index] + sizes[index]))
     };
     let is_program = |name: &str| !name.starts_with(LANGUAGES) && !NEVER_LOADED.contains(&name);
     [sum(|name| FIRST.contains(&name)), sum(is_program)]
@@ -95,7 +95,7 @@ fn weights(context: &Context) -> Result<Vec<Weight>> {
 fn parse(json: &str) -> Option<Vec<Weight>> {
     let json: Value = serde_json::from_str(json).ok()?;
     let weight = |(name, sizes): (&String, &Value)| {
-        let size = |place: usize| sizes[place].as_u64();
+        let size = |index: usize| sizes[index].as_u64();
         // The name of the program's folder changes with its content.
         let name = match name.strip_prefix("program-").and_then(|name| name.split_once('/')) {
             Some((_, file)) => format!("program/{file}"),

@@ -78,7 +78,7 @@ fn own_crates(manifest: &Table) -> Vec<String> {
 /// The first line that names a crate of the project.
 fn line_of(text: &str, name: &str) -> usize {
     let full = format!("{PREFIX}{name}");
-    text.lines().position(|line| line.contains(&full)).map_or(1, |place| place + 1)
+    text.lines().position(|line| line.contains(&full)).map_or(1, |index| index + 1)
 }
 
 #[cfg(test)]

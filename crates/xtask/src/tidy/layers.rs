@@ -267,11 +267,11 @@ mod tests {
     /// The lines and the first words of the findings in a file.
     fn found(path: &str, text: &str) -> Vec<(usize, String)> {
         let findings = check(&file(path, text)).into_iter();
-        let place = |finding: Finding| {
+        let summary = |finding: Finding| {
             let subject = finding.message.split(':').next().unwrap_or_default();
             (finding.line, subject.to_owned())
         };
-        findings.map(place).collect()
+        findings.map(summary).collect()
     }
 
     fn one(line: usize, message: &str) -> Vec<(usize, String)> {
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn super_is_resolved_by_the_place_of_the_file() {
+    fn super_is_resolved_by_the_path_of_the_file() {
         let up = "use super::runtime::Runtime;";
         assert_eq!(found("web/src/browser/mod.rs", up), one(1, "browser may not use runtime"));
         assert_eq!(found("web/src/keys.rs", up), one(1, "keys may not use runtime"));

@@ -16,15 +16,15 @@ const FOLDERS: [&str; 5] = [
 /// Finds the lines that are valid on one machine only.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (place, line) in file.text.lines().enumerate() {
+    for (index, line) in file.text.lines().enumerate() {
         if let Some(folder) = FOLDERS.iter().find(|folder| has_path(line, folder)) {
             let message =
                 format!("A path below {folder} exists on one machine only: make it relative.");
-            findings.push(Finding::new(file, place + 1, message));
+            findings.push(Finding::new(file, index + 1, message));
         }
         if file.path.ends_with("package-lock.json") && line.contains("\"resolved\": \"http") {
             let message = "The lock names a server: run npm in tests/, where .npmrc leaves it out.";
-            findings.push(Finding::new(file, place + 1, message));
+            findings.push(Finding::new(file, index + 1, message));
         }
     }
     findings

@@ -24,7 +24,7 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
         on_front.filter_map(quorum).map(|it| format!("({})", sizes(it))).collect();
     html! {
         <figure class="chart">
-            <ChartCanvas plot={Rc::new(plot(advice, selected))} {theme} place={0}
+            <ChartCanvas plot={Rc::new(plot(advice, selected))} {theme} paint_index={0}
                 summary={text!("Choices that no other choice beats on every measure: {choices}", choices = names.join(", "))} />
             <figcaption>
                 { text!("Higher means more stale reads. Further right means slower reads and writes. No \

@@ -165,7 +165,7 @@ fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
         select_field(runtime, state, field, label, [vec![Choice::new("", none)], choices].concat())
     };
     let by_file = text!("as the file says");
-    let places = [
+    let measuring_points = [
         ("client", text!("a client")),
         ("coordinator", text!("a coordinator")),
         ("replica", text!("a replica")),
@@ -185,7 +185,7 @@ fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
                 { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|it| Choice::new(it.clone(), it.clone())).collect()) }
             }
             if content.has_round_trips {
-                { select(Field::Place, text!("Measured at"), by_file, places.map(|(id, name)| Choice::new(id, name)).into()) }
+                { select(Field::Location, text!("Measured at"), by_file, measuring_points.map(|(id, name)| Choice::new(id, name)).into()) }
                 { text_field(state, Field::Level, text!("Measured level"), text!("such as QUORUM")) }
                 { text_field(state, Field::RoundTrip, text!("Network round trip"), text!("such as 0.5ms")) }
             }

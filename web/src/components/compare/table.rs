@@ -50,9 +50,9 @@ pub(crate) fn ChoiceTable(props: &Props) -> Html {
         let key = |row: &ChoiceRow| row.cells[column].order.map_or(f64::INFINITY, |it| sign * it);
         sort_by(&mut rows, |one, other| key(one).total_cmp(&key(other)));
     }
-    let is_shown = |(place, row): &(usize, &ChoiceRow)| {
+    let is_shown = |(index, row): &(usize, &ChoiceRow)| {
         let is_marked = row.quorum == props.in_force || Some(row.quorum) == props.selected;
-        *shows_all || *place < props.first || is_marked
+        *shows_all || *index < props.first || is_marked
     };
     let shown: Vec<Html> =
         rows.into_iter().enumerate().filter(is_shown).map(|(_, it)| row(props, it)).collect();

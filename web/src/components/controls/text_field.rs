@@ -42,12 +42,12 @@ pub(super) fn TextField(props: &Props) -> Html {
         Callback::from(move |event: InputEvent| {
             let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
             let Some(input) = input else { return };
-            let (text, place, left_out) = fitted(&before, &input.value(), max_length);
+            let (text, cursor, left_out) = fitted(&before, &input.value(), max_length);
             if left_out > 0 {
                 input.set_value(&text);
                 // The browser counts in units of UTF-16.
-                let place: usize = text.chars().take(place).map(char::len_utf16).sum();
-                let _ = input.set_selection_range(place as u32, place as u32);
+                let cursor: usize = text.chars().take(cursor).map(char::len_utf16).sum();
+                let _ = input.set_selection_range(cursor as u32, cursor as u32);
                 runtime.send(Notice::refused(text!(
                     "{label}: the maximum is {most} characters, so the last {left_out} were left out.", most = max_length
                 )));

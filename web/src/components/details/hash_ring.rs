@@ -63,7 +63,7 @@ fn fetch_row(fetch: &FetchFrame) -> Vec<String> {
 }
 
 fn key_row(key: &KeyPoint) -> Vec<String> {
-    vec![format::client_text(&key.key), format::percent(key.place), agreement(key)]
+    vec![format::client_text(&key.key), format::percent(key.position), agreement(key)]
 }
 
 /// Describes whether the replicas of a key agree.

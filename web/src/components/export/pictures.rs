@@ -33,10 +33,10 @@ pub(super) fn Pictures(props: &Props) -> Html {
     let runtime = use_runtime();
     let chosen = use_state(String::new);
     let shown = shown(*view);
-    let place = shown.iter().position(|it| it.name == *chosen).unwrap_or_default();
+    let index = shown.iter().position(|it| it.name == *chosen).unwrap_or_default();
     let choices = shown.iter().map(|it| Choice::new(it.name.clone(), it.title.clone()));
     let choices: Vec<Choice> = choices.collect();
-    let Some(Subject { name, element, .. }) = shown.get(place).cloned() else {
+    let Some(Subject { name, element, .. }) = shown.get(index).cloned() else {
         return Html::default();
     };
     let on_choose = {
@@ -127,7 +127,7 @@ fn shown(view: ViewKind) -> Vec<Subject> {
         });
     let figures = document.query_selector_all("main figure.chart").ok();
     let figures = figures.iter().flat_map(|list| {
-        (0..list.length()).filter_map(|place| list.item(place)?.dyn_into::<Element>().ok())
+        (0..list.length()).filter_map(|index| list.item(index)?.dyn_into::<Element>().ok())
     });
     let titled = figures.filter_map(|element| {
         let title = element.query_selector("h3").ok().flatten()?.text_content()?;

@@ -52,7 +52,7 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
         Callback::from(move |text: String| runtime.send(action(text)))
     };
     let choice =
-        |(place, condition): (usize, &Moment)| Choice::new(place.to_string(), condition.describe());
+        |(index, condition): (usize, &Moment)| Choice::new(index.to_string(), condition.describe());
     let choices: Vec<Choice> = state.conditions.iter().enumerate().map(choice).collect();
     let (_, can_be_limited) = state.condition(selected);
     let on_limit = {

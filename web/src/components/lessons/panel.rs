@@ -28,11 +28,11 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         return html! {
             <section class="lesson" aria-label={text!("Lesson")}>
                 { heading(text!("Lesson"), "", on_close) }
-                <p>{ text!("There is no lesson \u{201c}{name}\u{201d}.", name = frame.place.name) }</p>
+                <p>{ text!("There is no lesson \u{201c}{name}\u{201d}.", name = frame.position.name) }</p>
             </section>
         };
     };
-    let content = match (&frame.place.section, &frame.progress) {
+    let content = match (&frame.position.section, &frame.progress) {
         (Section::Goal, _) => goal(runtime, lesson, &frame.builds_on),
         (Section::Run(index), Some(progress)) => html! {
             <div key={*index} class="lesson-run">{ run(runtime, model, frame, lesson, *index, progress) }</div>
@@ -43,7 +43,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
     };
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">
-            { heading(translated(lesson.text.get("title")), &whereabouts(lesson, &frame.place.section), on_close) }
+            { heading(translated(lesson.text.get("title")), &whereabouts(lesson, &frame.position.section), on_close) }
             if model.snapshot.is_presented {
                 <details class="lesson-notes" open=true>
                     <summary>{ text!("Notes") }</summary>
@@ -55,11 +55,11 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
     }
 }
 
-fn heading(title: &str, place: &str, on_close: Callback<MouseEvent>) -> Html {
+fn heading(title: &str, position: &str, on_close: Callback<MouseEvent>) -> Html {
     html! {
         <header class="lesson-header">
             <div>
-                <p class="lesson-place">{ place.to_owned() }</p>
+                <p class="lesson-position">{ position.to_owned() }</p>
                 <h2 id="lesson-heading" tabindex="-1">{ title.to_owned() }</h2>
             </div>
             <button type="button" class="icon-button" aria-label={text!("End the lesson")}

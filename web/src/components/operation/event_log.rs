@@ -64,10 +64,10 @@ pub(crate) fn EventLog(props: &Props) -> Html {
     let unseen = held.as_ref().map_or(0, |held| unseen(held, &props.lines));
     let last_stop = lines.iter().rposition(|line| line.request.is_some());
     let keys = use_keys(&lines);
-    let row = |(place, line): (usize, &LogLine)| {
+    let row = |(index, line): (usize, &LogLine)| {
         let selected = line.request.is_some() && line.request == props.selected;
         html! {
-            <LogRow key={keys[place]} line={line.clone()} {selected} stop={last_stop == Some(place)}
+            <LogRow key={keys[index]} line={line.clone()} {selected} stop={last_stop == Some(index)}
                 on_why={props.on_why.clone()} on_select={props.on_select.clone()} />
         }
     };
@@ -103,7 +103,7 @@ fn use_keys(lines: &[LogLine]) -> Vec<u32> {
 fn keys_of(numbers: impl Iterator<Item = u64> + Clone, before: &[(u64, u32)]) -> Vec<u32> {
     let kept = |number: u64| before.binary_search_by_key(&number, |(number, _)| *number).ok();
     let mut is_free = vec![true; before.len()];
-    numbers.clone().filter_map(kept).for_each(|place| is_free[place] = false);
+    numbers.clone().filter_map(kept).for_each(|index| is_free[index] = false);
     let free = before.iter().zip(is_free).filter(|(_, is_free)| *is_free).map(|((_, key), _)| *key);
     let next = before.iter().map(|(_, key)| key + 1).max().unwrap_or_default();
     let mut new = free.chain(next..);
@@ -167,8 +167,8 @@ fn move_to_end(event: &KeyboardEvent, target: Option<&Element>, last: bool) {
     let Some(buttons) = log.and_then(|log| log.query_selector_all("button.log-time").ok()) else {
         return;
     };
-    let place = if last { buttons.length().saturating_sub(1) } else { 0 };
-    if let Some(button) = buttons.item(place).and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+    let index = if last { buttons.length().saturating_sub(1) } else { 0 };
+    if let Some(button) = buttons.item(index).and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
         event.prevent_default();
         let _ = button.focus();
     }

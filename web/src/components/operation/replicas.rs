@@ -41,16 +41,16 @@ pub(crate) fn ReplicasPanel(props: &Props) -> Html {
     } else {
         ("verdict is-apart", text!("they differ"))
     };
-    let row = |(place, replica): (usize, &ReplicaFrame)| {
+    let row = |(index, replica): (usize, &ReplicaFrame)| {
         html! {
             <tr key={replica.node.0}>
                 <td class="replica-rank">
-                    <Explained of={Term::Rank}>{ format::ordinal(place + 1) }</Explained>
+                    <Explained of={Term::Rank}>{ format::ordinal(index + 1) }</Explained>
                 </td>
                 <th scope="row">{ replica.node.to_string() }</th>
                 <td><VersionList versions={replica.versions.clone()} detailed=true /></td>
                 <td class="replica-asks">
-                    if place < ASKED_HERE { { asks(&runtime, &props.form, replica.node) } }
+                    if index < ASKED_HERE { { asks(&runtime, &props.form, replica.node) } }
                 </td>
             </tr>
         }

@@ -22,9 +22,9 @@ pub(crate) fn SideEffects(props: &Props) -> Html {
     if hints.is_empty() && repairs.is_empty() {
         return html! { <p class="caused is-none">{ text!("It caused no hints and no repairs.") }</p> };
     }
-    let line = |(place, (what, text)): (usize, (&'static str, String))| {
+    let line = |(index, (what, text)): (usize, (&'static str, String))| {
         html! {
-            <li key={place}>
+            <li key={index}>
                 <b class="caused-what" data-term={Term::HintsAndRepairs.name()}>{ what }</b>{ text }
             </li>
         }

@@ -28,13 +28,16 @@ pub(crate) fn VoteCircles(props: &Props) -> Html {
     let Props { letter, needed, lit, invoked } = props;
     let circle = |number: u16| {
         let vote = lit.get(usize::from(number));
-        let place = number + 1;
+        let rank = number + 1;
         let (class, name) = match vote {
             Some(vote) => {
                 let (node, time) = (vote.node, format::after(*invoked, vote.at));
-                ("counted-vote is-lit", text!("vote {place} of {needed}: from {node} at {time}"))
+                (
+                    "counted-vote is-lit",
+                    text!("vote {place} of {needed}: from {node} at {time}", place = rank),
+                )
             }
-            None => ("counted-vote", text!("vote {place} of {needed}: missing")),
+            None => ("counted-vote", text!("vote {place} of {needed}: missing", place = rank)),
         };
         html! {
             <li key={number}>

@@ -58,7 +58,7 @@ pub(super) fn ScenePicture(Props { playing }: &Props) -> Html {
                     { for scene.groups.iter().map(group) }
                 </svg>
                 { scene.ring.as_ref().map(|ring| messages(ring, *unit_px, *playing)) }
-                { scene.merge_button.map(|place| merge_button(&runtime, place, *unit_px)) }
+                { scene.merge_button.map(|bounds| merge_button(&runtime, bounds, *unit_px)) }
             }
         </div>
     }
@@ -79,10 +79,10 @@ fn messages(ring: &InnerRing, unit_px: f64, playing: bool) -> Html {
     }
 }
 
-fn merge_button(runtime: &Runtime, place: Rect, unit_px: f64) -> Html {
-    let corner = place.corner();
+fn merge_button(runtime: &Runtime, bounds: Rect, unit_px: f64) -> Html {
+    let corner = bounds.corner();
     let [left, top, width, height, letters] =
-        [corner.x, corner.y, place.width, place.height, Letters::Note.size()]
+        [corner.x, corner.y, bounds.width, bounds.height, Letters::Note.size()]
             .map(|length| length * unit_px);
     let style = format!(
         "left:{left:.1}px;top:{top:.1}px;width:{width:.1}px;height:{height:.1}px;font-size:{letters:.1}px"

@@ -60,8 +60,8 @@ pub(super) fn client(
                 <circle class="disc is-large" r={CLIENT.to_string()} />
                 { face }
             </g>
-            if let (Some(place), Some(answer)) = (note, answer) {
-                <g transform={format!("translate({})", pair(place))}>{ other_value(answer) }</g>
+            if let (Some(position), Some(answer)) = (note, answer) {
+                <g transform={format!("translate({})", pair(position))}>{ other_value(answer) }</g>
             }
         </g>
     }

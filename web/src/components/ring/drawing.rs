@@ -224,8 +224,8 @@ pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html 
         2 | 3 => 22.0,
         _ => 17.0,
     };
-    let x = |place: u8| (f64::from(place) - (count - 1.0) / 2.0) * size;
-    let placed = |(value, place): (&Option<String>, u8)| mark(value.as_deref(), x(place), y, size);
+    let x = |index: u8| (f64::from(index) - (count - 1.0) / 2.0) * size;
+    let placed = |(value, index): (&Option<String>, u8)| mark(value.as_deref(), x(index), y, size);
     html! {
         // The key makes Yew create a new element for a new value, which restarts the arrival animation.
         <g><g key={word.clone()} class="held">

@@ -19,14 +19,14 @@ pub(super) struct Props {
     pub(super) node: NodeFrame,
     /// A description of the node's full state.
     pub(super) name: String,
-    pub(super) place: Point,
+    pub(super) position: Point,
     /// The request that can be sent through it.
     pub(super) form: RequestForm,
 }
 
 /// The menu of actions on a node. It opens with the crash action under the pointer.
 #[component]
-pub(super) fn NodeMenu(Props { node, name, place, form }: &Props) -> Html {
+pub(super) fn NodeMenu(Props { node, name, position, form }: &Props) -> Html {
     let (runtime, id) = (use_runtime(), node.id);
     let (menu, onkeydown) =
         use_focus_inside(id.0.into(), runtime.sends(SelectionMessage::ClearNodes));
@@ -55,8 +55,8 @@ pub(super) fn NodeMenu(Props { node, name, place, form }: &Props) -> Html {
         (text!("Read here"), request(Verb::Get)),
     ];
     html! {
-        <div ref={menu} class={classes!("menu", "node-menu", (place.y > 0.0).then_some("is-upward"))} tabindex="-1"
-            style={over(*place, 0.0)} role="group" aria-label={text!("Node {node}", node = id)} {onkeydown}>
+        <div ref={menu} class={classes!("menu", "node-menu", (position.y > 0.0).then_some("is-upward"))} tabindex="-1"
+            style={over(*position, 0.0)} role="group" aria-label={text!("Node {node}", node = id)} {onkeydown}>
             { for entries.map(entry) }
             <button type="button" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
                 { text!("Links, clock, leave \u{2026}") }

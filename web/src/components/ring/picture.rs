@@ -34,7 +34,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     let sides = &snapshot.sides;
     let holders: Vec<_> = snapshot.ring.holders.iter().map(|holder| holder.node).collect();
     let ring = Rc::new(Arrangement::new(Plan {
-        places: &snapshot.places,
+        grouped_nodes: &snapshot.grouped_nodes,
         holders: &holders,
         is_partitioned: !sides.is_empty(),
         drawn_line: snapshot.drawn_line,
@@ -85,8 +85,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 }
                 <Messages ring={ring.clone()} playing={model.playing} />
             </div>
-            if let Some((node, place)) = menu {
-                <NodeMenu node={node.clone()} name={name(snapshot, node)} {place} form={model.form.clone()} />
+            if let Some((node, position)) = menu {
+                <NodeMenu node={node.clone()} name={name(snapshot, node)} {position} form={model.form.clone()} />
             }
         </section>
     }
@@ -148,7 +148,7 @@ fn Ground(Props { ring }: &Props) -> Html {
         let (line, ring) = (line.clone(), ring.clone());
         Callback::from(move |event: PointerEvent| {
             let Some(ground) = event.target_dyn_into::<Element>() else { return };
-            let here = || place(&ground, &event);
+            let here = || pointer_position(&ground, &event);
             match (event.type_().as_str(), *line) {
                 ("pointerdown", _) if event.button() == 0 => {
                     let _ = ground.set_pointer_capture(event.pointer_id());
@@ -178,7 +178,7 @@ fn Ground(Props { ring }: &Props) -> Html {
 }
 
 /// Returns the position of the pointer in picture units.
-fn place(ground: &Element, event: &PointerEvent) -> Point {
+fn pointer_position(ground: &Element, event: &PointerEvent) -> Point {
     let edge = ground.get_bounding_client_rect();
     // The background fills the pane, and the picture is centred in it.
     let unit = (edge.width() / WIDTH).min(edge.height() / HEIGHT);

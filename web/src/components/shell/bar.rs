@@ -29,7 +29,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                 { translated(&model.scenario.title) }
             </button>
             if let Some(story) = model.story.as_ref().filter(|_| model.lesson.is_none()) {
-                <span class="bar-place">
+                <span class="bar-position">
                     if story.phase == Phase::Over {
                         { text!("The end") }
                     } else if let Some(shown) = story.shown {

@@ -66,12 +66,12 @@ fn caption_content(model: &ViewModel, shown: &Sentence) -> Html {
                 };
             }
             (_, Some(step)) => {
-                let place = text!(
+                let position = text!(
                     "Step {step} of {steps}",
                     step = story.shown.unwrap_or_default() + 1,
                     steps = story.steps()
                 );
-                return html! { <p><span class="visually-hidden">{ format!("{place}: ") }</span>{ translated(&step.step.caption) }</p> };
+                return html! { <p><span class="visually-hidden">{ format!("{position}: ") }</span>{ translated(&step.step.caption) }</p> };
             }
             _ => return html! { <p>{ translated(&model.scenario.title) }</p> },
         }
@@ -121,7 +121,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
         |offer: &&Offer| **offer != Offer::Merge || model.layout.view != ViewKind::Versions;
     // The panel that has the whole summary of a jump names its place too.
     let has_no_panel = model.embedding.is_none() && model.layout.panel != Some(SidePanel::Time);
-    let jump = model.time.jump.as_ref().filter(|jump| has_no_panel && !jump.place.is_empty());
+    let jump = model.time.jump.as_ref().filter(|jump| has_no_panel && !jump.destination.is_empty());
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
             if let Some(tour) = model.tour {
@@ -129,7 +129,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             } else if snapshot.opening.is_some() && matches!(snapshot.offers[..], [Offer::ChangeR(..)]) {
                 <span>{ text!("What if one more replica had to answer?") }</span>
             } else if let Some(jump) = jump {
-                <span role="status">{ &jump.place }</span>
+                <span role="status">{ &jump.destination }</span>
                 <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
                     { text!("What changed?") }
                 </button>

@@ -40,7 +40,7 @@ pub(crate) fn ViewTabs(props: &Props) -> Html {
             }
         }
     });
-    let has_tab = |(view, place): &(ViewKind, usize)| *place < ViewKind::IN_ROW || *view == shown;
+    let has_tab = |(view, index): &(ViewKind, usize)| *index < ViewKind::IN_ROW || *view == shown;
     let tab = |view: ViewKind| {
         let chosen = view == shown;
         let on_click = runtime.sends(LayoutMessage::ShowView(view));

@@ -38,7 +38,7 @@ pub(crate) struct Props {
     pub(crate) theme: Theme,
     /// The chart's position in the painting order. Charts are painted one after the other.
     #[prop_or_default]
-    pub(crate) place: u32,
+    pub(crate) paint_index: u32,
     /// Whether the table is shown instead of the picture.
     pub(crate) table: bool,
     /// Called to switch between the picture and the table.
@@ -70,7 +70,7 @@ pub(crate) fn Chart(props: &Props) -> Html {
         table_of(title, contents)
     } else {
         html! {
-            <ChartCanvas plot={plot.clone()} theme={props.theme} place={props.place}
+            <ChartCanvas plot={plot.clone()} theme={props.theme} paint_index={props.paint_index}
                 summary={format!("{title}: {}", props.summary)} />
         }
     };
@@ -127,7 +127,7 @@ pub(crate) struct ChartCanvasProps {
     pub(crate) plot: Rc<Plot>,
     pub(crate) theme: Theme,
     /// The chart's position in the painting order. Charts are painted one after the other.
-    pub(crate) place: u32,
+    pub(crate) paint_index: u32,
     /// The description of the picture for screen readers.
     pub(crate) summary: AttrValue,
 }
@@ -137,11 +137,12 @@ pub(crate) struct ChartCanvasProps {
 pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     let canvas = use_node_ref();
     let visibility = use_visibility(&canvas);
-    let dependencies = (canvas.clone(), props.plot.clone(), props.theme, props.place, visibility);
-    use_effect_with(dependencies, |(canvas, plot, _, place, visibility)| {
+    let dependencies =
+        (canvas.clone(), props.plot.clone(), props.theme, props.paint_index, visibility);
+    use_effect_with(dependencies, |(canvas, plot, _, paint_index, visibility)| {
         let painting = visibility.in_view.then(|| {
             let (canvas, plot) = (canvas.clone(), plot.clone());
-            Timeout::new(place * APART_MS, move || {
+            Timeout::new(paint_index * APART_MS, move || {
                 if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
                     paint(&canvas, &plot);
                 }

@@ -31,9 +31,9 @@ pub(super) fn Charts(props: &Props) -> Html {
         measured: &close.measured,
     };
     let rows = max_rows(props.playing);
-    let chart = |(place, chart): (usize, &OverTime)| {
+    let chart = |(index, chart): (usize, &OverTime)| {
         let plot = Rc::new((chart.plot)(&source));
-        let bit = 1 << place;
+        let bit = 1 << index;
         let shown = *tables & bit != 0;
         let contents = if shown { plot.table(rows) } else { Table::default() };
         let on_table = {
@@ -43,7 +43,7 @@ pub(super) fn Charts(props: &Props) -> Html {
         html! {
             <Chart key={chart.id} id={chart.id} title={chart.title.text()} summary={plot.summary()} {plot}
                 contents={Rc::new(contents)} caption={(chart.sentence)(&source)} empty={chart.empty.text()}
-                theme={props.theme} place={place as u32 + 1} table={shown} {on_table} />
+                theme={props.theme} paint_index={index as u32 + 1} table={shown} {on_table} />
         }
     };
     html! { <div class="charts">{ for CHARTS.iter().enumerate().map(chart) }</div> }

@@ -43,7 +43,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
     };
     html! {
         <figure class="curve" aria-label={text!("After a write")}>
-            <ChartCanvas {plot} theme={model.layout.theme} place=0 summary={freshness.sentence(0.0)} />
+            <ChartCanvas {plot} theme={model.layout.theme} paint_index=0 summary={freshness.sentence(0.0)} />
             <figcaption>
                 <span data-term={Term::Prediction.name()}>{ line }</span>
                 <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>

@@ -63,8 +63,8 @@ pub(super) fn LiveChart(props: &Props) -> Html {
 
 /// Renders a label that begins at a moment, and is cut off at another one.
 fn label(strips: &Strips, text: &str, from_ms: f64, to_ms: Option<f64>) -> Html {
-    let left = strips.time.place(from_ms) * 100.0;
-    let width = to_ms.map_or(100.0, |to_ms| strips.time.place(to_ms) * 100.0 - left);
+    let left = strips.time.position(from_ms) * 100.0;
+    let width = to_ms.map_or(100.0, |to_ms| strips.time.position(to_ms) * 100.0 - left);
     if width < LEAST_LABEL_PERCENT {
         return Html::default();
     }

@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::features::navigation::StoryMessage;
-use ringside_viewer::state::story::{Phase, Place, StoryState};
+use ringside_viewer::state::story::{Phase, StoryPosition, StoryState};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
@@ -18,7 +18,7 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
             </button>
         }
     };
-    let shown = Place::Step(story.shown.unwrap_or_default());
+    let shown = StoryPosition::Step(story.shown.unwrap_or_default());
     html! {
         <>
             { arrow(false, text!("Previous step"), text!("Previous step (PgUp)")) }

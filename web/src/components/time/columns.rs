@@ -30,9 +30,9 @@ pub(super) fn Columns(Props { line, behind, alerts }: &Props) -> Html {
     let runtime = use_runtime();
     let columns = line.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        let place = event.target_unchecked_into::<HtmlInputElement>().value_as_number() as usize;
+        let position = event.target_unchecked_into::<HtmlInputElement>().value_as_number() as usize;
         runtime.send(TimeMessage::ToColumn(
-            place.checked_sub(1).and_then(|index| columns.get(index)).cloned(),
+            position.checked_sub(1).and_then(|index| columns.get(index)).cloned(),
         ));
     });
     let labels = quorum_labels(line, alerts);

@@ -22,13 +22,13 @@ pub(crate) struct Props {
 /// The destination of a jump, its distance, and what changed.
 #[component]
 pub(super) fn JumpSummaryCard(props: &Props) -> Html {
-    let JumpSummary { place, apart, parts, request, keys } = &*props.jump;
+    let JumpSummary { destination: mark_label, apart, parts, request, keys } = &*props.jump;
     let request = *request;
     html! {
         <div class="landing">
-            <p class="landing-place">
-                if !place.is_empty() {
-                    <b>{ place }</b>
+            <p class="landing-position">
+                if !mark_label.is_empty() {
+                    <b>{ mark_label }</b>
                 }
                 <span class="landing-apart">{ apart }</span>
                 if let Some(request) = request {

@@ -100,10 +100,10 @@ fn plans(runtime: &Runtime, frame: &Frame) -> Html {
 
 /// Renders the other branches of the run, each as a thin line that switches to that branch.
 fn other_runs(runtime: &Runtime, position: &TimelinePosition) -> Html {
-    let others = position.runs.iter().enumerate().filter(|(place, _)| *place != position.shown);
-    let run = |(place, name): (usize, &RunName)| {
+    let others = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
+    let run = |(index, name): (usize, &RunName)| {
         html! {
-            <button type="button" title={name.long()} onclick={runtime.sends(TimeMessage::SwitchBranch(place))}>
+            <button type="button" title={name.long()} onclick={runtime.sends(TimeMessage::SwitchBranch(index))}>
                 { name.short() }
             </button>
         }

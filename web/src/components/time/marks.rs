@@ -44,8 +44,8 @@ pub(crate) fn MarkJumps(props: &Props) -> Html {
         runtime.send(TimeMessage::SetMarkKind(kind));
     });
     let on_run = use_callback(runtime.clone(), |value: String, runtime| {
-        if let Ok(place) = value.parse() {
-            runtime.send(TimeMessage::SwitchBranch(place));
+        if let Ok(index) = value.parse() {
+            runtime.send(TimeMessage::SwitchBranch(index));
         }
     });
     let none = ticks.total(kind) == 0;
@@ -83,5 +83,5 @@ fn kinds(ticks: &Ticks) -> Vec<Choice> {
 
 fn names(runs: &[RunName]) -> Vec<Choice> {
     let runs = runs.iter().enumerate();
-    runs.map(|(place, name)| Choice::new(place.to_string(), name.long())).collect()
+    runs.map(|(index, name)| Choice::new(index.to_string(), name.long())).collect()
 }

@@ -101,8 +101,9 @@ pub(super) const fn letter(kind: MarkKind) -> &'static str {
 fn row(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
     let width = f64::from(width.max(1));
     let middle = ROW * (f64::from(row_of(kind)) + 0.5);
-    let shapes = ticks.places(kind, APART / width).into_iter();
-    let shapes: Vec<String> = shapes.map(|place| shape(kind, place * width, middle)).collect();
+    let shapes = ticks.positions(kind, APART / width).into_iter();
+    let shapes: Vec<String> =
+        shapes.map(|position| shape(kind, position * width, middle)).collect();
     AttrValue::from(shapes.concat())
 }
 

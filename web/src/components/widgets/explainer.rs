@@ -159,9 +159,9 @@ impl Shown {
         let (Some(mouse), Some(target)) = (event.dyn_ref::<MouseEvent>(), target(event)) else {
             return;
         };
-        let place = (mouse.client_x(), mouse.client_y());
+        let index = (mouse.client_x(), mouse.client_y());
         // This event also fires when content moves under a resting pointer, which should not count as hovering.
-        if is_touch(event) || self.pointer.replace(place) == place {
+        if is_touch(event) || self.pointer.replace(index) == index {
             return;
         }
         let about = target.closest(TERMS).ok().flatten();
@@ -270,7 +270,7 @@ impl Shown {
         let document = gloo::utils::document();
         let Ok(found) = document.query_selector_all(TERMS) else { return };
         let terms = (0..found.length())
-            .filter_map(|place| found.item(place)?.dyn_into::<HtmlElement>().ok());
+            .filter_map(|index| found.item(index)?.dyn_into::<HtmlElement>().ok());
         let is_free = |it: &HtmlElement| {
             let is_visible = it.get_bounding_client_rect().width() > 0.0;
             is_visible && it.closest(CONTROLS).is_ok_and(|control| control.is_none())
@@ -279,13 +279,13 @@ impl Shown {
         let now =
             self.walked.borrow().as_ref().and_then(|it| terms.iter().position(|other| other == it));
         let last = terms.len().saturating_sub(1);
-        let place = match (walk, now) {
+        let index = match (walk, now) {
             (Walk::Next, Some(now)) => (now + 1).min(last),
             (Walk::Previous, Some(now)) => now.saturating_sub(1),
             (Walk::Last, _) => last,
             (Walk::First | Walk::Next | Walk::Previous, _) => 0,
         };
-        if let Some(next) = terms.get(place) {
+        if let Some(next) = terms.get(index) {
             // An element needs a tab index to take the focus. A negative index keeps it out of the Tab order.
             let _ = next.set_attribute("tabindex", "-1");
             self.by_keys.set(true);

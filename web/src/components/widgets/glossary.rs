@@ -388,8 +388,8 @@ mod tests {
     fn every_term_is_found_by_its_name_and_has_a_sentence() {
         let frame = lab("healthy").frame(&Focus::default());
         let mut meanings = BTreeSet::new();
-        for (place, (term, ..)) in ENTRIES.into_iter().enumerate() {
-            assert_eq!(term as usize, place);
+        for (index, (term, ..)) in ENTRIES.into_iter().enumerate() {
+            assert_eq!(term as usize, index);
             let Explanation { meaning, now, .. } = term.explain(&frame);
             assert!(meaning.ends_with('.') && meanings.insert(meaning), "{term:?}");
             assert!(now.is_none_or(|now| now.ends_with('.')), "{term:?}");

@@ -34,7 +34,7 @@ impl Freshness<'_> {
         let fresh = &self.predicted?.fresh;
         let next = fresh.partition_point(|(at, _)| *at < ms);
         let (at, share) = fresh.get(next)?;
-        let Some((before, earlier)) = next.checked_sub(1).and_then(|place| fresh.get(place)) else {
+        let Some((before, earlier)) = next.checked_sub(1).and_then(|index| fresh.get(index)) else {
             return Some(share.value);
         };
         let part = (ms - before) / (at - before);

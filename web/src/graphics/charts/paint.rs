@@ -87,9 +87,12 @@ impl Painter<'_> {
     }
 
     /// Converts a data point to chart coordinates, clamped to the vertical axis.
-    fn place(&self, at: f64, value: f64) -> (f64, f64) {
+    fn chart_position(&self, at: f64, value: f64) -> (f64, f64) {
         let (least, top) = self.plot.up.ends();
-        (self.plot.across.scale.place(at), self.plot.up.scale.place(value).clamp(least, top))
+        (
+            self.plot.across.scale.transform(at),
+            self.plot.up.scale.transform(value).clamp(least, top),
+        )
     }
 
     /// Converts CSS pixels to device pixels. The result is at least 1.
@@ -105,7 +108,7 @@ impl Painter<'_> {
         let (first, last) = self.plot.across.ends();
         let style = self.palette.rule.stroke_width(self.width(1.0));
         let rules = self.plot.up.ticks.iter().map(|tick| {
-            let height = self.plot.up.scale.place(tick.value);
+            let height = self.plot.up.scale.transform(tick.value);
             PathElement::new(vec![(first, height), (last, height)], style)
         });
         chart.draw_series(rules)?;
@@ -119,8 +122,8 @@ impl Painter<'_> {
             return Ok(());
         }
         let ends = line.values.iter().map(|(at, _)| at).zip(&plot.band);
-        let low = ends.clone().map(|(at, (low, _))| self.place(*at, *low));
-        let high = ends.rev().map(|(at, (_, high))| self.place(*at, *high));
+        let low = ends.clone().map(|(at, (low, _))| self.chart_position(*at, *low));
+        let high = ends.rev().map(|(at, (_, high))| self.chart_position(*at, *high));
         let corners: Vec<(f64, f64)> = low.chain(high).collect();
         let style = self.palette.ink.mix(0.15).filled();
         chart.draw_series([Polygon::new(corners, style)])?;
@@ -133,7 +136,7 @@ impl Painter<'_> {
         let (dash, gap) = (self.length(2.0), self.length(4.0));
         for limit in &self.plot.limits {
             if limit.value <= self.plot.up.to {
-                let height = self.place(0.0, limit.value).1;
+                let height = self.chart_position(0.0, limit.value).1;
                 let line = [(first, height), (last, height)];
                 chart.draw_series(DashedLineSeries::new(line, dash, gap, style))?;
             }
@@ -146,10 +149,13 @@ impl Painter<'_> {
         let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
         let strength = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
         let style = self.palette.ink.mix(strength).stroke_width(self.width(width));
-        let places: Vec<Option<(f64, f64)>> =
-            line.values.iter().map(|(at, value)| Some(self.place(*at, (*value)?))).collect();
-        for piece in places.split(Option::is_none) {
-            self.piece(chart, piece.iter().filter_map(|place| *place), line.stroke, style)?;
+        let positions: Vec<Option<(f64, f64)>> = line
+            .values
+            .iter()
+            .map(|(at, value)| Some(self.chart_position(*at, (*value)?)))
+            .collect();
+        for piece in positions.split(Option::is_none) {
+            self.piece(chart, piece.iter().filter_map(|position| *position), line.stroke, style)?;
         }
         Ok(())
     }
@@ -157,23 +163,23 @@ impl Painter<'_> {
     fn piece(
         &self,
         chart: &mut Chart<'_>,
-        places: impl Iterator<Item = (f64, f64)>,
+        positions: impl Iterator<Item = (f64, f64)>,
         stroke: Stroke,
         style: ShapeStyle,
     ) -> Painted {
-        let places: Vec<(f64, f64)> = places.collect();
+        let positions: Vec<(f64, f64)> = positions.collect();
         let (dash, gap) = match stroke {
             Stroke::TableOnly => return Ok(()),
             Stroke::Solid | Stroke::Thin | Stroke::Grey => (0, 0),
             Stroke::Dashed => (self.length(7.0), self.length(4.0)),
             Stroke::Dotted => (self.length(2.0), self.length(3.0)),
         };
-        if let [place] = places[..] {
-            chart.draw_series([Circle::new(place, self.width(2.0), style.filled())])?;
+        if let [position] = positions[..] {
+            chart.draw_series([Circle::new(position, self.width(2.0), style.filled())])?;
         } else if dash > 0 {
-            chart.draw_series(DashedLineSeries::new(places, dash, gap, style))?;
+            chart.draw_series(DashedLineSeries::new(positions, dash, gap, style))?;
         } else {
-            chart.draw_series(LineSeries::new(places, style))?;
+            chart.draw_series(LineSeries::new(positions, style))?;
         }
         Ok(())
     }
@@ -183,14 +189,17 @@ impl Painter<'_> {
     fn point(&self, chart: &mut Chart<'_>, point: &Point) -> Painted {
         let soft = self.palette.soft.stroke_width(self.width(1.0));
         if !point.is_faint {
-            let ends = vec![self.place(point.at, point.low), self.place(point.at, point.high)];
+            let ends = vec![
+                self.chart_position(point.at, point.low),
+                self.chart_position(point.at, point.high),
+            ];
             chart.draw_series([PathElement::new(ends, soft)])?;
         }
         if point.value >= self.plot.up.from {
             let (size, style) =
                 if point.is_faint { (3.0, soft) } else { (4.0, self.palette.ink.filled()) };
-            let place = self.place(point.at, point.value);
-            chart.draw_series([Circle::new(place, self.width(size), style)])?;
+            let position = self.chart_position(point.at, point.value);
+            chart.draw_series([Circle::new(position, self.width(size), style)])?;
         }
         Ok(())
     }
@@ -201,7 +210,7 @@ impl Painter<'_> {
         let mut taken: Vec<[f64; 3]> = Vec::new();
         for point in self.points() {
             let Some(label) = &point.label else { continue };
-            let (x, y) = pixels(chart, self.place(point.at, point.value));
+            let (x, y) = pixels(chart, self.chart_position(point.at, point.value));
             let end = x + gap + self.text_writer.width(label);
             if taken.iter().all(|[from, to, at]| end < *from || x > *to || (y - at).abs() > height)
             {
@@ -217,12 +226,12 @@ impl Painter<'_> {
         let (first, least) = (plot.across.ends().0, plot.up.ends().0);
         let gap = 5.0 * self.density;
         for tick in &plot.up.ticks {
-            let (x, y) = pixels(chart, (first, plot.up.scale.place(tick.value)));
+            let (x, y) = pixels(chart, (first, plot.up.scale.transform(tick.value)));
             text_writer.write(&tick.text, x - gap, y, Anchor::Right);
         }
         let mut end = f64::NEG_INFINITY;
         for tick in &plot.across.ticks {
-            let (x, y) = pixels(chart, (plot.across.scale.place(tick.value), least));
+            let (x, y) = pixels(chart, (plot.across.scale.transform(tick.value), least));
             let half = text_writer.width(&tick.text) / 2.0;
             if x - half > end + gap {
                 text_writer.write(&tick.text, x, y + text_writer.height() * 0.8, Anchor::Middle);
@@ -247,7 +256,7 @@ impl Painter<'_> {
         let (mut x, mut last_y) = (0.0, f64::NEG_INFINITY);
         for limit in &plot.limits {
             let shown = limit.value <= plot.up.to;
-            let height = if shown { self.place(0.0, limit.value).1 } else { y_max };
+            let height = if shown { self.chart_position(0.0, limit.value).1 } else { y_max };
             let (left, y) = pixels(chart, (first, height));
             let (text, y) = if shown {
                 (limit.name.clone(), y - self.text_writer.height() * 0.5)
@@ -268,7 +277,7 @@ impl Painter<'_> {
             .drawn()
             .filter_map(|line| {
                 let (at, value) = line.known().next_back()?;
-                let (x, y) = pixels(chart, self.place(at, value));
+                let (x, y) = pixels(chart, self.chart_position(at, value));
                 Some((x, y, line))
             })
             .collect();
@@ -286,8 +295,8 @@ fn range((from, to): (f64, f64)) -> std::ops::Range<f64> {
 }
 
 /// Converts chart coordinates to device pixels on the canvas.
-fn pixels(chart: &Chart<'_>, place: (f64, f64)) -> (f64, f64) {
-    let (x, y) = chart.backend_coord(&place);
+fn pixels(chart: &Chart<'_>, position: (f64, f64)) -> (f64, f64) {
+    let (x, y) = chart.backend_coord(&position);
     (f64::from(x), f64::from(y))
 }
 

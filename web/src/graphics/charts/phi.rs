@@ -20,7 +20,7 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
     let now_ms = phi_trace.now.as_ms();
     let from_ms = (now_ms - WINDOW_MS).max(0.0);
     let corners = phi_trace.corners(Instant::from_us((from_ms * 1e3) as u64));
-    let (places, values): (Vec<f64>, Vec<Option<f64>>) =
+    let (times_ms, values): (Vec<f64>, Vec<Option<f64>>) =
         corners.into_iter().map(|(at, value)| (at.as_ms(), value)).unzip();
     let threshold = phi_trace.threshold();
     let highest = values.iter().flatten().fold(threshold * 1.1, |most, value| most.max(*value));
@@ -36,8 +36,8 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
     };
     // Values above the axis are drawn along its upper end. The table contains them unclamped.
     let drawn = values.iter().map(|value| value.map(|value| value.min(up.to)));
-    let lines = vec![Line::new(name, Stroke::Solid, places.iter().copied().zip(drawn))];
-    let from_ms = places.first().copied().unwrap_or(from_ms);
+    let lines = vec![Line::new(name, Stroke::Solid, times_ms.iter().copied().zip(drawn))];
+    let from_ms = times_ms.first().copied().unwrap_or(from_ms);
     let across = Axis::virtual_time(from_ms, now_ms.max(from_ms + 1.0));
     let limits = vec![Limit { name: text!("suspected from {limit}"), value: threshold }];
     Plot { limits, ..Plot::of_lines(across, up, lines) }

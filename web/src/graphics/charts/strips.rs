@@ -41,7 +41,7 @@ impl Painter<'_> {
             .build_cartesian_2d(0.0..1.0, 0.0..1.0)?;
         self.bands(&mut whole, &self.strips.partitions, 0.0, palette.bad.mix(0.09))?;
         for mark in &self.strips.marks {
-            let x = self.strips.time.place(mark.at_ms);
+            let x = self.strips.time.position(mark.at_ms);
             if x > 0.0 {
                 self.dashed(&mut whole, [(x, 0.0), (x, 1.0)])?;
             }
@@ -65,15 +65,15 @@ impl Painter<'_> {
         let base = palette.rule.stroke_width(self.pixels(1.0));
         chart.draw_series([PathElement::new(vec![(0.0, 0.0), (1.0, 0.0)], base)])?;
         let colour = if strip.is_harm { palette.bad } else { palette.ink };
-        let places: Vec<Option<(f64, f64)>> = strip
+        let positions: Vec<Option<(f64, f64)>> = strip
             .values
             .iter()
             .map(|(at_ms, value)| {
-                Some((self.strips.time.place(*at_ms), strip.axis.place((*value)?)))
+                Some((self.strips.time.position(*at_ms), strip.axis.position((*value)?)))
             })
             .collect();
-        for piece in places.split(Option::is_none) {
-            let piece: Vec<(f64, f64)> = piece.iter().filter_map(|place| *place).collect();
+        for piece in positions.split(Option::is_none) {
+            let piece: Vec<(f64, f64)> = piece.iter().filter_map(|position| *position).collect();
             let (Some(&first), Some(&last)) = (piece.first(), piece.last()) else { continue };
             let mut corners = piece.clone();
             corners.extend([(last.0, 0.0), (first.0, 0.0)]);
@@ -85,7 +85,7 @@ impl Painter<'_> {
             self.label(chart, &tick.text, 1.0, 0.5);
         }
         if let Some(threshold) = strip.threshold {
-            let y = strip.axis.place(threshold);
+            let y = strip.axis.position(threshold);
             self.dashed(chart, [(0.0, y), (1.0, y)])?;
             if strip.standing.is_some() {
                 let text = match strip.axis.unit {
@@ -119,8 +119,8 @@ impl Painter<'_> {
         colour: RGBAColor,
     ) -> Painted {
         for band in bands {
-            let from = self.strips.time.place(band.from_ms);
-            let to = self.strips.time.place(band.to_ms);
+            let from = self.strips.time.position(band.from_ms);
+            let to = self.strips.time.position(band.to_ms);
             let corners = vec![(from, bottom), (from, 1.0), (to, 1.0), (to, bottom)];
             chart.draw_series([Polygon::new(corners, colour.filled())])?;
         }

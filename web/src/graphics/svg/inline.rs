@@ -66,8 +66,8 @@ fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration
         let _ = copy.remove_attribute("class");
     }
     let (children, copied_children) = (element.children(), copy.children());
-    for place in 0..children.length() {
-        if let (Some(child), Some(copy)) = (children.item(place), copied_children.item(place)) {
+    for index in 0..children.length() {
+        if let (Some(child), Some(copy)) = (children.item(index), copied_children.item(index)) {
             inline(&child, &copy, style.as_ref());
         }
     }

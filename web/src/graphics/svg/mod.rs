@@ -96,7 +96,7 @@ impl Drawing {
 
     fn children(&mut self, element: &Element, style: &CssStyleDeclaration) {
         let nodes = element.child_nodes();
-        for node in (0..nodes.length()).filter_map(|place| nodes.item(place)) {
+        for node in (0..nodes.length()).filter_map(|index| nodes.item(index)) {
             if let Some(child) = node.dyn_ref::<Element>() {
                 self.element(child);
             } else if node.node_type() == Node::TEXT_NODE {
@@ -106,14 +106,14 @@ impl Drawing {
     }
 
     /// Converts an area on the screen to picture coordinates: left, top, width and height.
-    fn place(&self, rect: &DomRect) -> [f64; 4] {
+    fn relative_bounds(&self, rect: &DomRect) -> [f64; 4] {
         let (x, y) = (rect.left() - self.bounds.left(), rect.top() - self.bounds.top());
         [x, y, rect.width(), rect.height()]
     }
 
     /// Draws the background and the border of a box.
     fn rectangle(&mut self, element: &Element, style: &CssStyleDeclaration) {
-        let [x, y, width, height] = self.place(&element.get_bounding_client_rect());
+        let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
         let border: f64 = number(&read(style, "border-top-width"));
         let line = read(style, "border-top-style");
         let has_border = border > 0.0 && line != "none";
@@ -160,7 +160,7 @@ impl Drawing {
         if range.select_node_contents(node).is_err() {
             return;
         }
-        let [x, y, width, height] = self.place(&range.get_bounding_client_rect());
+        let [x, y, width, height] = self.relative_bounds(&range.get_bounding_client_rect());
         if width <= 0.0 {
             return;
         }
@@ -176,8 +176,8 @@ impl Drawing {
         let count = ((height / (size * 1.5)).round() as usize).max(1);
         let step = height / count as f64;
         let lines = if count == 1 { vec![collapsed_text] } else { lines(&collapsed_text, count) };
-        for (place, line) in lines.into_iter().enumerate() {
-            let middle = y + step * (place as f64 + 0.5);
+        for (index, line) in lines.into_iter().enumerate() {
+            let middle = y + step * (index as f64 + 0.5);
             let long = if count == 1 {
                 format!(" textLength=\"{width:.2}\" lengthAdjust=\"spacingAndGlyphs\"")
             } else {
@@ -197,7 +197,7 @@ impl Drawing {
 
     /// Draws a copy of an SVG element.
     fn drawn(&mut self, element: &Element) {
-        let [x, y, width, height] = self.place(&element.get_bounding_client_rect());
+        let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
         if let Some(text) = inline::serialised(element, [x, y, width, height]) {
             self.text.push_str(&text);
             self.text.push('\n');
@@ -206,7 +206,7 @@ impl Drawing {
 
     /// Draws the contents of a canvas as an image.
     fn painted(&mut self, element: &Element) {
-        let [x, y, width, height] = self.place(&element.get_bounding_client_rect());
+        let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
         let canvas = element.dyn_ref::<HtmlCanvasElement>();
         let Some(Ok(data)) = canvas.map(HtmlCanvasElement::to_data_url) else { return };
         _ = writeln!(

@@ -50,20 +50,20 @@ struct Counted {
     writes_us: Histogram,
 }
 
-const fn place(quorum: Quorum) -> (u16, u16, u16) {
+const fn quorum_key(quorum: Quorum) -> (u16, u16, u16) {
     (quorum.n(), quorum.r(), quorum.w())
 }
 
 impl QuorumMeter {
     /// Makes a meter with the (N, R, W) in force at time zero.
     pub(crate) fn new(quorum: Quorum) -> Self {
-        let counted = SortedMap::from([(place(quorum), Counted::default())]);
+        let counted = SortedMap::from([(quorum_key(quorum), Counted::default())]);
         Self { counted, now: quorum, since: Instant::ZERO, began: Instant::ZERO, stale: 0 }
     }
 
     /// Begins all counts again, because something else has changed on which they depend.
     pub(crate) fn restart(&mut self, at: Instant) {
-        self.counted = SortedMap::from([(place(self.now), Counted::default())]);
+        self.counted = SortedMap::from([(quorum_key(self.now), Counted::default())]);
         (self.since, self.began) = (at, at);
     }
 
@@ -74,10 +74,10 @@ impl QuorumMeter {
 
     /// Switches to another (N, R, W).
     pub(crate) fn change(&mut self, at: Instant, quorum: Quorum) {
-        let counted = self.counted.entry(place(self.now)).or_default();
+        let counted = self.counted.entry(quorum_key(self.now)).or_default();
         counted.in_force_us += at.since(self.since).as_us();
         (self.now, self.since) = (quorum, at);
-        self.counted.entry(place(quorum)).or_default();
+        self.counted.entry(quorum_key(quorum)).or_default();
     }
 
     /// Counts a finding under the (N, R, W) in force, if it is an operation that began under it. A read also needs a last
@@ -98,7 +98,7 @@ impl QuorumMeter {
         if !is_within {
             return;
         }
-        let counted = self.counted.entry(place(self.now)).or_default();
+        let counted = self.counted.entry(quorum_key(self.now)).or_default();
         match finding {
             Finding::Read(read) => {
                 counted.stale += u64::from(read.is_stale());
@@ -117,14 +117,14 @@ impl QuorumMeter {
 
     /// Returns the stale reads and all reads under the (N, R, W) in force.
     pub(crate) fn reads(&self) -> (u64, u64) {
-        self.counted.get(&place(self.now)).map_or((0, 0), |it| (it.stale, it.reads_us.count()))
+        self.counted.get(&quorum_key(self.now)).map_or((0, 0), |it| (it.stale, it.reads_us.count()))
     }
 
     /// Lists the measurements since the counts began, in the order of N, R and W.
     pub(crate) fn figures(&self, now: Instant) -> Vec<QuorumFigures> {
         let p99 = |it: &Histogram| it.quantile(0.99).map(|us| us as f64 / 1e3);
-        let row = |(place, counted): (&(u16, u16, u16), &Counted)| {
-            let &(n, r, w) = place;
+        let row = |(sizes, counted): (&(u16, u16, u16), &Counted)| {
+            let &(n, r, w) = sizes;
             let quorum = Quorum::new(n, r, w).ok()?;
             let running = if quorum == self.now { now.since(self.since).as_us() } else { 0 };
             Some(QuorumFigures {

@@ -110,10 +110,10 @@ impl Preview {
             return;
         }
         self.begun.insert(request, (entry.at, key.clone()));
-        let place = if is_own { &mut self.ordinary } else { &mut self.background };
-        if entry.at >= self.rest && place.is_none() {
+        let slot = if is_own { &mut self.ordinary } else { &mut self.background };
+        if entry.at >= self.rest && slot.is_none() {
             let from = entry.at;
-            *place = Some(Highlight { request: Some(request), key, from, kind: None });
+            *slot = Some(Highlight { request: Some(request), key, from, kind: None });
         }
     }
 

@@ -159,7 +159,7 @@ impl Lab {
             .map(|(&node, held)| ReplicaFrame { node, versions: versions(held) });
         KeyFrame {
             key: name.to_owned(),
-            place: key.position() as f64 / FULL_TURN,
+            position: key.position() as f64 / FULL_TURN,
             replicas: replicas.collect(),
             agreed,
         }

@@ -151,7 +151,7 @@ pub struct KeyFrame {
     /// The key.
     pub key: String,
     /// The key's position on the ring, as a fraction of a full turn clockwise from the top: 0 to 1.
-    pub place: f64,
+    pub position: f64,
     /// The key's preference list in ring order, with the versions at each node.
     pub replicas: Vec<ReplicaFrame>,
     /// Whether all replicas hold the same versions.

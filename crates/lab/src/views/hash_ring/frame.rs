@@ -35,7 +35,7 @@ pub struct KeyPoint {
     /// The key.
     pub key: String,
     /// The key's position, as a fraction of a full turn clockwise from the top: 0 to 1.
-    pub place: f64,
+    pub position: f64,
     /// Whether the key's replicas agree.
     pub agreement: Agreement,
     /// The replicas that lack a version that another replica has, in ring order.
@@ -158,7 +158,7 @@ fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
     };
     KeyPoint {
         key: key.name().to_owned(),
-        place: key.position() as f64 / FULL_TURN,
+        position: key.position() as f64 / FULL_TURN,
         agreement,
         lacking,
         asked: status.asked(),
@@ -168,6 +168,6 @@ fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
 fn fetch_frame(node: &Node, fetch: Fetch) -> FetchFrame {
     let Fetch { range, source, reached } = fetch;
     let (start, width) = (range.start as f64 / FULL_TURN, range.width() as f64);
-    let done = reached.map_or(0.0, |place| place.wrapping_sub(range.start) as f64 / width);
+    let done = reached.map_or(0.0, |position| position.wrapping_sub(range.start) as f64 / width);
     FetchFrame { to: node.id(), from: source, start, end: start + width / FULL_TURN, done }
 }

@@ -62,7 +62,7 @@ pub struct ExchangeFrame {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RangeLine {
     /// The last position before the range and the last position in it, as fractions of a full turn.
-    pub place: [f64; 2],
+    pub bounds: [f64; 2],
     /// The number of keys that each of the two nodes has in the range.
     pub keys: [u32; 2],
     /// Whether the roots differ, or `None` if they have not been compared.
@@ -212,7 +212,7 @@ fn range_line(
     keys: &[DifferingFrame],
 ) -> RangeLine {
     RangeLine {
-        place: [range.start, range.end].map(|place| place as f64 / FULL_TURN),
+        bounds: [range.start, range.end].map(|position| position as f64 / FULL_TURN),
         keys: [0, 1].map(|end| holdings[end][index].iter().map(|it| it.keys).sum()),
         differs,
         differing: keys.iter().filter(|key| key.range == index).count() as u32,

@@ -17,7 +17,7 @@ const RARE: f64 = 0.001;
 /// Writes of a key rarely overlap if the time between them is at least this many times the duration of a write.
 const FAR_BETWEEN: f64 = 20.0;
 /// A layout keeps the ring order of at least this many nodes after a key.
-const PLACES: usize = 8;
+const MIN_ORDERED_NODES: usize = 8;
 /// The maximum number of workload keys that are considered individually.
 const MAX_RANKED_KEYS: u32 = 1_000;
 
@@ -95,7 +95,7 @@ impl Lab {
     /// Lists the sequences of regions that follow keys on the ring, each with its weight. Only the order of the first
     /// nodes matters, because no key has more replicas. Sorting the remaining nodes merges equivalent layouts.
     fn layouts(&self, regions: Regions) -> Vec<Layout> {
-        let distinct = usize::from(self.run.cluster.quorum().n()).max(PLACES);
+        let distinct = usize::from(self.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
         for (weight, nodes) in self.around_keys() {
             let mut around: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();

@@ -30,18 +30,18 @@ impl Received {
 /// Finds the first read that returned a version beside one that its writer had received before.
 pub(super) fn related(history: &History) -> Option<RelatedSiblings> {
     let mut received = Received::default();
-    for (place, event) in history.happenings.iter().enumerate() {
+    for (position, event) in history.happenings.iter().enumerate() {
         let (HistoryEvent::Asked(number) | HistoryEvent::Over(number)) = *event;
         let operation = &history.operations[number];
         let client = operation.client();
         match (event, operation.answer) {
             (HistoryEvent::Asked(_), _) => {
                 if let (true, Some(dot)) = (operation.operation != Operation::Get, operation.dot) {
-                    received.writers.insert(dot, (client, place));
+                    received.writers.insert(dot, (client, position));
                 }
             }
             (_, Answer::Stored(version)) => {
-                received.first.entry((client, version.dot)).or_insert(place);
+                received.first.entry((client, version.dot)).or_insert(position);
             }
             (_, Answer::Found(versions)) => {
                 let pairs =
@@ -63,7 +63,7 @@ pub(super) fn related(history: &History) -> Option<RelatedSiblings> {
                     });
                 }
                 for version in versions.iter() {
-                    received.first.entry((client, version.dot)).or_insert(place);
+                    received.first.entry((client, version.dot)).or_insert(position);
                 }
             }
             _ => {}

@@ -145,13 +145,13 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let latest = LatestWins::new(&all, &happened, order);
     let (mut dots, left_out) = choose(&all);
     let (graph, generations) = arrange(&all, &mut dots);
-    let place = |dot: Dot| dots.iter().position(|other| *other == dot);
-    let places = |siblings: &Siblings| -> Vec<usize> {
-        siblings.iter().filter_map(|version| place(version.dot)).collect()
+    let index_of = |dot: Dot| dots.iter().position(|other| *other == dot);
+    let indices_of = |siblings: &Siblings| -> Vec<usize> {
+        siblings.iter().filter_map(|version| index_of(version.dot)).collect()
     };
     let actors = actors(&all, &dots);
     let seen = lab.run.cluster.informed_context(key, client);
-    let current = places(&merged);
+    let current = indices_of(&merged);
     let unseen = current.iter().copied().filter(|it| !seen.contains(dots[*it])).collect();
     let held: Vec<usize> = (0..dots.len()).filter(|it| all.known[&dots[*it]].held).collect();
     let holders = has.iter().map(|it| Holder {
@@ -159,14 +159,14 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         rank: it.rank,
         up: it.up,
         count: it.held.len(),
-        holds: places(&it.held),
+        holds: indices_of(&it.held),
         hints: it
             .hints
             .iter()
             .map(|(target, siblings, since)| HintHeld {
                 target: *target,
                 since: *since,
-                holds: places(siblings),
+                holds: indices_of(siblings),
             })
             .collect(),
     });
@@ -216,9 +216,9 @@ fn arrange(all: &All, dots: &mut Vec<Dot>) -> (Graph, Vec<u16>) {
 fn nodes(all: &All, dots: &[Dot]) -> Vec<graph::Node> {
     let mut beside = vec![0; dots.len()];
     for set in &all.sets {
-        let places = || set.iter().filter_map(|dot| dots.iter().position(|other| other == dot));
-        let mask = places().fold(0, |mask, place| mask | bit(place));
-        places().for_each(|place| beside[place] |= mask);
+        let indices = || set.iter().filter_map(|dot| dots.iter().position(|other| other == dot));
+        let mask = indices().fold(0, |mask, index| mask | bit(index));
+        indices().for_each(|index| beside[index] |= mask);
     }
     let node = |(dot, beside): (&Dot, u64)| {
         let version = all.known[dot].version.as_ref();

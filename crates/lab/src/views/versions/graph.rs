@@ -39,8 +39,8 @@ impl Graph {
                 }
             }
         }
-        for (place, set) in below.iter_mut().enumerate() {
-            *set &= !bit(place);
+        for (index, set) in below.iter_mut().enumerate() {
+            *set &= !bit(index);
         }
         close(&mut below);
         Self { below }
@@ -66,11 +66,11 @@ impl Graph {
     pub(super) fn generations(&self) -> Vec<u16> {
         let mut order: Vec<usize> = (0..self.below.len()).collect();
         // An ancestor has fewer ancestors than its descendants.
-        sort_by_key(&mut order, |&place| self.below[place].count_ones());
+        sort_by_key(&mut order, |&index| self.below[index].count_ones());
         let mut generations = vec![0; self.below.len()];
-        for place in order {
-            let before = bits(self.below[place]).map(|older| generations[older] + 1);
-            generations[place] = before.max().unwrap_or(0);
+        for index in order {
+            let before = bits(self.below[index]).map(|older| generations[older] + 1);
+            generations[index] = before.max().unwrap_or(0);
         }
         generations
     }
@@ -78,7 +78,7 @@ impl Graph {
     /// Lists the versions in a set that have no descendant in the set.
     pub(super) fn foremost(&self, set: &[usize]) -> Vec<usize> {
         let replaced = |&older: &usize| set.iter().any(|&newer| self.descends(newer, older));
-        set.iter().copied().filter(|place| !replaced(place)).collect()
+        set.iter().copied().filter(|index| !replaced(index)).collect()
     }
 }
 
@@ -89,7 +89,7 @@ fn knows(node: &Node, nodes: &[Node]) -> u64 {
     // not seen those siblings.
     let is_of_set = past.contains(node.dot);
     let set = nodes.iter().enumerate().filter(|(_, other)| past.contains(other.dot));
-    let known = set.fold(0, |known, (place, _)| known | bit(place));
+    let known = set.fold(0, |known, (index, _)| known | bit(index));
     if is_of_set { known & !node.beside } else { known }
 }
 
@@ -105,12 +105,12 @@ fn close(below: &mut [u64]) {
     }
 }
 
-pub(super) const fn bit(place: usize) -> u64 {
-    1 << place
+pub(super) const fn bit(index: usize) -> u64 {
+    1 << index
 }
 
 fn bits(set: u64) -> impl Iterator<Item = usize> {
-    (0..MAX_VERSIONS).filter(move |&place| set & bit(place) != 0)
+    (0..MAX_VERSIONS).filter(move |&index| set & bit(index) != 0)
 }
 
 #[cfg(test)]
@@ -214,8 +214,8 @@ mod tests {
             for newer in all.clone() {
                 let mut reached = BTreeSet::new();
                 let mut open = vec![newer];
-                while let Some(place) = open.pop() {
-                    for &(older, _) in edges.iter().filter(|edge| edge.1 == place) {
+                while let Some(index) = open.pop() {
+                    for &(older, _) in edges.iter().filter(|edge| edge.1 == index) {
                         if reached.insert(older) {
                             open.push(older);
                         }
@@ -247,8 +247,8 @@ mod tests {
             let set: BTreeSet<usize> = chosen.iter().filter_map(some).collect();
             let followed = |write: &usize| set.iter().any(|it| model.before[*it].contains(write));
             let expected: Vec<usize> = set.iter().copied().filter(|it| !followed(it)).collect();
-            let places: Vec<usize> = set.iter().copied().collect();
-            prop_assert_eq!(Graph::new(&nodes).foremost(&places), expected);
+            let indices: Vec<usize> = set.iter().copied().collect();
+            prop_assert_eq!(Graph::new(&nodes).foremost(&indices), expected);
         }
     }
 

@@ -121,7 +121,7 @@ struct Log<'text> {
     operation: Option<&'text str>,
     tagged: Vec<Tagged<'text>>,
     /// The index of each tag in `tagged`.
-    places: BTreeMap<&'text str, usize>,
+    tag_indices: BTreeMap<&'text str, usize>,
     has_tags: bool,
 }
 
@@ -143,7 +143,7 @@ impl<'text> Log<'text> {
             program: None,
             operation: None,
             tagged: Vec::new(),
-            places: BTreeMap::new(),
+            tag_indices: BTreeMap::new(),
             has_tags: false,
         }
     }
@@ -174,7 +174,7 @@ impl<'text> Log<'text> {
             return Ok(());
         }
         self.has_tags |= tag != UNTAGGED;
-        let index = *self.places.entry(name).or_insert(self.tagged.len());
+        let index = *self.tag_indices.entry(name).or_insert(self.tagged.len());
         if index == self.tagged.len() {
             self.tagged.push(Tagged { tag: name, histograms: Vec::new() });
         }
@@ -266,7 +266,7 @@ impl<'text> Log<'text> {
         let stem = tag.strip_suffix("-rt").or_else(|| tag.strip_suffix("-wt"));
         let service = stem.map(|it| format!("{it}-st"));
         let service = service.or_else(|| Some(format!("raw{}", tag.strip_prefix("co-fixed")?)));
-        service.is_some_and(|service| self.places.contains_key(&*service))
+        service.is_some_and(|service| self.tag_indices.contains_key(&*service))
     }
 }
 

@@ -141,7 +141,7 @@ fn the_quantiles_of_one_of_several_nodes_can_be_chosen() {
 }
 
 #[test]
-fn odd_forms_are_refused_with_the_place() {
+fn malformed_input_is_refused_with_its_location() {
     let read = |text: &str| {
         let error = read_exposition("x", text, &Options::default()).expect_err("an odd form");
         error.to_string()

@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trial_at_a_level_does_not_depend_on_its_place_in_a_block() {
+    fn a_trial_at_a_level_does_not_depend_on_its_position_in_a_block() {
         let wars = Wars::new(5, 1, 1, ReadsTo::All, Preset::Wan.legs()).expect("possible");
         let wars = wars.with_levels(Level::EachQuorum, Level::LocalOne);
         let end = 2 * BLOCK as u32 + 50;

@@ -165,11 +165,12 @@ impl Naive {
                 )];
             }
             Call::Read { .. } => {
-                let place = self.events.len() - 1;
-                let read = self.check_read(place);
-                self.went_back.extend(read.went_back.then_some(place));
-                let is_refuted = self.returned(place).is_some_and(|read| self.contradicts(&read));
-                self.refuted.extend(is_refuted.then_some(place));
+                let position = self.events.len() - 1;
+                let read = self.check_read(position);
+                self.went_back.extend(read.went_back.then_some(position));
+                let is_refuted =
+                    self.returned(position).is_some_and(|read| self.contradicts(&read));
+                self.refuted.extend(is_refuted.then_some(position));
                 found.push(Finding::Read(read));
             }
             Call::Ended { request, .. } => found.push(Finding::Failed(self.began(*request).3)),

@@ -247,10 +247,10 @@ proptest! {
             prop_assert_eq!(set.merge(&one, Order::LastWriteWins), !covered);
             prop_assert_eq!(set == before, covered);
             // Whether a delete has expired as well has no meaning.
-            let place = |&(rank, written, delete, node, expired): &(u64, u64, bool, u16, bool)| {
+            let sort_key = |&(rank, written, delete, node, expired): &(u64, u64, bool, u16, bool)| {
                 (rank, written, delete, node, expired || delete)
             };
-            let greatest = writes[..=index].iter().map(place).max();
+            let greatest = writes[..=index].iter().map(sort_key).max();
             let held: Vec<_> = set.iter().map(|it| {
                 let delete = it.is_tombstone() && it.expires.is_none();
                 (it.rank, it.written.as_us(), delete, it.dot.actor.node.0, it.is_tombstone())

@@ -8,7 +8,7 @@ use ringside_lab::staleness::QuorumFigures;
 use ringside_lab::{Duration, Lab, Quorum, Scenario};
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, AdvisorSlo, Deployment, Row};
-use ringside_planning::latencies::{MeasuredLevel, Models, Place, Setting, Setup};
+use ringside_planning::latencies::{MeasuredLevel, MeasurementPoint, Models, Setting, Setup};
 
 use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
 
@@ -36,7 +36,7 @@ pub enum Field {
     /// The format of the file; empty to detect the format from the content.
     Format,
     /// Where the latencies were measured; empty to take the location from the file.
-    Place,
+    Location,
     /// The consistency level of the measured operations; empty if it is not known.
     Level,
     /// The replicas that a read is sent to, `all` or `quorum`; empty to use the default of the chosen latencies.
@@ -177,7 +177,7 @@ impl AdvisorState {
         let level = self.level().ok()?;
         Some(Setup {
             rtt,
-            place: Place::find(self.text(Field::Place)),
+            measured_at: MeasurementPoint::find(self.text(Field::Location)),
             level,
             reads_to: self.reads_to(),
         })
@@ -198,7 +198,7 @@ impl AdvisorState {
             | Field::Tag
             | Field::Column
             | Field::Format
-            | Field::Place
+            | Field::Location
             | Field::ReadsTo => None,
         }
     }
@@ -257,7 +257,7 @@ impl AdvisorState {
             Edit::UseFile => self.take_file(),
             Edit::Read(job, content) => {
                 if self.file.as_ref().is_none_or(|file| !Rc::ptr_eq(&file.job.bytes, &job.bytes)) {
-                    self.fields[Field::Place as usize].clear();
+                    self.fields[Field::Location as usize].clear();
                     self.fields[Field::Level as usize].clear();
                 }
                 let before = self.file.take().filter(|file| file.job.name == job.name);

@@ -174,7 +174,7 @@ impl Feature for Advisor {
             AdvisorMessage::ReadFile(name, bytes) => {
                 // The network and the store stay. The other circumstances belong to the previous file.
                 let before = self.state(session).setup().unwrap_or_default();
-                let setup = Setup { place: None, level: None, ..before };
+                let setup = Setup { measured_at: None, level: None, ..before };
                 self.read(session, FileJob { name, bytes, setup, ..FileJob::default() });
             }
             AdvisorMessage::Set(field, text) => self.edit(session, Edit::Set(field, text)),

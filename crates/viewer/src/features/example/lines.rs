@@ -114,9 +114,9 @@ impl Lines {
         // A write stays in the picture for longer than the reads after it.
         let mut requests: Vec<RequestId> = Vec::new();
         for requested in on_key.filter_map(Answer::request) {
-            let is_last_place = requests.len() + 1 == MAX_SHOWN;
+            let is_last_slot = requests.len() + 1 == MAX_SHOWN;
             if requests.len() < MAX_SHOWN
-                && (!is_last_place || requested.operation != Operation::Get)
+                && (!is_last_slot || requested.operation != Operation::Get)
             {
                 requests.insert(0, requested.request);
             }
@@ -132,9 +132,9 @@ impl Lines {
         if session.selection.operation.is_none() {
             session.dismiss_operation();
         }
-        if let Some(place) = &mut session.example {
-            place.line = line;
-            place.requests = Some(requests.into());
+        if let Some(position) = &mut session.example {
+            position.line = line;
+            position.requests = Some(requests.into());
         }
         session.is_model_outdated = true;
     }

@@ -17,7 +17,7 @@ use ringside_teaching::example::{
 };
 
 use crate::session::Run;
-use crate::state::example::ExamplePlace;
+use crate::state::example::ExamplePosition;
 use crate::state::history::Origin;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
@@ -206,9 +206,10 @@ impl Editor {
         match understand(&self.text, &self.title) {
             Ok((content, scenario)) => {
                 let is_presenting =
-                    session.example.as_ref().is_some_and(|place| place.is_presenting);
+                    session.example.as_ref().is_some_and(|position| position.is_presenting);
                 show_run(session, scenario);
-                session.example = Some(ExamplePlace { is_presenting, ..ExamplePlace::default() });
+                session.example =
+                    Some(ExamplePosition { is_presenting, ..ExamplePosition::default() });
                 self.understood = Some(Understood { text: self.text.clone(), content });
             }
             Err(error) => self.error = Some(error),
@@ -233,7 +234,7 @@ impl Editor {
         self.revision += 1;
         self.error = None;
         self.understood = Some(Understood { text: self.text.clone(), content });
-        session.example = Some(ExamplePlace::default());
+        session.example = Some(ExamplePosition::default());
         if line == u32::MAX {
             session.set_view(ViewKind::Messages);
         }
@@ -252,7 +253,7 @@ impl Editor {
         match self.understood.as_mut().map(|understood| &mut understood.content) {
             Some(Content::Lines(lines)) => lines.move_to(session, line),
             Some(Content::History(_)) => {
-                session.example.iter_mut().for_each(|place| place.line = line);
+                session.example.iter_mut().for_each(|position| position.line = line);
             }
             None => {}
         }
@@ -283,11 +284,11 @@ impl Editor {
     }
 
     fn present(&mut self, session: &mut Session, is_presenting: bool) {
-        let Some(place) = &mut session.example else { return };
+        let Some(position) = &mut session.example else { return };
         if is_presenting && self.error.is_some() {
             return;
         }
-        place.is_presenting = is_presenting;
+        position.is_presenting = is_presenting;
         session.layout.is_staged = is_presenting;
         self.revision += 1;
         if is_presenting {
@@ -341,7 +342,7 @@ impl Feature for Editor {
             // While the text has an error, its line numbers may not match the run.
             ExampleMessage::MoveTo(line) => {
                 if self.error.is_none()
-                    && session.example.as_ref().is_some_and(|place| place.line != line)
+                    && session.example.as_ref().is_some_and(|position| position.line != line)
                 {
                     self.move_to(session, line);
                 }
@@ -391,7 +392,7 @@ impl Feature for Editor {
         }
         match &session.example {
             None => self.understood = None,
-            Some(place) if place.is_presenting && !session.layout.is_staged => {
+            Some(position) if position.is_presenting && !session.layout.is_staged => {
                 self.present(session, false);
             }
             Some(_) => {}
@@ -402,18 +403,18 @@ impl Feature for Editor {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let (Some(place), Some(understood)) = (session.example.clone(), &self.understood) else {
+        let (Some(position), Some(understood)) = (session.example.clone(), &self.understood) else {
             return;
         };
         let mut frame = ExampleFrame {
             text: self.text.clone(),
             revision: self.revision,
-            line: place.line,
+            line: position.line,
             answers: Vec::new(),
             notes: Vec::new(),
             model: None,
             error: self.error.clone(),
-            is_presenting: place.is_presenting,
+            is_presenting: position.is_presenting,
             is_asking: false,
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };

@@ -18,9 +18,9 @@ pub use quiz::Solved;
 
 use super::navigation::RunMessage;
 use crate::state::history::Origin;
-use crate::state::lesson::{LessonPlace, Section};
+use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
-use crate::state::story::{Place, StoryState};
+use crate::state::story::{StoryPosition, StoryState};
 use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 
@@ -54,7 +54,7 @@ pub enum LessonMessage {
 #[derive(Debug)]
 pub struct LessonFrame {
     /// The position in the lesson that the other fields describe.
-    pub place: LessonPlace,
+    pub position: LessonPosition,
     /// The lesson, or `None` if there is no lesson of that name.
     pub lesson: Option<Arc<Lesson>>,
     /// The prerequisite lessons. It is empty unless the lesson's goal is shown.
@@ -97,18 +97,18 @@ impl Lessons {
     }
 
     /// Returns the open lesson and the position in it, or `None` if no lesson is open or the lesson does not exist.
-    fn open_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPlace)> {
-        let place = session.lesson.clone()?;
-        Some((self.find(&place.name)?, place))
+    fn open_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPosition)> {
+        let position = session.lesson.clone()?;
+        Some((self.find(&position.name)?, position))
     }
 
     fn open_file(&mut self, session: &mut Session, file: &str, text: &str) {
         match Lesson::parse(text) {
             Ok(lesson) => {
-                let place = LessonPlace::goal(&lesson.name);
+                let position = LessonPosition::goal(&lesson.name);
                 self.known.retain(|known| known.name != lesson.name);
                 self.known.push(Arc::new(lesson));
-                self.go_to(session, Some(place));
+                self.go_to(session, Some(position));
                 let warnings = repeated_fields(text).join("; ");
                 if !warnings.is_empty() {
                     session.notify(Notice::done(text!(
@@ -122,14 +122,14 @@ impl Lessons {
     }
 
     /// Goes to a position in a lesson, or ends the lesson for `None`.
-    fn go_to(&mut self, session: &mut Session, place: Option<LessonPlace>) {
+    fn go_to(&mut self, session: &mut Session, position: Option<LessonPosition>) {
         // Close the story of the previous run when a lesson begins or ends.
-        if place.as_ref().is_none_or(|place| place.section == Section::Goal) {
+        if position.as_ref().is_none_or(|position| position.section == Section::Goal) {
             session.close_story();
         }
         session.layout.dialog = None;
         session.show_panel(None);
-        session.set_lesson(place);
+        session.set_lesson(position);
         self.quiz = None;
         self.forget_grade();
     }
@@ -145,7 +145,7 @@ impl Lessons {
         &mut self,
         session: &mut Session,
         scenario: Result<Scenario, ScenarioError>,
-        place: Option<LessonPlace>,
+        position: Option<LessonPosition>,
     ) -> bool {
         let scenario = match scenario {
             Ok(scenario) => scenario,
@@ -158,7 +158,7 @@ impl Lessons {
             BuiltIn::of(&scenario).map_or(Origin::Own, |built_in| Origin::BuiltIn(built_in.name));
         let is_open = session.open_scenario(scenario, origin);
         if is_open {
-            self.go_to(session, place);
+            self.go_to(session, position);
         }
         is_open
     }
@@ -168,30 +168,37 @@ impl Lessons {
         &mut self,
         session: &mut Session,
         lesson: &Lesson,
-        place: &LessonPlace,
+        position: &LessonPosition,
         index: usize,
     ) {
         let Some(run) = lesson.runs.get(index) else {
-            return self.go_to(session, Some(place.at(Section::Rules)));
+            return self.go_to(session, Some(position.at(Section::Rules)));
         };
-        if self.open_run(session, run.scenario(&lesson.text), Some(place.at(Section::Run(index)))) {
+        if self.open_run(
+            session,
+            run.scenario(&lesson.text),
+            Some(position.at(Section::Run(index))),
+        ) {
             session.tell_story();
         }
     }
 
     fn next(&mut self, session: &mut Session) {
-        let Some((lesson, place)) = self.open_lesson(session) else { return };
-        match place.section {
-            Section::Goal => self.begin_run(session, &lesson, &place, 0),
+        let Some((lesson, position)) = self.open_lesson(session) else { return };
+        match position.section {
+            Section::Goal => self.begin_run(session, &lesson, &position, 0),
             Section::Run(index) => {
                 if let Some(index) = self.next_in_run(session, &lesson, index) {
-                    self.begin_run(session, &lesson, &place, index);
+                    self.begin_run(session, &lesson, &position, index);
                 }
             }
             Section::Rules => {
                 let Some(challenge) = &lesson.challenge else { return self.try_freely(session) };
-                if self.open_run(session, challenge.scenario(), Some(place.at(Section::Challenge)))
-                {
+                if self.open_run(
+                    session,
+                    challenge.scenario(),
+                    Some(position.at(Section::Challenge)),
+                ) {
                     session.show_view(ViewKind::Ring);
                     session.reset_form();
                     session.challenge = Some(Rc::new(challenge.clone()));
@@ -224,7 +231,7 @@ impl Lessons {
         let quiz = self.quiz.as_mut()?;
         let questions = &lesson.runs[index].questions;
         let is_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
-        let next_place = session.story.as_ref().and_then(|story| story.beside(true));
+        let next_position = session.story.as_ref().and_then(|story| story.beside(true));
         match quiz.progress.stage {
             Some(Stage::Think) => quiz.progress.apply(Event::ShowChoices),
             Some(Stage::Choose) if quiz.has_picture(questions) => {
@@ -234,11 +241,14 @@ impl Lessons {
             // Jump straight to the answer, without waiting for the animation.
             Some(Stage::Choose | Stage::Await) => {
                 quiz.continue_solving(&session.deadline(f64::INFINITY));
-                let place = quiz.answering_step(session, questions).map(Place::Step).or(next_place);
+                let position = quiz
+                    .answering_step(session, questions)
+                    .map(StoryPosition::Step)
+                    .or(next_position);
                 quiz.progress.apply(Event::Reveal);
                 quiz.progress.apply(Event::Answered);
                 session.set_playing(false);
-                session.go_in_story(place?, false);
+                session.go_in_story(position?, false);
             }
             Some(Stage::Explain) => {
                 quiz.progress.apply(Event::GoOn);
@@ -246,7 +256,7 @@ impl Lessons {
             }
             None if session.story.is_none() => return Some(index),
             None if is_over => return Some(index + 1),
-            None => session.go_in_story(next_place?, true),
+            None => session.go_in_story(next_position?, true),
         }
         None
     }
@@ -294,7 +304,7 @@ impl Feature for Lessons {
             unreachable!("the viewer routes each message to its feature");
         };
         match message {
-            LessonMessage::Open(name) => self.go_to(session, Some(LessonPlace::goal(&name))),
+            LessonMessage::Open(name) => self.go_to(session, Some(LessonPosition::goal(&name))),
             LessonMessage::OpenFile(file, text) => self.open_file(session, &file, &text),
             LessonMessage::Close => self.go_to(session, None),
             LessonMessage::Next => self.next(session),
@@ -340,11 +350,11 @@ impl Feature for Lessons {
     }
 
     fn update(&mut self, session: &mut Session) {
-        self.quiz.take_if(|quiz| session.lesson.as_ref() != Some(&quiz.place));
-        let Some((lesson, place)) = self.open_lesson(session) else { return };
-        match place.section {
+        self.quiz.take_if(|quiz| session.lesson.as_ref() != Some(&quiz.position));
+        let Some((lesson, position)) = self.open_lesson(session) else { return };
+        match position.section {
             Section::Challenge if lesson.challenge.is_none() => {
-                session.set_lesson(Some(place.at(Section::Goal)));
+                session.set_lesson(Some(position.at(Section::Goal)));
             }
             Section::Challenge => {
                 if session.challenge.is_none() {
@@ -358,11 +368,11 @@ impl Feature for Lessons {
             }
             // Since this run was opened, a file may have replaced the lesson with a shorter version.
             Section::Run(index) if index >= lesson.runs.len() => {
-                session.set_lesson(Some(place.at(Section::Goal)));
+                session.set_lesson(Some(position.at(Section::Goal)));
             }
             Section::Run(index) => {
                 let questions = &lesson.runs[index].questions;
-                let quiz = self.quiz.get_or_insert_with(|| Quiz::new(place, questions));
+                let quiz = self.quiz.get_or_insert_with(|| Quiz::new(position, questions));
                 quiz.follow_story(session, questions);
                 session.slide = quiz.slide(&lesson, questions);
             }
@@ -371,22 +381,22 @@ impl Feature for Lessons {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let Some(place) = session.lesson.clone() else { return };
-        let lesson = self.find(&place.name);
+        let Some(position) = session.lesson.clone() else { return };
+        let lesson = self.find(&position.name);
         let builds_on = match &lesson {
-            Some(lesson) if place.section == Section::Goal => {
+            Some(lesson) if position.section == Section::Goal => {
                 lesson.after.iter().filter_map(|name| self.find(name)).collect()
             }
             _ => Vec::new(),
         };
-        let has_picture = match (&lesson, &place.section, &self.quiz) {
+        let has_picture = match (&lesson, &position.section, &self.quiz) {
             (Some(lesson), Section::Run(index), Some(quiz)) => {
                 quiz.has_picture(&lesson.runs[*index].questions)
             }
             _ => true,
         };
         snapshot.lesson = Some(Rc::new(LessonFrame {
-            place,
+            position,
             lesson,
             builds_on,
             has_picture,

@@ -167,15 +167,19 @@ mod tests {
                 let mut explained = 0;
                 for (step, story_step) in story.steps.iter().enumerate() {
                     progress.apply(Event::Reach(step));
-                    let place = format!("{name}, run {}, step {}", index + 1, step + 1);
+                    let context = format!("{name}, run {}, step {}", index + 1, step + 1);
                     // Without a stop the run would go past the question, and without a question nothing lets it go on.
-                    assert_eq!(progress.stage, story_step.stop.then_some(Stage::Think), "{place}");
+                    assert_eq!(
+                        progress.stage,
+                        story_step.stop.then_some(Stage::Think),
+                        "{context}"
+                    );
                     if story_step.stop {
-                        assert_eq!(progress.open(), Some(explained), "{place}");
+                        assert_eq!(progress.open(), Some(explained), "{context}");
                         let acts =
                             [Event::ShowChoices, Event::Pick(0), Event::Reveal, Event::Answered];
                         acts.into_iter().for_each(|act| progress.apply(act));
-                        assert_eq!(progress.stage, Some(Stage::Explain), "{place}");
+                        assert_eq!(progress.stage, Some(Stage::Explain), "{context}");
                         progress.apply(Event::GoOn);
                         explained += 1;
                     }

@@ -7,7 +7,7 @@ use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
 
 use super::SLICE;
 use super::progress::{Event, Progress, Stage};
-use crate::state::lesson::LessonPlace;
+use crate::state::lesson::LessonPosition;
 use crate::state::slide::Slide;
 use crate::state::story::Phase;
 use crate::{Deadline, Session};
@@ -31,7 +31,7 @@ impl Solved {
 
 /// The questions of one run.
 pub(super) struct Quiz {
-    pub(super) place: LessonPlace,
+    pub(super) position: LessonPosition,
     pub(super) progress: Progress,
     /// The copy of the run that goes ahead to answer the open question, while the student thinks.
     trial: Option<Trial>,
@@ -39,9 +39,9 @@ pub(super) struct Quiz {
 }
 
 impl Quiz {
-    pub(super) fn new(place: LessonPlace, questions: &[Question]) -> Self {
+    pub(super) fn new(position: LessonPosition, questions: &[Question]) -> Self {
         let progress = Progress::new(questions.iter().map(Question::index).collect());
-        Self { place, progress, trial: None, solved: None }
+        Self { position, progress, trial: None, solved: None }
     }
 
     /// Follows the story: opens the question of its step, and explains the answer once the run has shown it.

@@ -60,9 +60,9 @@ pub(super) fn lose_write(session: &mut Session) {
 /// Returns a key of the range that has the most keys, whose tree shows best what is skipped.
 fn key_in_fullest_range(lab: &Lab) -> Option<String> {
     let keys = lab.hash_ring_data(CANDIDATES).keys;
-    let range = |place: f64| lab.cluster().ring().arc_of((place * u64::MAX as f64) as u64);
+    let range = |position: f64| lab.cluster().ring().arc_of((position * u64::MAX as f64) as u64);
     let fullest = keys
-        .chunk_by(|one, next| range(one.place) == range(next.place))
+        .chunk_by(|one, next| range(one.position) == range(next.position))
         .max_by_key(|keys| keys.len())?;
     Some(fullest[fullest.len() / 2].key.clone())
 }

@@ -117,9 +117,9 @@ impl Merkle {
         };
         let shown = trees(self.range)?;
         let has_key = |range: &RangeLine| {
-            let [start, end] = range.place;
+            let [start, end] = range.bounds;
             key.is_some_and(|key| {
-                (key.place - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
+                (key.position - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
             })
         };
         match shown.ranges.iter().position(|range| range.differs == Some(true) && has_key(range)) {

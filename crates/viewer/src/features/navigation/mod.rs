@@ -15,8 +15,8 @@ use crate::session::{PreviousRun, Replay, Run};
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
-use crate::state::story::Place;
-use crate::state::tour::TourPlace;
+use crate::state::story::StoryPosition;
+use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
 
@@ -66,7 +66,7 @@ pub enum StoryMessage {
     /// Goes to the previous position in the story. If time is running, it keeps running.
     Previous,
     /// Goes to a position in the story, and plays from there.
-    Resume(Place),
+    Resume(StoryPosition),
     /// Closes the story, and cancels its remaining scheduled actions.
     Close,
 }
@@ -160,7 +160,7 @@ impl Session {
         self.speed = self.speed.automatic(true);
         self.reset_form();
         self.show_first_value();
-        self.tour = Some(TourPlace::start(part));
+        self.tour = Some(TourPosition::start(part));
     }
 
     fn open_built_in(&mut self, built_in: BuiltIn) {

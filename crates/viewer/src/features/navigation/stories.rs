@@ -9,7 +9,7 @@ use ringside_language::{count, text};
 use super::StoryMessage;
 use crate::session::Playback;
 use crate::state::notice::Notice;
-use crate::state::story::{Phase, Place, PreparedStory, story_of};
+use crate::state::story::{Phase, PreparedStory, StoryPosition, story_of};
 use crate::{Deadline, Part, Session};
 
 impl Session {
@@ -19,11 +19,12 @@ impl Session {
             StoryMessage::Tell => self.tell_story(),
             StoryMessage::Next | StoryMessage::Previous => {
                 let forward = matches!(message, StoryMessage::Next);
-                if let Some(place) = self.story.as_ref().and_then(|story| story.beside(forward)) {
-                    self.go_in_story(place, self.is_playing());
+                if let Some(position) = self.story.as_ref().and_then(|story| story.beside(forward))
+                {
+                    self.go_in_story(position, self.is_playing());
                 }
             }
-            StoryMessage::Resume(place) => self.go_in_story(place, true),
+            StoryMessage::Resume(position) => self.go_in_story(position, true),
             StoryMessage::Close => {
                 self.close_story();
                 self.cancel_story_plans();
@@ -81,11 +82,11 @@ impl Session {
     }
 
     /// Goes to a position in the story. If the user has changed the run, the story's original run replaces it.
-    pub(crate) fn go_in_story(&mut self, place: Place, plays: bool) {
+    pub(crate) fn go_in_story(&mut self, position: StoryPosition, plays: bool) {
         let Some(story) = self.story.as_mut().filter(|story| story.prepared.is_some()) else {
             return;
         };
-        let Place::Step(index) = place else {
+        let StoryPosition::Step(index) = position else {
             story.phase = Phase::Over;
             return self.set_playback(Playback::Paused);
         };

@@ -108,8 +108,8 @@ mod tests {
 
     #[test]
     fn no_two_kinds_look_the_same_without_colour() {
-        for (place, &one) in MessageKind::ALL.iter().enumerate() {
-            for &other in &MessageKind::ALL[..place] {
+        for (index, &one) in MessageKind::ALL.iter().enumerate() {
+            for &other in &MessageKind::ALL[..index] {
                 assert_ne!(kind_name(one), kind_name(other));
                 let one = MessageStyle::of(one);
                 let other = MessageStyle::of(other);

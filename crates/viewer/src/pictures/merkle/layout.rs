@@ -100,14 +100,14 @@ impl Layout<'_> {
                 folded += 1;
             }
         }
-        let places = self.child_places(children, at.x, lane);
-        for (child, (x, lane)) in children.into_iter().zip(places) {
+        let positions = self.child_positions(children, at.x, lane);
+        for (child, (x, lane)) in children.into_iter().zip(positions) {
             self.add(child, Point::new(x, at.y + self.room.row_height), Some((at, folded)), lane);
         }
     }
 
     /// Returns where two children stand, each with its lane if its path is open.
-    fn child_places(
+    fn child_positions(
         &mut self,
         children: [TreeNode; 2],
         x: f64,

@@ -73,7 +73,7 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
 
 impl Trees<'_> {
     /// Converts a position relative to the root of one tree to a position in the scene.
-    fn place(&self, side: usize, at: Point) -> Point {
+    fn position(&self, side: usize, at: Point) -> Point {
         self.roots[side].moved(at.x, at.y)
     }
 
@@ -96,11 +96,11 @@ impl Trees<'_> {
         let beside_root = self.roots[side].moved(-BOX_WIDTH / 2.0 - 12.0, 0.0);
         scene.text(Text::big(beside_root, name).aligned(Align::End));
         for placed in &self.nodes {
-            let at = self.place(side, placed.at);
+            let at = self.position(side, placed.at);
             let hashes = self.frame.hashes(&placed.node);
             let differs = hashes[0] != hashes[1] && self.frame.is_compared;
             if let Some((parent, folded)) = placed.parent {
-                let from = self.place(side, parent).moved(0.0, BOX_HEIGHT / 2.0);
+                let from = self.position(side, parent).moved(0.0, BOX_HEIGHT / 2.0);
                 let paint = match (folded, differs) {
                     (1.., _) => Paint::Dashed,
                     (0, true) => Paint::Strong,
@@ -116,7 +116,7 @@ impl Trees<'_> {
     }
 
     fn draw_below(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, placed: &Placed) {
-        let at = self.place(side, placed.at);
+        let at = self.position(side, placed.at);
         let node = placed.node;
         let keys = count!(node.keys[side], "# key", "# keys");
         match placed.below {
@@ -152,7 +152,7 @@ impl Trees<'_> {
     }
 
     fn draw_key(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
-        let at = self.place(side, leaf.at).moved(0.0, TO_KEY);
+        let at = self.position(side, leaf.at).moved(0.0, TO_KEY);
         let Some(key) = self.key_of(leaf.node) else {
             scene.try_text(Text::note(at, count!(leaf.node.keys[side], "# key", "# keys")));
             return;
@@ -197,8 +197,8 @@ impl Trees<'_> {
         for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
             let Some(key) = self.key_of(leaf.node) else { continue };
             let way = |sender: usize| {
-                let [from, to] =
-                    [sender, 1 - sender].map(|side| self.place(side, leaf.at).moved(0.0, TO_KEY));
+                let [from, to] = [sender, 1 - sender]
+                    .map(|side| self.position(side, leaf.at).moved(0.0, TO_KEY));
                 let inset = 26.0_f64.copysign(to.x - from.x);
                 Way([
                     from.moved(inset, 6.0),

@@ -110,15 +110,15 @@ fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
 }
 
 impl Diagram<'_> {
-    fn place(&self, end: Endpoint, at: Instant) -> Point {
+    fn position(&self, end: Endpoint, at: Instant) -> Point {
         let lane = self.lanes.iter().find(|(other, _)| *other == end);
         Point::new(self.axis.x(at), lane.map_or(0.0, |(_, y)| *y))
     }
 
     /// Returns the two ends of an arrow, and the fraction of the arrow that the message has travelled.
     fn way(&self, arrow: &Arrow) -> (Point, Point, f64) {
-        let from = self.place(arrow.from, arrow.sent);
-        let lane = self.place(arrow.to, arrow.ended);
+        let from = self.position(arrow.from, arrow.sent);
+        let lane = self.position(arrow.to, arrow.ended);
         let share = match arrow.ending {
             Ending::Delivered => 1.0,
             Ending::Lost => LOST_AT,
@@ -191,7 +191,7 @@ impl Diagram<'_> {
     /// Draws the values that nodes have stored or returned, and reserves the space for future values.
     fn draw_accesses(&self, scene: &mut Scene) {
         for access in &self.frame.sequence.accesses {
-            let at = self.place(Endpoint::Node(access.node), access.at);
+            let at = self.position(Endpoint::Node(access.node), access.at);
             if access.at > self.now {
                 scene.reserve(Rect::square(at, 1.8 * self.radius));
             } else if self.radius > 12.0 {
@@ -219,8 +219,8 @@ impl Diagram<'_> {
                 let y = from.towards(to, *share).y;
                 self.lanes.iter().all(|(_, lane)| (lane - y).abs() > 12.0)
             };
-            let mut places = CONTENTS_AT.into_iter().filter(is_between_lanes).chain(CONTENTS_AT);
-            let Some(rest) = places.find(|share| scene.is_free(area(*share))) else {
+            let mut positions = CONTENTS_AT.into_iter().filter(is_between_lanes).chain(CONTENTS_AT);
+            let Some(rest) = positions.find(|share| scene.is_free(area(*share))) else {
                 continue;
             };
             scene.reserve(area(rest));
@@ -270,7 +270,7 @@ impl Diagram<'_> {
         let is_selected = Some(operation.request) == self.frame.selected;
         let is_bad =
             outcome.is_some_and(|outcome| !outcome.ok || (is_selected && self.frame.is_stale));
-        let at = self.place(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
+        let at = self.position(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
         let half = Letters::Word.width(&label) / 2.0 + 1.0;
         let x = at.x.min(scene.size.width - half).max(half);
         let away = if at.y < scene.size.height / 2.0 { -1.0 } else { 1.0 };

@@ -21,15 +21,15 @@ impl Boundary {
     /// Returns the line between the two pieces that begin at the indices `starts`. It is the drawn line if that separates
     /// them, and otherwise a line through both gaps that passes as near to the middle as the nodes allow.
     pub(super) fn between(
-        places: &[(NodeId, usize)],
+        grouped_nodes: &[(NodeId, usize)],
         starts: [usize; 2],
         drawn: Option<[Point; 2]>,
     ) -> Self {
-        let step = 1.0 / places.len() as f64;
-        let first_group = places[starts[0]].1.min(places[starts[1]].1);
+        let step = 1.0 / grouped_nodes.len() as f64;
+        let first_group = grouped_nodes[starts[0]].1.min(grouped_nodes[starts[1]].1);
         let separates = |line: &Self| {
-            let mut places = places.iter().enumerate();
-            places.all(|(index, (_, group))| {
+            let mut indexed_nodes = grouped_nodes.iter().enumerate();
+            indexed_nodes.all(|(index, (_, group))| {
                 (line.depth(Point::polar(index as f64 * step, RING)) > 0.0)
                     == (*group != first_group)
             })
@@ -42,8 +42,8 @@ impl Boundary {
             return line;
         }
         let mut line = facing(gaps).unwrap_or_else(|| Self::through(gaps[0], gaps[1]));
-        let depths =
-            (0..places.len()).map(|index| line.depth(Point::polar(index as f64 * step, RING)));
+        let depths = (0..grouped_nodes.len())
+            .map(|index| line.depth(Point::polar(index as f64 * step, RING)));
         let room = depths.map(f64::abs).fold(RING, f64::min) - HOLDER_RADIUS;
         // The person on the smaller side gets more room.
         line.offset -= line.offset.abs().min(room.max(0.0)).copysign(line.offset);

@@ -70,7 +70,7 @@ pub struct Arrangement {
 #[derive(Clone, Copy)]
 pub struct Plan<'view> {
     /// The nodes, clockwise from the top, each with the index of its group.
-    pub places: &'view [(NodeId, usize)],
+    pub grouped_nodes: &'view [(NodeId, usize)],
     /// The nodes that hold the key.
     pub holders: &'view [NodeId],
     /// Whether the groups are the sides of a partition, with Ann on the first and Ben on the second.
@@ -82,16 +82,16 @@ pub struct Plan<'view> {
 impl Arrangement {
     /// Spaces the nodes evenly. Adjacent nodes of the same group share one piece of the ring.
     pub fn new(plan: Plan<'_>) -> Self {
-        let places = plan.places;
-        let count = places.len();
+        let grouped_nodes = plan.grouped_nodes;
+        let count = grouped_nodes.len();
         let step = 1.0 / count.max(1) as f64;
         let begins_piece =
-            |index: &usize| places[*index].1 != places[(index + count - 1) % count].1;
+            |index: &usize| grouped_nodes[*index].1 != grouped_nodes[(index + count - 1) % count].1;
         let starts: Vec<usize> = (0..count).filter(begins_piece).collect();
         let mut ring = Self::default();
         let mut shifts = vec![Point::default(); count];
         if let [one, other] = starts[..] {
-            let boundary = Boundary::between(places, [one, other], plan.drawn_line);
+            let boundary = Boundary::between(grouped_nodes, [one, other], plan.drawn_line);
             ring.track = boundary.track();
             ring.gaps = boundary.path();
             for (index, shift) in shifts.iter_mut().enumerate() {
@@ -121,12 +121,12 @@ impl Arrangement {
         ring
     }
 
-    fn place_nodes(&mut self, Plan { places, holders, .. }: Plan<'_>, shifts: &[Point]) {
-        let step = 1.0 / places.len().max(1) as f64;
-        let is_crowded = places.len() > ON_RING_MAX;
+    fn place_nodes(&mut self, Plan { grouped_nodes, holders, .. }: Plan<'_>, shifts: &[Point]) {
+        let step = 1.0 / grouped_nodes.len().max(1) as f64;
+        let is_crowded = grouped_nodes.len() > ON_RING_MAX;
         let small = (0.85 * PI * RING * step).min(16.0);
         let mut inside = 0.0;
-        for (index, &(node, group)) in places.iter().enumerate() {
+        for (index, &(node, group)) in grouped_nodes.iter().enumerate() {
             let anchor = sum(Point::polar(index as f64 * step, RING), shifts[index]);
             let is_large = holders.contains(&node) && (!is_crowded || holders.len() <= INSIDE_MAX);
             let (centre, radius) = if !is_large {
@@ -242,13 +242,13 @@ fn arc(points: [Point; 3]) -> String {
 }
 
 /// Formats a point as an SVG coordinate pair.
-pub fn pair(place: Point) -> String {
-    format!("{:.1} {:.1}", place.x, place.y)
+pub fn pair(point: Point) -> String {
+    format!("{:.1} {:.1}", point.x, point.y)
 }
 
 /// Formats a point and a radius as the CSS custom properties that position an element over the picture.
-pub fn over(place: Point, radius: f64) -> String {
-    format!("--x:{:.1};--y:{:.1};--r:{radius:.1}", place.x, place.y)
+pub fn over(point: Point, radius: f64) -> String {
+    format!("--x:{:.1};--y:{:.1};--r:{radius:.1}", point.x, point.y)
 }
 
 #[cfg(test)]
@@ -266,13 +266,13 @@ mod tests {
         holder_count: u16,
         drawn_line: Option<[Point; 2]>,
     ) -> Arrangement {
-        let places: Vec<_> = nodes(0..count)
+        let grouped_nodes: Vec<_> = nodes(0..count)
             .into_iter()
             .map(|node| (node, usize::from(bens.contains(&node))))
             .collect();
         let holders = nodes(0..holder_count);
         Arrangement::new(Plan {
-            places: &places,
+            grouped_nodes: &grouped_nodes,
             holders: &holders,
             is_partitioned: !bens.is_empty(),
             drawn_line,
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn any_partition_leaves_the_nodes_at_their_places_and_gives_each_person_a_free_seat() {
+    fn any_partition_keeps_the_nodes_in_position_and_gives_each_person_a_free_seat() {
         for count in 2..=8_u16 {
             let whole = arranged(count, &[], count, None);
             for bits in

@@ -39,14 +39,15 @@ pub(super) fn place(spots: &[Spot], boundary: Option<Boundary>, is_partitioned: 
         let Seat { centre, radius, .. } = seats[index];
         let away = radius + NOTE;
         let beside = [(0.0, away), (0.0, -away), (away + 14.0, 0.0), (-away - 14.0, 0.0)];
-        let mut places =
+        let mut positions =
             beside.into_iter().map(|(x, y)| Point { x: centre.x + x, y: centre.y + y });
-        seats[index].note = places.find(|place| {
-            let is_beside = |seat: &Seat| seat.centre.distance(*place) > seat.radius + NOTE - 1.0;
+        seats[index].note = positions.find(|position| {
+            let is_beside =
+                |seat: &Seat| seat.centre.distance(*position) > seat.radius + NOTE - 1.0;
             let line = boundary.filter(|_| is_partitioned);
             let is_on_side =
-                line.is_none_or(|line| line.depth(*place) * line.depth(centre).signum() > NOTE);
-            is_on_side && is_free(spots, *place, NOTE - 12.0) && seats.iter().all(is_beside)
+                line.is_none_or(|line| line.depth(*position) * line.depth(centre).signum() > NOTE);
+            is_on_side && is_free(spots, *position, NOTE - 12.0) && seats.iter().all(is_beside)
         });
     }
     seats

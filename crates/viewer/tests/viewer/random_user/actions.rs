@@ -17,7 +17,7 @@ use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
-use ringside_viewer::state::story::Place;
+use ringside_viewer::state::story::StoryPosition;
 use ringside_viewer::state::time::Stride;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
@@ -221,7 +221,7 @@ fn guides() -> BoxedStrategy<Action> {
     prop_oneof![
         6 => one_of([Shortcut::Stride { forward: true }]),
         1 => one_of([Shortcut::Stride { forward: false }, Shortcut::TellStory]),
-        2 => one_of([StoryMessage::Close, StoryMessage::Resume(Place::Step(1)), StoryMessage::Resume(Place::End)]),
+        2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::End)]),
         1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
         1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),
         1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::TryFreely, LessonMessage::CheckAndShare]),

@@ -45,10 +45,10 @@ mod tests {
 
     #[test]
     fn every_group_is_listed_once_with_texts_of_its_own() {
-        for (place, one) in GROUPS.into_iter().enumerate() {
-            assert_eq!(one as usize, place);
+        for (index, one) in GROUPS.into_iter().enumerate() {
+            assert_eq!(one as usize, index);
             assert!(spec_of(one).sentence.english().ends_with('.'));
-            for other in &GROUPS[..place] {
+            for other in &GROUPS[..index] {
                 assert_ne!(spec_of(one).title, spec_of(*other).title);
             }
         }
